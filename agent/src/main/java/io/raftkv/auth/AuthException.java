@@ -1,8 +1,11 @@
 package io.raftkv.auth;
 
-/** A request was refused. The message is for its sender, and never repeats the credentials. */
+/**
+ * Signals that authentication or authorization failed. The message is returned to the client and never contains the
+ * credentials.
+ */
 public final class AuthException extends Exception {
-    /** The same for what is unknown, wrong or revoked: nobody learns which. */
+    /** The message for unknown, incorrect and revoked tokens alike, so that a client cannot distinguish them. */
     public static final String INVALID_TOKEN = "the token is not valid";
 
     private static final long serialVersionUID = 1L;
@@ -10,7 +13,8 @@ public final class AuthException extends Exception {
     private final AuthFailure failure;
 
     public AuthException(AuthFailure failure, String message) {
-        super(message, null, false, false); // a stranger can cause thousands a second, and nobody reads their stacks
+        // No stack trace: an unauthenticated client can trigger thousands of these per second.
+        super(message, null, false, false);
         this.failure = failure;
     }
 

@@ -3,11 +3,11 @@ package io.raftkv.auth;
 import java.util.Arrays;
 import java.util.List;
 
-/** Why a request was refused. */
+/** The reason that authentication or authorization failed. */
 public enum AuthFailure {
-    /** There are no credentials, but some are needed. */
+    /** Required credentials are missing. */
     MISSING("missing", true),
-    /** The credentials were not issued here, or are damaged. */
+    /** The credentials are malformed or were not issued by this cluster. */
     BAD_TOKEN("bad_token", true),
     /** The credentials have expired. */
     EXPIRED("expired", true),
@@ -22,17 +22,16 @@ public enum AuthFailure {
         this.unauthenticated = unauthenticated;
     }
 
-    /** As it appears in metrics. */
+    /** Returns the label used in metrics. */
     public String label() {
         return label;
     }
 
-    /** The labels of all. */
     public static List<String> labels() {
         return Arrays.stream(values()).map(AuthFailure::label).toList();
     }
 
-    /** Whether other credentials could help: 401 rather than 403. */
+    /** Returns whether the failure maps to 401 rather than 403. */
     public boolean unauthenticated() {
         return unauthenticated;
     }

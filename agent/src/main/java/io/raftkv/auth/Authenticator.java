@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Turns the {@code Authorization} header of a request into a {@link Caller}: by a stored token, a JWT, or the token that the
- * members of a cluster share. Never waits; safe for any thread.
+ * Resolves a request's {@code Authorization} header to a {@link Caller}, using a stored token, a JWT or the cluster
+ * token. Thread-safe and nonblocking.
  */
 public final class Authenticator {
     private static final String SCHEME = "Bearer ";
@@ -35,12 +35,20 @@ public final class Authenticator {
         this.clock = clock;
     }
 
-    /** Access control is off: everybody may do everything. @param clusterTokens see {@link #isMember} */
+    /**
+     * Returns an authenticator with access control disabled, which grants every caller full access.
+     *
+     * @param clusterTokens see {@link #isMember}
+     */
     public static Authenticator disabled(List<String> clusterTokens) {
         return new Authenticator(Optional.empty(), clusterTokens, TokenStore.NONE, Clock.systemUTC());
     }
 
-    /** @param clusterTokens shared by the members of a cluster: two while they change over to a new one */
+    /**
+     * Returns an authenticator with access control enabled.
+     *
+     * @param clusterTokens the accepted cluster tokens; two during a rotation
+     */
     public static Authenticator create(Jwts jwts, List<String> clusterTokens, TokenStore tokenStore, Clock clock) {
         return new Authenticator(Optional.of(jwts), clusterTokens, tokenStore, clock);
     }
@@ -50,11 +58,11 @@ public final class Authenticator {
     }
 
     /**
-     * Who sends this request.
+     * Identifies the caller of a request.
      *
-     * @param authorization the header's value, {@code null} when there was none
-     * @throws AuthException if there are credentials and they are not valid
-     * @throws ApiException NOT_READY if this node cannot know yet
+     * @param authorization the header value, or {@code null} if absent
+     * @throws AuthException if credentials are present but invalid
+     * @throws ApiException with NOT_READY if the token is unknown and this node has not caught up
      */
     public Caller authenticate(String authorization) throws AuthException {
         if (jwts.isEmpty()) {
@@ -110,37 +118,37 @@ public final class Authenticator {
                 superseded);
     }
 
-    /** Whether this node has caught up since its start. */
+    /** Returns whether this node has caught up since it started. */
     public boolean isCaughtUp() {
         return tokenStore.isCaughtUp();
     }
 
-    /** While this stays the same, no credentials were revoked here. */
+    /** Returns a change counter. No credentials have been revoked on this node as long as it is unchanged. */
     public long changeCount() {
         return tokenStore.changeCount();
     }
 
-    /** Whether the time is over for which this caller was authenticated. */
+    /** Returns whether the caller's credentials have expired. */
     public boolean hasExpired(Caller caller) {
         return caller.expiresMillis() != null && clock.millis() >= caller.expiresMillis();
     }
 
-    /** Whether checking this would take twenty times as long as usual: only a JWT that was never seen does. */
+    /** Returns whether the credential is an uncached JWT, which takes about 20 times as long to verify. */
     public boolean isExpensiveToVerify(String authorization) {
         return jwts.isPresent()
                 && credential(authorization).filter(jwts.get()::isUncached).isPresent();
     }
 
     /**
-     * Whether the sender has the cluster token, or there is none to have. An address is sent that token only if somebody who
-     * has it named the address, whether or not access control is on.
+     * Returns whether the caller presented the cluster token, or none is configured. Even with access control disabled,
+     * the token is sent only to addresses supplied by a caller that already has it.
      */
     public boolean isMember(String authorization) {
         return clusterTokens.isEmpty()
                 || credential(authorization).filter(this::isClusterToken).isPresent();
     }
 
-    /** The refusal of a caller who lacks this role. */
+    /** Returns the exception for a caller that lacks the required role. */
     public static AuthException missingRole(Caller caller, Role required) {
         if (caller.kind() == CallerKind.NONE) {
             return new AuthException(AuthFailure.MISSING, "this request needs a token: Authorization: Bearer TOKEN");
@@ -163,7 +171,7 @@ public final class Authenticator {
         byte[] presented = credential.getBytes(StandardCharsets.UTF_8);
         boolean found = false;
         for (byte[] token : clusterTokens) {
-            found |= MessageDigest.isEqual(token, presented); // takes the same time wherever the two differ
+            found |= MessageDigest.isEqual(token, presented); // Constant-time comparison.
         }
         return found;
     }

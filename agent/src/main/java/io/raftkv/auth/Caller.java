@@ -5,21 +5,21 @@ import io.raftkv.api.access.Grant;
 import java.util.List;
 
 /**
- * Who sends a request, and what it may do. What one grant allows is allowed; nothing forbids.
+ * The identity and permissions of a request's sender. Grants are additive; there are no deny rules.
  *
- * @param name for the audit: that of a token, or the {@code sub} of a JWT
- * @param expiresMillis {@code null} for never
- * @param superseded whether it came with the older one of two secrets
+ * @param name the token's name or the JWT's {@code sub}, for the audit log
+ * @param expiresMillis {@code null} if the credential never expires
+ * @param superseded whether the caller used the older of two secrets
  */
 public record Caller(String name, CallerKind kind, List<Grant> grants, Long expiresMillis, boolean superseded) {
-    /** Somebody without credentials. */
+    /** A caller without credentials. */
     public static final Caller ANONYMOUS = new Caller("anonymous", CallerKind.NONE, List.of(), null, false);
 
-    /** Everybody, while access control is off. */
+    /** Every caller when access control is disabled. */
     static final Caller UNRESTRICTED =
             new Caller("anonymous", CallerKind.NONE, List.of(Grant.of(Role.ADMIN)), null, false);
 
-    /** Somebody without valid credentials, while {@code auth.anonymous} is {@code admin}. */
+    /** A caller without valid credentials when {@code auth.anonymous} is {@code admin}. */
     public static final Caller TOLERATED =
             new Caller("anonymous", CallerKind.TOLERATED, List.of(Grant.of(Role.ADMIN)), null, false);
 
@@ -29,7 +29,7 @@ public record Caller(String name, CallerKind kind, List<Grant> grants, Long expi
         grants = List.copyOf(grants);
     }
 
-    /** Whether it has this role for all keys. */
+    /** Returns whether the caller has the role for all keys. */
     public boolean hasRole(Role role) {
         for (Grant grant : grants) {
             if (grant.prefix().isEmpty() && grant.role().includes(role)) {
@@ -39,7 +39,7 @@ public record Caller(String name, CallerKind kind, List<Grant> grants, Long expi
         return false;
     }
 
-    /** The prefixes below which it has this role. */
+    /** Returns the key prefixes for which the caller has the role. */
     public List<String> prefixesOf(Role role) {
         return grants.stream()
                 .filter(grant -> grant.role().includes(role))

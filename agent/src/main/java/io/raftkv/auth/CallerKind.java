@@ -1,9 +1,9 @@
 package io.raftkv.auth;
 
-/** How it proved who it is. */
+/** The method by which a caller authenticated. */
 public enum CallerKind {
     NONE,
-    /** Not at all, which a closed node would refuse. */
+    /** Admitted without authentication. A secured node would reject this caller. */
     TOLERATED,
     TOKEN,
     JWT,

@@ -24,19 +24,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Signs and checks JSON Web Tokens (RFC 7519) with HS256. The algorithm is the one configured here, never the one that the
- * token asks for (RFC 8725, section 3.1). Safe for any thread.
+ * Signs and verifies JSON Web Tokens (RFC 7519) with HS256. The algorithm is fixed and never taken from the token (RFC
+ * 8725, section 3.1). Thread-safe.
  */
 public final class Jwts {
-    /** Shorter secrets could be guessed from one token (RFC 7518, section 3.2). */
+    /** A shorter secret could be brute-forced from a single token (RFC 7518, section 3.2). */
     private static final int SECRET_BYTES_MIN = 32;
 
-    /** Longer tokens are not worth decoding; ours have some two hundred bytes. */
+    /** Longer tokens are rejected without decoding. RaftKV's own tokens are about 200 bytes. */
     private static final int TOKEN_CHARS_MAX = 4096;
 
     /**
-     * How far the clock of the token's issuer may be ahead of this node's (RFC 7519, section 4.1.5). It does not prolong a
-     * token: who renews it in time never meets its end.
+     * The maximum time by which the issuer's clock may be ahead of this node's (RFC 7519, section 4.1.5). Expiry gets
+     * no leeway, because a client that renews on time does not need it.
      */
     private static final long CLOCK_SKEW_SECONDS_MAX = 60;
 
@@ -47,15 +47,19 @@ public final class Jwts {
     private final List<JWTVerifier> verifiers;
     private final Optional<String> audience;
     private final Clock clock;
-    /** By the hash of the token. To verify one takes longer than to serve a read, and clients send the same for months. */
+    /**
+     * Verified tokens, keyed by hash. Verification is slower than serving a read, and clients reuse a token for months.
+     */
     private final Cache<String, VerifiedJwt> verified = Caffeine.newBuilder()
             .maximumSize(CACHE_ENTRIES_MAX)
             .executor(Runnable::run)
             .build();
 
     /**
-     * @param secrets of at least 32 bytes: the first one signs, and all are accepted
-     * @param audience what the claim {@code aud} has to name; without one, the claim is ignored
+     * Creates a signer and verifier.
+     *
+     * @param secrets the accepted secrets, each at least 32 bytes long; the first is used for signing
+     * @param audience the required {@code aud} claim; if empty, the claim is ignored
      * @throws IllegalArgumentException if a secret is too short
      */
     public Jwts(List<String> secrets, Optional<String> audience, Clock clock) {
@@ -83,7 +87,7 @@ public final class Jwts {
         return verification.build(clock);
     }
 
-    /** A token that every node with the first secret takes, from now on for this long. */
+    /** Issues a token that is signed with the first secret and is valid for the given duration. */
     public String sign(String subject, Role role, Duration ttl) {
         JWTCreator.Builder token = JWT.create()
                 .withSubject(subject)
@@ -94,7 +98,7 @@ public final class Jwts {
         return token.sign(algorithms.get(0));
     }
 
-    /** Whether it has the shape of a token, three parts, and is not among those that were verified. */
+    /** Returns whether the credential has the three parts of a JWT and is not in the verification cache. */
     boolean isUncached(String credential) {
         return hasThreeParts(credential) && verified.getIfPresent(hash(credential)) == null;
     }
@@ -132,7 +136,7 @@ public final class Jwts {
             } catch (TokenExpiredException e) {
                 throw AuthException.expired();
             } catch (IncorrectClaimException e) {
-                // Only these two are compared with anything but the end.
+                // Apart from the expiry, iat and nbf are the only claims whose values the verifier checks.
                 throw new AuthException(
                         AuthFailure.BAD_TOKEN,
                         "the token is not valid yet: its iat or nbf is more than " + CLOCK_SKEW_SECONDS_MAX
@@ -144,7 +148,7 @@ public final class Jwts {
         throw AuthException.invalidToken();
     }
 
-    /** Some tokens end in a year that milliseconds cannot count to. */
+    /** Converts to epoch milliseconds, clamping far-future times that would overflow. */
     private static long millis(Instant time) {
         return Math.min(Math.max(0, time.getEpochSecond()), Long.MAX_VALUE / 1000) * 1000;
     }

@@ -3,25 +3,28 @@ package io.raftkv.auth;
 import io.raftkv.api.access.StoredToken;
 import java.util.Optional;
 
-/** The tokens of the cluster, as far as this node has applied them. Asked for every request, so nothing here may wait. */
+/**
+ * Provides the tokens and revocations that this node has applied. It is called for every request, so no method may
+ * block.
+ */
 public interface TokenStore {
-    /** Has no token, and denies nobody. */
+    /** A store with no tokens and no revocations. */
     TokenStore NONE = sha256 -> Optional.empty();
 
-    /** The token that has a secret with this hash, expired or not. */
+    /** Returns the token that has a secret with this hash, even if it has expired. */
     Optional<StoredToken> find(String sha256);
 
-    /** JWTs of this {@code sub} that were issued up to then are revoked; {@link Long#MIN_VALUE} if none is. */
+    /** Returns the issue time up to which the subject's JWTs are revoked, or {@link Long#MIN_VALUE} if none are. */
     default long revokedBefore(String subject) {
         return Long.MIN_VALUE;
     }
 
-    /** False while the node starts: a token that it does not know may be in the log that it has yet to apply. */
+    /** Returns false during startup, when an unknown token may still be in unapplied log entries. */
     default boolean isCaughtUp() {
         return true;
     }
 
-    /** Grows with every change that this node applies. */
+    /** Returns a counter that increases with every change that this node applies. */
     default long changeCount() {
         return 0;
     }

@@ -1,4 +1,8 @@
 package io.raftkv.auth;
 
-/** @param issuedMillis 0 for a token that does not say it */
+/**
+ * The result of verifying a JWT.
+ *
+ * @param issuedMillis the issue time; 0 if the token has none
+ */
 record VerifiedJwt(Caller caller, long issuedMillis) {}

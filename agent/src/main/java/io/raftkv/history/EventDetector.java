@@ -14,9 +14,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** Finds events by looking at a node about once a second: what has begun or ended since the last look. One thread. */
+/** Detects events by comparing a node's condition with the previous check, about once a second. Not thread-safe. */
 final class EventDetector {
-    /** How long a member must be silent, or a disk have room again, before that is worth an event. */
+    /**
+     * Minimum time that a member must be unreachable, or disk space be sufficient again, before an event is recorded.
+     */
     static final Duration DEBOUNCE_PERIOD = Duration.ofSeconds(5);
 
     private static final Map<String, String> EVENT_BY_PROBLEM = Map.of(
@@ -29,17 +31,21 @@ final class EventDetector {
             HealthProblem.REPLACED, HistoryEvent.FENCED,
             HealthProblem.REMOVED, HistoryEvent.FENCED);
 
-    /** Events of problems that the node still has. */
+    /** Event codes already reported for problems that the node still has. */
     private final Set<String> reported = new HashSet<>();
-    /** While this node leads: when each member last answered, or else when it was first missed. */
+    /** Time of each member's last response, or of the first check that found none. Tracked only on the leader. */
     private final Map<String, Instant> lastContact = new HashMap<>();
 
     private final Set<String> unreachable = new HashSet<>();
     private boolean diskLow;
-    /** {@code null} unless there is room again, and that is not told yet. */
+    /** {@code null} unless disk space has recovered and the recovery is not yet reported. */
     private HistoryEvent pendingDiskRecovery;
 
-    /** @param earlier events of earlier processes, which may have left a shortage open */
+    /**
+     * Creates a detector.
+     *
+     * @param earlier events from previous processes, which may include an unresolved low-disk event
+     */
     EventDetector(List<HistoryEvent> earlier) {
         for (HistoryEvent event : earlier) {
             diskLow = event.code().equals(HistoryEvent.ROOM_LOW)
@@ -48,8 +54,10 @@ final class EventDetector {
     }
 
     /**
-     * @param disk asked only when it matters, because that looks at files
-     * @param followers the other members if this node leads, else none
+     * Returns the events since the previous check.
+     *
+     * @param disk called only when needed, because it accesses the file system
+     * @param followers the other members if this node is the leader, otherwise empty
      */
     List<HistoryEvent> detect(
             Instant now, List<HealthProblem> problems, Supplier<DiskStats> disk, List<PeerStats> followers) {

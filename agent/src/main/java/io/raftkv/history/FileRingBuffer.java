@@ -9,10 +9,10 @@ import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /**
- * Records of one size in a part of a file. A record's number decides its slot, so there is no head that could be wrong, and
- * a damaged record takes no other with it. One thread at a time.
+ * A ring buffer of fixed-size records in a region of a file. A record's number determines its slot, so there is no head
+ * pointer to corrupt and a damaged record does not affect others. Not thread-safe.
  *
- * @param file not a channel, which the interruption of one reader would close for all
+ * @param file the backing file; not a channel, because interrupting one reader would close a channel for all users
  */
 record FileRingBuffer(RandomAccessFile file, long start, int slots, int recordBytes) {
     private static final byte VERSION = 1;
@@ -25,7 +25,7 @@ record FileRingBuffer(RandomAccessFile file, long start, int slots, int recordBy
         return start + (long) slots * recordBytes;
     }
 
-    /** For {@link #put}. */
+    /** Allocates a content buffer for {@link #put}. */
     ByteBuffer emptyContent() {
         return ByteBuffer.allocate(recordBytes - HEADER_BYTES);
     }
@@ -42,7 +42,7 @@ record FileRingBuffer(RandomAccessFile file, long start, int slots, int recordBy
         return entry(read(Math.floorMod(number, slots), 1), 0).filter(entry -> entry.number() == number);
     }
 
-    /** @return how many records are damaged */
+    /** Passes each intact record to the reader and returns the number of damaged records. */
     int forEach(Consumer<RingBufferEntry> reader) throws IOException {
         byte[] unused = new byte[recordBytes];
         int damaged = 0;
@@ -59,7 +59,7 @@ record FileRingBuffer(RandomAccessFile file, long start, int slots, int recordBy
         return damaged;
     }
 
-    /** What lies beyond the end of the file is unused. */
+    /** Reads consecutive slots. Slots beyond the end of the file are returned as unused. */
     private byte[] read(int slot, int count) throws IOException {
         byte[] bytes = new byte[count * recordBytes];
         long position = start + (long) slot * recordBytes;

@@ -25,16 +25,19 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The file in which a node remembers itself: a ring of minutes, one of hours, and one of events. One thread at a time. */
+/**
+ * Stores a node's history in one file with three ring buffers: minute samples, hour samples and events. Not
+ * thread-safe.
+ */
 public final class HistoryFile implements Closeable {
     public static final String FILE_NAME = "history";
-    /** A detail of {@link HistoryEvent#STARTED}. */
+    /** Name of a detail of {@link HistoryEvent#STARTED}. */
     public static final String DATA_DIRECTORY = "data_dir";
 
     private static final int SAMPLE_BYTES = 128;
     private static final int EVENT_BYTES = 256;
     private static final int EVENTS_MAX = 4096;
-    /** With less free space, the file grows only as it is written: the log needs the space more. */
+    /** With less free space, the file is not preallocated, because the WAL takes priority. */
     private static final long PREALLOCATION_MIN_FREE_BYTES = 64L << 20;
 
     private static final char SEPARATOR = '\n';
@@ -53,7 +56,7 @@ public final class HistoryFile implements Closeable {
         this.events = new FileRingBuffer(file, hours.end(), EVENTS_MAX, EVENT_BYTES);
     }
 
-    /** Makes the file if there is none, at its full size, so that a disk that fills up later can still be told of. */
+    /** Opens or creates the file and preallocates it, so that a full disk can still be recorded later. */
     public static HistoryFile openForWriting(Path directory) throws IOException {
         HistoryFile historyFile = new HistoryFile(
                 new RandomAccessFile(directory.resolve(FILE_NAME).toFile(), "rw"));
@@ -75,11 +78,11 @@ public final class HistoryFile implements Closeable {
 
     public static HistoryFile openForReading(Path directory) throws IOException {
         Path path = directory.resolve(FILE_NAME);
-        Files.newInputStream(path).close(); // which, unlike the next line, tells a missing file from a forbidden one
+        Files.newInputStream(path).close(); // Unlike RandomAccessFile, distinguishes a missing file from denied access.
         return new HistoryFile(new RandomAccessFile(path.toFile(), "r"));
     }
 
-    /** Replaces what was known of that minute or hour. A figure beyond its field is kept as the highest that fits. */
+    /** Overwrites the sample for a minute or hour. A value that is too large for its field is clamped. */
     public void put(HistoryResolution historyResolution, HistorySample sample) throws IOException {
         ByteBuffer content = ring(historyResolution).emptyContent();
         for (HistoryMetric historyMetric : HistoryMetric.values()) {
@@ -98,7 +101,7 @@ public final class HistoryFile implements Closeable {
                 .map(entry -> sample(historyResolution, entry));
     }
 
-    /** The longest detail is cut if the event does not fit its record. */
+    /** Appends an event, truncating its longest detail if it does not fit in a record. */
     public void add(HistoryEvent event) throws IOException {
         if (lastEvent < 0) {
             LongSummaryStatistics numbers = new LongSummaryStatistics();
@@ -120,14 +123,14 @@ public final class HistoryFile implements Closeable {
         events.put(++lastEvent, content);
     }
 
-    /** In the order in which they were added, which is not always that of their times. */
+    /** Returns the events in insertion order, which may differ from timestamp order. */
     List<HistoryEvent> events() throws IOException {
         Map<Long, HistoryEvent> byNumber = new TreeMap<>();
         events.forEach(entry -> byNumber.put(entry.number(), event(entry)));
         return List.copyOf(byNumber.values());
     }
 
-    /** As it was at the node's last start. */
+    /** Returns the data directory recorded at the node's last start. */
     public Optional<Path> dataDirectory() throws IOException {
         return events().stream()
                 .map(event -> event.details().get(DATA_DIRECTORY))
@@ -137,9 +140,9 @@ public final class HistoryFile implements Closeable {
     }
 
     /**
-     * The samples whose minute or hour reaches into a stretch of time, and the events in it.
+     * Returns the samples that overlap a time range and the events within it.
      *
-     * @param until exclusive
+     * @param until the end of the range, exclusive
      */
     public HistoryResponse query(HistoryResolution historyResolution, Instant since, Instant until, Instant now)
             throws IOException {
@@ -175,7 +178,7 @@ public final class HistoryFile implements Closeable {
         file.close();
     }
 
-    /** Part of the format, like the order of the measures. */
+    /** Returns a measure's width in bytes. The widths and the order of the measures are part of the file format. */
     private static int fieldWidth(HistoryMetric historyMetric) {
         return switch (historyMetric) {
             case ROLE -> 1;
@@ -221,7 +224,10 @@ public final class HistoryFile implements Closeable {
         return (int) historyResolution.retention().dividedBy(historyResolution.length());
     }
 
-    /** A slot keeps an older sample if the agent did not run when its turn came again. */
+    /**
+     * Returns the number of the oldest retained sample. A slot holds an even older sample if the agent was down when
+     * the slot was due for reuse.
+     */
     private static long firstRetained(HistoryResolution historyResolution, Instant now) {
         return number(historyResolution, now) - slots(historyResolution) + 1;
     }

@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the {@link HistoryFile} of a running agent. Safe for any thread: a thread of its own does all the work, so a disk that
- * hangs or fails holds up nobody.
+ * Records a running agent's metrics and events in its {@link HistoryFile}. Thread-safe: a dedicated thread does all the
+ * work, so a hung or failing disk never blocks a caller.
  */
 public final class HistoryRecorder {
     private static final Logger log = LoggerFactory.getLogger(HistoryRecorder.class);
@@ -39,9 +39,9 @@ public final class HistoryRecorder {
             HistoryEvent.NOT_STARTED);
     private static final int TASKS_MAX = 256;
     private static final long POLL_INTERVAL_MILLIS = 1_000;
-    /** How long the end of the process waits for its last record. */
+    /** Maximum time that shutdown waits for the final record to be written. */
     private static final Duration FINAL_RECORD_TIMEOUT = Duration.ofMillis(700);
-    /** The same for a process that must not go on. */
+    /** Maximum time that a fatal exit waits for the final record to be written. */
     private static final Duration FAILURE_RECORD_TIMEOUT = Duration.ofMillis(200);
 
     private final Path dataDirectory;
@@ -49,7 +49,7 @@ public final class HistoryRecorder {
     private final BlockingQueue<Runnable> tasks = new ArrayBlockingQueue<>(TASKS_MAX);
     private volatile Thread thread;
 
-    // From here on, only for that thread.
+    // The remaining fields are confined to the recorder thread.
     private HistoryFile historyFile;
     private IOException openFailure;
     private MetricsSampler metricsSampler;
@@ -64,25 +64,31 @@ public final class HistoryRecorder {
     }
 
     /**
-     * @param cacheDirectory of the service. The past lies there if there is one, because a restore moves the data directory
-     *     away
+     * Creates a recorder.
+     *
+     * @param cacheDirectory the service's cache directory. If present, it holds the history file, because a restore
+     *     moves the data directory away
      */
     public HistoryRecorder(Path dataDirectory, Optional<Path> cacheDirectory) {
         this.dataDirectory = dataDirectory;
         this.cacheDirectory = cacheDirectory;
     }
 
-    /** @param details names and values in turn. It waits in memory until the agent has started */
+    /**
+     * Records an event. Events are queued in memory until the agent has started.
+     *
+     * @param details alternating names and values
+     */
     public void recordEvent(String code, Object... details) {
         HistoryEvent event = HistoryEvent.of(Instant.now(), code, details);
         later(() -> historyFile.add(event));
     }
 
     /**
-     * The agent serves. Before that, nothing is written into the data directory: a file in an empty one would make it look
-     * used.
+     * Starts recording once the agent is serving. Nothing is written earlier, because a file would make an empty data
+     * directory look used.
      *
-     * @param since when its node began to take part
+     * @param since the time at which the node began to participate in the cluster
      */
     public void recordStart(Instant since, MetricsSampler source, String version, long epoch) {
         Instant now = Instant.now();
@@ -106,7 +112,10 @@ public final class HistoryRecorder {
         });
     }
 
-    /** The agent cannot start. Its data directory stays as it is, so only a service remembers that. */
+    /**
+     * Records that the agent failed to start. The data directory must stay unchanged, so this is recorded only for a
+     * service with a cache directory.
+     */
     public void recordStartFailure(AgentExitCode exitCode, String reason) {
         if (cacheDirectory.isPresent()) {
             HistoryEvent event = HistoryEvent.of(
@@ -125,12 +134,12 @@ public final class HistoryRecorder {
         }
     }
 
-    /** The agent was told to stop, and has answered its last request. */
+    /** Records a requested shutdown, after the agent has served its last request. */
     public void recordStop(String reason) {
         end(HistoryEvent.of(Instant.now(), HistoryEvent.STOPPED, "reason", reason), FINAL_RECORD_TIMEOUT);
     }
 
-    /** The agent ends by itself, now. */
+    /** Records that the agent is about to exit because of a failure. */
     public void recordFailure(AgentExitCode exitCode, String reason) {
         if (thread == null) {
             recordStartFailure(exitCode, reason);
@@ -143,14 +152,15 @@ public final class HistoryRecorder {
     }
 
     /**
-     * As {@link HistoryFile#query}, up to this moment.
+     * Brings the history up to date and queries it with {@link HistoryFile#query}.
      *
-     * @return fails with an {@link IOException} if there is no history; empty if too much is waiting
+     * @return a future that fails with an {@link IOException} if there is no history, or empty if too many tasks are
+     *     queued
      */
     public Optional<CompletableFuture<HistoryResponse>> query(
             HistoryResolution historyResolution, Instant since, Instant until) {
         CompletableFuture<HistoryResponse> response = new CompletableFuture<>();
-        // Half of the queue stays free for events.
+        // Reserve half of the queue for events.
         boolean accepted = tasks.size() < TASKS_MAX / 2
                 && tasks.offer(() -> {
                     try {
@@ -206,7 +216,7 @@ public final class HistoryRecorder {
         attempt(first);
         try {
             while (!ended) {
-                // To the turn of the second, which is also that of the minute.
+                // Wake on each second boundary, and therefore on each minute boundary.
                 Runnable task = tasks.poll(
                         POLL_INTERVAL_MILLIS - System.currentTimeMillis() % POLL_INTERVAL_MILLIS,
                         TimeUnit.MILLISECONDS);
@@ -239,7 +249,10 @@ public final class HistoryRecorder {
         }
     }
 
-    /** @return the events so far. If the last process has left no word of its end, that is added now */
+    /**
+     * Opens the history file and returns the existing events. Adds an event for the previous process if it exited
+     * without recording one.
+     */
     private List<HistoryEvent> open() throws IOException {
         try {
             historyFile = HistoryFile.openForWriting(directory());
@@ -279,7 +292,7 @@ public final class HistoryRecorder {
         return cacheDirectory.orElse(dataDirectory);
     }
 
-    /** Another one after each start of the machine. */
+    /** Returns a prefix of the kernel's boot ID, which changes with each reboot. */
     private static String bootId() {
         try {
             return Files.readAllLines(BOOT_ID).get(0).substring(0, 8);

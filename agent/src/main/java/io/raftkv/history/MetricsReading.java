@@ -11,10 +11,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Everything at one moment.
+ * A node's metric values at one instant.
  *
- * @param figures counts since the agent started, and states
- * @param times what was observed since the agent started
+ * @param figures counters since the agent started, and gauges
+ * @param times latency histograms since the agent started
  */
 record MetricsReading(
         long nanos,
@@ -22,16 +22,16 @@ record MetricsReading(
         Map<HistoryMetric, Long> figures,
         Map<HistoryMetric, HistogramCounts> times,
         List<PeerStats> peers) {
-    /** Before the agent has counted anything. */
+    /** Returns the empty reading for the agent's start. */
     static MetricsReading atStart(long nanos) {
         return new MetricsReading(nanos, MetricsSampler.processCpuNanos(), Map.of(), Map.of(), List.of());
     }
 
-    /** What happened between an earlier reading and this one. */
+    /** Returns a sample for the interval between an earlier reading and this reading. */
     HistorySample since(MetricsReading earlier, Instant time) {
         long elapsedNanos = Math.max(1, nanos - earlier.nanos);
         return HistorySample.of(time, historyMetric -> switch (historyMetric) {
-            // More than a minute has passed if the process stood still.
+            // The interval exceeds a minute if the process was paused.
             case SECONDS ->
                 Math.min(
                         Math.round(elapsedNanos / 1e9),
@@ -50,7 +50,7 @@ record MetricsReading(
         });
     }
 
-    /** The mean of a member's heartbeats, which wait for no disk. */
+    /** Returns the highest mean heartbeat round-trip time of any member. Heartbeats do not wait for the disk. */
     private long slowestRoundTrip(MetricsReading earlier) {
         long slowest = 0;
         for (PeerStats peer : peers) {

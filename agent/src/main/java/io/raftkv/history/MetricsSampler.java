@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Takes a node's figures from what it counts anyway, so that requests pay next to nothing for the history. */
+/** Samples a node's existing metrics for the node history, so that recording adds almost no cost to requests. */
 public record MetricsSampler(NodeService node, ClusterService cluster, Metrics metrics) {
     static final double P99 = 0.99;
     private static final String LEADER = "Leader";

@@ -2,5 +2,9 @@ package io.raftkv.history;
 
 import java.nio.ByteBuffer;
 
-/** @param number unsigned, 32 bits */
+/**
+ * A record in a {@link FileRingBuffer}.
+ *
+ * @param number an unsigned 32-bit record number
+ */
 record RingBufferEntry(long number, ByteBuffer content) {}

@@ -7,10 +7,13 @@ import java.time.Instant;
 import java.util.EnumMap;
 import java.util.Map;
 
-/** Keeps the samples of the present minute and hour. An agent that starts again within them adds to what they hold. */
+/**
+ * Maintains the samples for the current minute and hour. An agent that restarts within either period adds to the
+ * existing sample.
+ */
 final class SampleRollup {
     private final HistoryFile historyFile;
-    /** What the minute and the hour held at {@link #startReading}. */
+    /** The stored minute and hour samples as of {@link #startReading}. */
     private final Map<HistoryResolution, HistorySample> baseSamples = new EnumMap<>(HistoryResolution.class);
 
     private Instant minute;
@@ -21,12 +24,15 @@ final class SampleRollup {
         startMinute(now, reading);
     }
 
-    /** Also if the clock was set back. */
+    /** Returns whether the clock has left the current minute, including by being set back. */
     boolean isMinuteOver(Instant now) {
         return !HistoryResolution.MINUTE.startOf(now).equals(minute);
     }
 
-    /** May be called at any time, and as often as one likes: each call replaces what the last one wrote of its minute. */
+    /**
+     * Writes the current samples. May be called at any time, because each call overwrites the previous write for the
+     * same minute.
+     */
     void write(Instant now, MetricsReading reading) throws IOException {
         try {
             for (HistoryResolution historyResolution : HistoryResolution.values()) {

@@ -15,9 +15,14 @@ import java.util.Arrays;
 import java.util.function.BooleanSupplier;
 import org.eclipse.jetty.http.HttpHeader;
 
-/** Who sends a request, and whether its route is for them. Which keys are theirs is for {@link AuthorizingKvService} to say. */
+/**
+ * Authenticates a request and authorizes it for its route. {@link AuthorizingKvService} handles per-key authorization.
+ */
 public final class AccessControl {
-    /** Of one address. Beyond them it may not try further JWTs, which are slow to check; nobody is locked out by that. */
+    /**
+     * The authentication failures allowed per address. Beyond this rate, only uncached JWTs are rejected, because they
+     * are slow to verify; clients with other valid credentials are not locked out.
+     */
     public static final int FAILURES_PER_SECOND = 100;
 
     private static final int IPV6_PREFIX_BYTES = 8;
@@ -38,7 +43,12 @@ public final class AccessControl {
         this.failureLimiter = failureLimiter;
     }
 
-    /** @throws ApiException if a foreign web page sent it, or this is not the time to check its credentials */
+    /**
+     * Checks access to a route.
+     *
+     * @throws ApiException if the request comes from a cross-origin web page, or its credentials cannot be checked at
+     *     the moment
+     */
     void check(Exchange exchange, Route route) throws AuthException {
         if (route.role() == Role.PUBLIC || !authenticator.enabled()) {
             originCheck.check(exchange.method(), exchange.request().getHeaders());
@@ -73,8 +83,8 @@ public final class AccessControl {
     }
 
     /**
-     * Whether credentials still give what they gave. A node that is behind catches up before it answers a read, and may
-     * learn on the way that the token was revoked; a watch outlasts many such changes.
+     * Rechecks that credentials still have the same grants. A lagging node may apply a revocation while catching up for
+     * a read, and a watch can outlive many token changes.
      */
     private final class AuthRecheck implements BooleanSupplier {
         private final String authorization;
@@ -126,7 +136,7 @@ public final class AccessControl {
         }
     }
 
-    /** Wrong credentials count as none: an open node served them too. */
+    /** Treats invalid credentials as absent, because an unsecured node would also have served the request. */
     private Caller authenticateLeniently(String authorization) {
         try {
             Caller caller = authenticator.authenticate(authorization);
@@ -136,7 +146,9 @@ public final class AccessControl {
         }
     }
 
-    /** Whoever has one IPv6 address has a whole /64. */
+    /**
+     * Returns the rate-limiting key. IPv6 addresses are grouped by /64, because one client controls the entire prefix.
+     */
     private static InetSocketAddress network(Exchange exchange) {
         InetSocketAddress client =
                 (InetSocketAddress) exchange.request().getConnectionMetaData().getRemoteSocketAddress();

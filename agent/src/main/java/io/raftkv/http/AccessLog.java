@@ -7,13 +7,13 @@ import java.time.Instant;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** {@code log.access}: one JSON object per request, without keys, values or secrets. */
+/** Writes the access log ({@code log.access}): one JSON object per request, without keys, values or secrets. */
 final class AccessLog {
     static final Logger LOG = LoggerFactory.getLogger("io.raftkv.access");
 
     private AccessLog() {}
 
-    /** Its switch is {@code log.access} alone: {@code log.level: warn} does not silence it. */
+    /** Enables the access log regardless of {@code log.level}; only {@code log.access} controls it. */
     static void enable() {
         ((ch.qos.logback.classic.Logger) LOG).setLevel(Level.INFO);
     }

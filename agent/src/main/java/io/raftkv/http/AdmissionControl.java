@@ -8,9 +8,9 @@ import io.raftkv.auth.CallerKind;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.server.Request;
 
-/** Rejects requests early, before any work was done for them. */
+/** Enforces the rate and concurrency limits, rejecting requests before any work is done for them. */
 public final class AdmissionControl {
-    /** Enough for four followers that each forward on all their connections. */
+    /** Enough for four followers, each forwarding on all of its connections. */
     public static final int RESERVED_FOR_MEMBERS = 1024;
 
     public static final int RESERVED_FOR_OPERATIONS = 256;
@@ -20,7 +20,7 @@ public final class AdmissionControl {
     private final ClientRateLimiter rateLimiter;
     private final ForwardingMark mark;
 
-    /** @param mark by which a request is recognized that another member has already admitted */
+    /** @param mark identifies requests that another member has already admitted */
     public AdmissionControl(
             InFlightRequests inFlight,
             ConnectionLimit connections,
@@ -39,8 +39,7 @@ public final class AdmissionControl {
             inFlight.park(exchange);
             exchange.connection().disableHeaderCache();
         }
-        // The node that the client called has already counted this request. Here, all clients of that node would count
-        // as one.
+        // The forwarding node has already counted this request. Here, all of its clients would share one rate limit.
         if (mark.isVerifiedIn(request.getHeaders())) {
             return;
         }
@@ -52,8 +51,9 @@ public final class AdmissionControl {
     }
 
     /**
-     * Limits the requests in progress; idle connections never cause a refusal. Call it after authentication, because members
-     * and administrators may exceed the limit, and routes for operating the cluster may exceed it further.
+     * Limits the number of in-flight requests; idle connections never cause a rejection. Must be called after
+     * authentication, because members and administrators may exceed the limit, and operational routes may exceed it
+     * further.
      *
      * @throws ApiException OVERLOADED
      */

@@ -28,17 +28,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records who asked this agent to change something, and who was refused. The line is written before the answer is sent.
+ * Records administrative requests and rejected credentials. Each line is written before the response is sent.
  *
- * <p>If a line cannot be written, the request still continues. Usually the disk is full then, and the operator is about
- * to fix exactly that. The line goes to the log instead, and metric and health report the problem until a line can be
- * written again.
+ * <p>If a line cannot be written, the request still proceeds, because the usual cause is a full disk that the operator
+ * is trying to fix. The line goes to the agent's log instead, and a metric and the health check report the problem
+ * until a write succeeds.
  */
 public final class AgentAuditLog {
     private static final Logger LOG = LoggerFactory.getLogger(AgentAuditLog.class);
-    /** The operation that a request belongs to, with the id that the operator sees. */
+    /** The header with the operator-visible ID of the operation that a request belongs to. */
     static final String OPERATION = "X-Raftkv-Operation";
-    /** Who sends a request, according to the sender. */
+    /** The header with the sender's self-reported identity. */
     static final String OPERATOR = "X-Raftkv-Operator";
 
     private static final int BUDGETS_MAX = 1000;
@@ -48,7 +48,7 @@ public final class AgentAuditLog {
     private final String nodeId;
     private final ForwardingMark mark;
     private final LongSupplier nanoTime;
-    /** By error code and address, so that one noisy client does not push out the only error of another. */
+    /** Keyed by error code and address, so that a noisy client cannot suppress another client's only error. */
     private final Map<String, RejectionBudget> budgets = new ConcurrentHashMap<>();
 
     private final LongAdder written;
@@ -57,7 +57,7 @@ public final class AgentAuditLog {
     private volatile String remedy;
     private volatile boolean needsFsync;
 
-    /** @param mark by which members prove who they are */
+    /** @param mark authenticates forwarding members */
     public AgentAuditLog(
             AuditConfig config, String nodeId, ForwardingMark mark, Metrics metrics, LongSupplier nanoTime) {
         this.files = new AuditFiles(config.dir(), config.maxSizeBytes(), config.keep());
@@ -88,7 +88,10 @@ public final class AgentAuditLog {
         return suppressed < 0 ? Optional.empty() : Optional.of(write(entry(exchange, status, code, suppressed)));
     }
 
-    /** With too many addresses at a time, the further ones share one budget for each code. */
+    /**
+     * Returns the budget for a code and address. When too many addresses are tracked, additional ones share one budget
+     * per code.
+     */
     private RejectionBudget budget(String code, String address) {
         String key = code + " " + address;
         return budgets.computeIfAbsent(
@@ -162,7 +165,7 @@ public final class AgentAuditLog {
         }
     }
 
-    /** Called every second, so a power cut loses at most the lines of one second. */
+    /** Fsyncs the log. Runs every second, so a power failure loses at most one second of lines. */
     private void fsync() {
         budgets.values().removeIf(RejectionBudget::isIdle);
         if (!needsFsync) {
@@ -189,7 +192,7 @@ public final class AgentAuditLog {
         remedy = ServiceSandbox.remedy(files.directory(), e).orElse(null);
     }
 
-    /** The problem that health reports, if there is one. */
+    /** Returns the problem for the health check to report, if any. */
     public Optional<HealthProblem> problem() {
         if (thread.isStalled()) {
             return Optional.of(new HealthProblem(
@@ -200,8 +203,8 @@ public final class AgentAuditLog {
     }
 
     /**
-     * What a request is about, as far as the audit trail may show it: known fields of its body, never one that could be
-     * secret.
+     * Extracts a request's target for the audit log. Only allowlisted body fields are included, none of which can hold
+     * a secret.
      */
     static final class AuditTarget {
         private static final int BODY_BYTES_MAX = 64 << 10;
@@ -223,7 +226,10 @@ public final class AgentAuditLog {
 
         private AuditTarget() {}
 
-        /** @return {@code null} when nothing is named, and for requests about keys unless they raised the formats */
+        /**
+         * @return {@code null} if the request names no target, and for key requests unless they raised the format
+         *     versions
+         */
         static Map<String, String> of(Exchange exchange) {
             if (exchange.route().isData()) {
                 return exchange.trace().hasUpgradedFormats() ? Map.of("first_use", "ttl or sessions") : null;
@@ -252,24 +258,23 @@ public final class AgentAuditLog {
             return fields.isEmpty() ? null : fields;
         }
 
-        /** Callers choose these texts, so they are shortened: they must not fill the audit trail. */
+        /** Truncates client-supplied text so that it cannot fill the audit log. */
         static String truncate(String text) {
             return text == null || text.length() <= TEXT_MAX ? text : text.substring(0, TEXT_MAX) + "...";
         }
     }
 
-    /** Which requests an audit trail has a line for. */
+    /** Determines which requests are recorded in the audit log. */
     static final class AuditedRoutes {
         private static final String LEASE = "/admin/lease";
 
         private AuditedRoutes() {}
 
         /**
-         * Every change that only an administrator may make, every export of all data, and every refusal of
-         * credentials. Not the messages that members exchange every few seconds, and not the
-         * successful renewal of a lease.
+         * Returns true for admin-only changes, full data exports and rejected credentials. Periodic messages between
+         * members and successful lease renewals are excluded.
          *
-         * @param route {@code null} when none fits
+         * @param route {@code null} if no route matches
          */
         static boolean isAudited(Route route, int status) {
             if (route == null) {
@@ -298,7 +303,10 @@ public final class AgentAuditLog {
         }
     }
 
-    /** Lets so many refusals into a trail that nobody can push everything else out of it by asking again and again. */
+    /**
+     * Rate-limits the audit lines for rejected requests, so that repeated attempts cannot push other entries out of the
+     * log.
+     */
     static final class RejectionBudget {
         static final int BURST = 20;
         private static final long NANOS_PER_LINE = TimeUnit.SECONDS.toNanos(1);
@@ -316,7 +324,10 @@ public final class AgentAuditLog {
             return suppressed == 0 && nanoTime.getAsLong() - fullAtNanos >= 0;
         }
 
-        /** @return -1 when this one is not written down, else how many were not since the last that was */
+        /**
+         * @return -1 if this line must be suppressed, otherwise the number of lines suppressed since the last one
+         *     written
+         */
         synchronized int tryAcquire() {
             long now = nanoTime.getAsLong();
             long debtNanos = Math.max(0, fullAtNanos - now);

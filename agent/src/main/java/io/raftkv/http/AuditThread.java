@@ -10,7 +10,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** Runs the audit trail's disk I/O, so that a stalled disk blocks neither a selector thread nor the request timer. */
+/** Runs the audit log's disk I/O, so that a stalled disk blocks neither a selector thread nor the request timer. */
 final class AuditThread implements AutoCloseable {
     private static final int QUEUED_MAX = 4096;
     private static final Duration WAIT_MAX = Duration.ofSeconds(1);
@@ -22,13 +22,16 @@ final class AuditThread implements AutoCloseable {
             1, DaemonThreads.factory("http-audit"), new ThreadPoolExecutor.DiscardPolicy());
     private volatile OptionalLong busySinceNanos = OptionalLong.empty();
 
-    /** @param fsync runs every second, and at the end */
+    /** @param fsync runs every second and on close */
     AuditThread(Runnable fsync) {
         this.fsync = fsync;
         thread.scheduleWithFixedDelay(() -> run(fsync), 1, 1, TimeUnit.SECONDS);
     }
 
-    /** Queues a write. The result completes when it is done, or after a second, or at once during a stall. */
+    /**
+     * Queues a write. The future completes when the write finishes or after one second, or immediately if the disk is
+     * stalled.
+     */
     CompletableFuture<Void> submit(Runnable write, Runnable ifQueueIsFull) {
         if (!queueSlots.tryAcquire()) {
             ifQueueIsFull.run();

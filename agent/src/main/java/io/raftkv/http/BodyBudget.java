@@ -3,8 +3,8 @@ package io.raftkv.http;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limits the memory of all bodies of one direction together, so that many large ones at once cannot exhaust the
- * heap.
+ * Limits the total memory of all request bodies or all response bodies, so that many concurrent large bodies cannot
+ * exhaust the heap.
  */
 public final class BodyBudget {
     private final long bytesMax;
@@ -14,7 +14,7 @@ public final class BodyBudget {
         this.bytesMax = bytesMax;
     }
 
-    /** Takes {@code bytes} from the budget, or returns false and takes nothing. */
+    /** Reserves {@code bytes}, or returns false and reserves nothing. */
     boolean tryAcquire(long bytes) {
         if (used.addAndGet(bytes) <= bytesMax) {
             return true;

@@ -11,11 +11,14 @@ import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.util.thread.Invocable;
 
 /**
- * Reads a body of limited size without ever waiting. Uses memory only for what has arrived, not for what was announced,
- * and takes it from the {@code BodyBudget}. A body that ends early fails.
+ * Reads a size-limited request body without blocking. Memory is reserved from the {@code BodyBudget} as data arrives,
+ * not for the declared length. A truncated body is a failure.
  */
 final class BodyReader implements Runnable, Invocable {
-    /** This much of each body is outside the budget, so that large uploads cannot block members and administrators. */
+    /**
+     * The bytes of each body that are exempt from the budget, so that large uploads cannot block members and
+     * administrators.
+     */
     private static final int UNCOUNTED_BYTES = 1024;
 
     private static final byte[] EMPTY = new byte[0];
@@ -46,7 +49,7 @@ final class BodyReader implements Runnable, Invocable {
         this.contentLength = request.getLength();
     }
 
-    /** Refuses a body at once if its announced size is too large. */
+    /** Starts reading, or rejects the body immediately if its declared length is too large. */
     void start() {
         if (contentLength > limit.bytes()) {
             throw tooLarge();
@@ -54,7 +57,7 @@ final class BodyReader implements Runnable, Invocable {
         run();
     }
 
-    /** Bytes taken from the budget so far. The owner of the exchange returns them at the end. */
+    /** Returns the bytes reserved from the budget so far. The exchange's owner releases them on completion. */
     long reservedBytes() {
         return reservedBytes;
     }

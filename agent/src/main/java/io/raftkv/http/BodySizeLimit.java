@@ -1,4 +1,8 @@
 package io.raftkv.http;
 
-/** @param reason completes "the most that" */
+/**
+ * The maximum size of a request body.
+ *
+ * @param reason the text that follows "the most that" in the error message
+ */
 record BodySizeLimit(long bytes, String reason) {}

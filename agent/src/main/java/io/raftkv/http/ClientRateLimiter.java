@@ -8,11 +8,14 @@ import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
-/** {@code limits.rate_limit}: a token bucket per client address, one second deep. */
+/**
+ * Enforces {@code limits.rate_limit} with one token bucket per client address. A bucket holds one second's worth of
+ * requests.
+ */
 public final class ClientRateLimiter {
     /**
-     * Number of addresses remembered. The least used are forgotten: a flood of addresses escapes the limit, but
-     * cannot fill our memory.
+     * The maximum number of tracked addresses. The least used are evicted, so a flood of addresses evades the limit but
+     * cannot exhaust memory.
      */
     private static final int ADDRESSES_MAX = 10_000;
 
@@ -44,7 +47,7 @@ public final class ClientRateLimiter {
                 .tryAcquire(now, perSecond);
     }
 
-    /** Whether {@link #admit} would say no. Remembers no address, and takes nothing. */
+    /** Returns whether {@link #admit} would reject the client, without tracking the address or consuming a token. */
     boolean isExhausted(InetSocketAddress client) {
         Bucket bucket = buckets.getIfPresent(client.getAddress());
         return bucket != null && bucket.isEmpty(nanoClock.getAsLong(), perSecond);

@@ -13,15 +13,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A client's socket that asks the kernel only what is not known already. Jetty tries to read twice after each answer,
- * and takes the socket off the selector's list for the time of every request. With small requests, these were most of
- * the system calls.
+ * A client socket that avoids redundant system calls. By default, Jetty attempts two reads after each response and
+ * removes the socket from the selector during every request. For small requests, these make up most of the system
+ * calls.
  *
- * <p>The selector reports a readable socket again and again until it is read. So nothing is lost when a read is left
- * out, or when data comes before anybody waits for it.
+ * <p>The selector is level-triggered, so nothing is lost if a read is skipped or data arrives before a reader is
+ * waiting.
  *
- * <p>The selector's thread does all the work of its sockets: it reads requests, and {@link #execute} lets it write
- * answers.
+ * <p>The selector thread does all the work for its sockets: it reads requests and, through {@link #execute}, writes
+ * responses.
  */
 public final class ClientSocket extends SocketChannelEndPoint {
     private static final Logger LOG = LoggerFactory.getLogger(ClientSocket.class);
@@ -43,12 +43,15 @@ public final class ClientSocket extends SocketChannelEndPoint {
     private volatile boolean drained;
     private volatile boolean member;
 
-    // All three under the lock of this object.
+    // The next three fields are guarded by this.
     private boolean readInterestSet;
     private boolean readerWaiting;
     private Runnable onInput;
 
-    /** The thread that runs a task of this socket. Needs no lock: no other thread can find itself here. */
+    /**
+     * The thread that is running a task for this socket. No lock is needed, because no other thread can see itself
+     * here.
+     */
     private Thread taskThread;
 
     public ClientSocket(SocketChannel channel, ManagedSelector selector, SelectionKey key, Scheduler scheduler) {
@@ -57,7 +60,7 @@ public final class ClientSocket extends SocketChannelEndPoint {
         this.key = key;
     }
 
-    /** The socket below an end point, which may be one of TLS. */
+    /** Returns the socket underlying an endpoint, unwrapping TLS if necessary. */
     static ClientSocket of(EndPoint endPoint) {
         EndPoint socket = endPoint;
         while (socket instanceof EndPoint.Wrapper wrapper) {
@@ -67,20 +70,20 @@ public final class ClientSocket extends SocketChannelEndPoint {
     }
 
     /**
-     * Runs what never waits on the selector's thread. A group commit answers dozens of requests at once: one thread,
-     * woken once, then writes all these answers and reads the next requests. Waking more threads would cost more than
+     * Runs a non-blocking task on the selector thread. A group commit completes dozens of requests at once, and a
+     * single wakeup then writes all the responses and reads the next requests. Waking more threads would cost more than
      * the requests themselves.
      */
     public void execute(Runnable task) {
         if (selector.isRunning()) {
             selector.submit(unused -> run(task));
         } else {
-            // No other thread will run it, and a late answer is better than none.
+            // No other thread will run the task, so run it here to avoid losing the response.
             run(task);
         }
     }
 
-    /** At once if the caller is such a task of this socket. */
+    /** Runs the task inline if called from one of this socket's tasks, otherwise through {@link #execute}. */
     void executeSoon(Runnable task) {
         if (taskThread == Thread.currentThread()) {
             task.run();
@@ -103,10 +106,10 @@ public final class ClientSocket extends SocketChannelEndPoint {
     }
 
     /**
-     * Tells once that the client has sent more or has closed its end, while nobody reads. Jetty would notice that a client
-     * has left only when a write to it fails. Nothing is read for this.
+     * Registers a one-shot listener for when the client sends data or closes its end while no read is pending. Jetty
+     * alone would detect a disconnect only when a write fails. No data is consumed.
      *
-     * @param listener must not wait; {@code null} for nobody
+     * @param listener a non-blocking listener, or {@code null} to clear it
      */
     synchronized void onInput(Runnable listener) {
         onInput = listener;
@@ -115,7 +118,7 @@ public final class ClientSocket extends SocketChannelEndPoint {
         }
     }
 
-    /** On the selector's thread. If a task fails, the next ones still run. */
+    /** Runs a task on the selector thread. A failure does not prevent later tasks from running. */
     public void run(Runnable task) {
         taskThread = Thread.currentThread();
         try {
@@ -123,7 +126,8 @@ public final class ClientSocket extends SocketChannelEndPoint {
         } catch (RuntimeException e) {
             LOG.error("http connection task failed", e);
         } catch (Error error) {
-            // This is not the problem of one connection: the process decides, as for every other thread.
+            // An Error affects more than this connection, so pass it to the process-wide handler as on any other
+            // thread.
             Thread thread = Thread.currentThread();
             thread.getUncaughtExceptionHandler().uncaughtException(thread, error);
         } finally {
@@ -131,7 +135,10 @@ public final class ClientSocket extends SocketChannelEndPoint {
         }
     }
 
-    /** A read that leaves room in the buffer has emptied the socket. The next one waits for the selector. */
+    /**
+     * Reads from the socket. A read that does not fill the buffer has drained the socket, so the next read waits for
+     * the selector.
+     */
     @Override
     public int fill(ByteBuffer buffer) throws IOException {
         if (drained && !isInputShutdown()) {
@@ -155,7 +162,7 @@ public final class ClientSocket extends SocketChannelEndPoint {
         }
     }
 
-    /** The selector goes on watching a socket whose data is awaited. */
+    /** Keeps the read interest registered if a reader is waiting for the data. */
     @Override
     public synchronized Runnable onSelected() {
         int ready = key.readyOps();

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Enforces {@code limits.max_connections} by closing idle connections, starting with the address that has the most. New
- * connections are accepted meanwhile, so a client that leaks connections cannot lock anybody out.
+ * connections are still accepted, so a client that leaks connections cannot lock out other clients.
  */
 public final class ConnectionLimit implements Connection.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimit.class);
@@ -64,7 +64,10 @@ public final class ConnectionLimit implements Connection.Listener {
         return sockets.size() - inFlight.parked();
     }
 
-    /** Members' connections stay open: a forwarded write on a closing connection would have an unknown outcome. */
+    /**
+     * Closes excess idle connections. Members' connections stay open, because a write forwarded on a closing connection
+     * would have an unknown outcome.
+     */
     public void closeIdle() {
         int excess = Math.max(count() - max, socketsAboveReserve());
         if (excess <= 0) {

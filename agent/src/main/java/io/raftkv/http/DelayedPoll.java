@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks for a change that nobody reports, but only while somebody waits for it: an idle node has no reason to wake up
- * many times a second.
+ * Polls for a change that has no notification. Polling runs only while there are waiters, so that an idle node does not
+ * wake up many times per second.
  */
 public final class DelayedPoll {
     private static final Logger LOG = LoggerFactory.getLogger(DelayedPoll.class);
@@ -19,20 +19,20 @@ public final class DelayedPoll {
     private final Runnable poll;
     private final AtomicBoolean scheduled = new AtomicBoolean();
 
-    /** @param poll calls {@link #schedule} if somebody still waits afterwards */
+    /** @param poll must call {@link #schedule} if waiters remain */
     public DelayedPoll(ScheduledExecutorService timer, Runnable poll) {
         this.timer = timer;
         this.poll = poll;
     }
 
-    /** Polls once in a moment, for all who ask until then. */
+    /** Schedules one poll after a short delay. Calls made before it runs are coalesced. */
     public void schedule() {
         if (scheduled.compareAndSet(false, true)) {
             timer.schedule(this::run, DELAY_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
-    /** Polls at once, for one who knows that something has changed. */
+    /** Polls immediately, for callers that know that something has changed. */
     void pollNow() {
         try {
             timer.execute(this::poll);
@@ -42,7 +42,7 @@ public final class DelayedPoll {
     }
 
     private void run() {
-        // First, so that nobody who comes during the poll is forgotten.
+        // Clear the flag first, so that a request made during the poll is not lost.
         scheduled.set(false);
         poll();
     }

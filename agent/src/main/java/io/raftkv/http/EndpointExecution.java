@@ -1,11 +1,11 @@
 package io.raftkv.http;
 
-/** How an endpoint is run. */
+/** The execution mode of an endpoint. */
 public enum EndpointExecution {
-    /** On the thread that read the request: it only starts something. */
+    /** Runs on the thread that read the request. The endpoint must only start asynchronous work. */
     IN_PLACE,
-    /** On a thread of the pool: it may compute for a millisecond or look at the disk. */
+    /** Runs on a pool thread. The endpoint may compute for about a millisecond or access the disk. */
     IN_POOL,
-    /** In place, at any load: how an operator finds out about the load. */
+    /** Runs in place and is exempt from load shedding, so that operators can diagnose an overload. */
     PROBE
 }

@@ -9,8 +9,8 @@ import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.PreEncodedHttpField;
 
 /**
- * {@link ApiError} as JSON, and the header that goes with it. Does not use a mapper, because errors come in large
- * numbers.
+ * Serializes an {@link ApiError} as JSON and selects the accompanying header. It avoids the object mapper because
+ * errors can occur at high rates.
  */
 final class ErrorBody {
     private static final HttpField RETRY_SOON = new PreEncodedHttpField(HttpHeader.RETRY_AFTER, "1");
@@ -23,7 +23,7 @@ final class ErrorBody {
         return of(error, null);
     }
 
-    /** @param current JSON, {@code null} for no such field */
+    /** @param current the field's JSON value, or {@code null} to omit it */
     static byte[] of(ApiError error, String current) {
         StringBuilder text = new StringBuilder(192);
         JsonStringEncoder encoder = JsonStringEncoder.getInstance();
@@ -43,7 +43,11 @@ final class ErrorBody {
         return text.append("}\n").toString().getBytes(StandardCharsets.UTF_8);
     }
 
-    /** What a client should know beyond the body. @param revision of the key, with CONDITION_FAILED only */
+    /**
+     * Returns the header that accompanies an error, or {@code null} if there is none.
+     *
+     * @param revision the key's revision, for CONDITION_FAILED only
+     */
     static HttpField headerFor(ErrorCode code, Long revision) {
         return switch (code) {
             case UNAUTHENTICATED -> BEARER;

@@ -28,16 +28,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One request and its one answer. Only the first answer is sent; a result that arrives after the time limit is dropped.
- * The thread that dispatches the request sets the fields before the endpoint runs.
+ * An HTTP request and its response. Only the first response is sent; a result that arrives after the timeout is
+ * dropped. The dispatching thread sets the fields before the endpoint runs.
  */
 public final class Exchange implements Callback {
     public static final HttpField JSON = new PreEncodedHttpField(HttpHeader.CONTENT_TYPE, "application/json");
     public static final HttpField BINARY = new PreEncodedHttpField(HttpHeader.CONTENT_TYPE, "application/octet-stream");
-    /** A proxy that answers from its memory would serve a stale value as a linearizable one. */
+    /** Prevents a caching proxy from serving a stale value for a linearizable read. */
     private static final HttpField NO_CACHE = new PreEncodedHttpField(HttpHeader.CACHE_CONTROL, "no-cache, no-store");
 
-    /** No web page can load a value as a script or a style sheet. */
+    /** Prevents web pages from loading a value as a script or style sheet. */
     private static final HttpField NO_SNIFF = new PreEncodedHttpField("X-Content-Type-Options", "nosniff");
 
     public static final String REQUEST_ID = "X-Request-ID";
@@ -68,7 +68,7 @@ public final class Exchange implements Callback {
     private volatile boolean parked;
     private volatile WaitingWrite waiting;
     private volatile long attemptNanos = startNanos;
-    /** What the connection had before a wait or a large answer; 0 if nothing was changed. */
+    /** The connection's idle timeout before a wait or large response changed it, or 0 if unchanged. */
     private long savedIdleTimeoutMillis;
 
     Exchange(ServerContext context, Request request, Response response, Callback callback, String requestId) {
@@ -107,7 +107,7 @@ public final class Exchange implements Callback {
         return trace;
     }
 
-    /** {@code null} until it was parsed. */
+    /** Returns the request target, or {@code null} before it is parsed. */
     public RawRequestTarget target() {
         return target;
     }
@@ -116,7 +116,7 @@ public final class Exchange implements Callback {
         target = parsed;
     }
 
-    /** {@code null} when no route fits. */
+    /** Returns the matched route, or {@code null} if none matches. */
     Route route() {
         return route;
     }
@@ -133,7 +133,10 @@ public final class Exchange implements Callback {
         caller = authenticated;
     }
 
-    /** Whether the sender has the cluster token, or there is none; known only on routes that members use. */
+    /**
+     * Returns whether the sender presented the cluster token or none is configured. Set only on routes that members
+     * use.
+     */
     public boolean isFromMember() {
         return fromMember;
     }
@@ -142,17 +145,17 @@ public final class Exchange implements Callback {
         fromMember = proven;
     }
 
-    /** @param allowed is asked once more when there is something to show */
+    /** @param allowed rechecks authorization before data is returned */
     void setAuthRecheck(BooleanSupplier allowed) {
         authRecheck = allowed;
     }
 
-    /** Whether the credentials still hold with which the request came. */
+    /** Returns whether the request's credentials are still valid. */
     public boolean isStillAuthorized() {
         return authRecheck == null || authRecheck.getAsBoolean();
     }
 
-    /** The request may last as long as its client wants: no time limit holds, and its duration is not measured. */
+    /** Lets the request last as long as the client wants. No timeout applies, and its duration is not measured. */
     void park() {
         parked = true;
         setIdleTimeoutUntilComplete(0);
@@ -175,7 +178,7 @@ public final class Exchange implements Callback {
         return waiting != null && waiting.continueWaiting();
     }
 
-    /** The time limits for finding the leader and for its answer count from now. */
+    /** Restarts the timeouts for finding the leader and receiving its response. */
     public void beginAttempt() {
         attemptNanos = System.nanoTime();
     }
@@ -188,15 +191,15 @@ public final class Exchange implements Callback {
         return bodyReader != null && !bodyComplete;
     }
 
-    /** Tells once that the client of a parked request has left, or has something else to say. */
+    /** Registers a one-shot listener for when a parked request's client disconnects or sends more data. */
     public void onClientInput(Runnable listener) {
-        // The rest of a body that nobody reads would look the same.
+        // An unread remainder of the body would also trigger the listener.
         if (!RequestBodyDrainer.isNeeded(request, bodyComplete)) {
             connection().socket().onInput(listener);
         }
     }
 
-    /** Who has written something is told so, whatever has become of its credentials. */
+    /** Rejects a read whose credentials are no longer valid. A write's result is returned regardless. */
     private boolean rejectIfRevoked() {
         boolean revoked = !isStillAuthorized() && route.effect() == RouteEffect.READS;
         if (revoked) {
@@ -213,7 +216,7 @@ public final class Exchange implements Callback {
         parameters = parsed;
     }
 
-    /** The whole body; shared, not copied. */
+    /** Returns the complete body without copying it. */
     public byte[] body() {
         return body;
     }
@@ -243,7 +246,7 @@ public final class Exchange implements Callback {
         return requestProgress.tryMarkSubmitted();
     }
 
-    /** Nothing was proposed after all. */
+    /** Reverts {@link #tryMarkSubmitted} when nothing was proposed. */
     public void unmarkSubmitted() {
         requestProgress.unmarkSubmitted();
     }
@@ -263,7 +266,11 @@ public final class Exchange implements Callback {
         bodyReader.start();
     }
 
-    /** Parses the body as JSON. @throws ApiException BAD_REQUEST saying what is wrong with it */
+    /**
+     * Parses the body as JSON.
+     *
+     * @throws ApiException BAD_REQUEST with a description of the parse error
+     */
     public <T> T json(Class<T> type) {
         try {
             return JsonBody.read(body, type);
@@ -273,7 +280,7 @@ public final class Exchange implements Callback {
         }
     }
 
-    /** Answers with {@code onValue} when the future completes, or with the error that it fails with. */
+    /** Calls {@code onValue} to respond when the future completes, or responds with an error if the future fails. */
     public <T> void respondWhen(CompletableFuture<T> future, Consumer<T> onValue) {
         future.whenComplete((value, failure) -> {
             if (failure != null) {
@@ -291,19 +298,19 @@ public final class Exchange implements Callback {
         });
     }
 
-    /** A response header; only before the answer. */
+    /** Sets a response header. Has no effect after the response was sent. */
     public void responseHeader(HttpField field) {
         if (!hasResponded()) {
             respond.header(field);
         }
     }
 
-    /** Of the answer that was sent. */
+    /** Returns a header of the sent response. */
     public String responseHeader(HttpHeader header) {
         return respond.header(header);
     }
 
-    /** Ends with a line feed, so that after curl the next answer or the prompt starts on a new line. */
+    /** Sends a JSON response with a trailing newline, so that output after curl starts on a new line. */
     public void respondJson(int status, Object value) {
         try {
             byte[] json = Json.mapper().writeValueAsBytes(value);
@@ -315,12 +322,16 @@ public final class Exchange implements Callback {
         }
     }
 
-    /** Sends the answer, unless one was sent. @param contentType {@code null} for none */
+    /**
+     * Sends the response unless one was already sent.
+     *
+     * @param contentType {@code null} for none
+     */
     public void respond(int status, HttpField contentType, byte[] content) {
         respond(status, contentType, content, null);
     }
 
-    /** @param extraHeader a further header, {@code null} for none */
+    /** @param extraHeader an additional header, or {@code null} for none */
     public void respond(int status, HttpField contentType, byte[] content, HttpField extraHeader) {
         if (hasResponded()) {
             return;
@@ -335,36 +346,35 @@ public final class Exchange implements Callback {
         }
     }
 
-    /** Whatever was written must be answered, however large the answer is. */
+    /** Returns true only for successful reads. A write's response must be sent regardless of its size. */
     private boolean isChargedToBudget(int status) {
         return status == 200 && route != null && route.effect() == RouteEffect.READS;
     }
 
     /**
-     * Starts an answer of unknown size. The caller writes it, and ends it with {@link #succeeded} or {@link #failed}.
+     * Starts a response of unknown length. The caller writes it and then calls {@link #succeeded} or {@link #failed}.
      *
-     * @return {@code null} if the request was already answered
+     * @return {@code null} if a response was already sent
      */
     public Response stream(HttpField contentType) {
         if (rejectIfRevoked() || !requestProgress.claimResponse()) {
             return null;
         }
-        // Among the streams only backups are audited, and they run on their own threads.
+        // Blocking is safe: backups are the only audited streams, and they run on their own threads.
         context.recorder().audit(this, 200, EMPTY).ifPresent(CompletableFuture::join);
         setHeaders(contentType, null);
         return respond.stream();
     }
 
-    /** How many bytes of it were sent. */
     public void recordStreamedBytes(long bytes) {
         respond.recordStreamedBytes(bytes);
     }
 
     /**
-     * Limits how long the connection may be idle, including a write that waits for the client.
+     * Sets the connection's idle timeout, which also applies to a write blocked on the client.
      *
-     * @param millis 0 for no limit
-     * @return the previous limit; restore it before the answer ends, because the connection may serve more requests
+     * @param millis 0 for no timeout
+     * @return the previous timeout; restore it before the response ends, because the connection may be reused
      */
     public long setIdleTimeout(long millis) {
         EndPoint connection = request.getConnectionMetaData().getConnection().getEndPoint();
@@ -380,20 +390,17 @@ public final class Exchange implements Callback {
         }
     }
 
-    /** Closes the connection, because its client does not read. */
+    /** Closes the connection of a client that has stopped reading. */
     public void disconnect() {
         request.getConnectionMetaData().getConnection().getEndPoint().close();
     }
 
-    /**
-     * Answers are written on the threads of the connections. Where results come from, the next ones must not wait for
-     * sockets.
-     */
+    /** Writes the response on the connection's thread, so that threads that produce results never wait for sockets. */
     private void send(int status, HttpField contentType, byte[] content, HttpField extraHeader, int reservedBytes) {
         Runnable sending = () -> {
             setHeaders(contentType, extraHeader);
             if (ResponseWriter.weight(content) > 0) {
-                // Clients may rest between requests for longer than they may leave an answer in our memory.
+                // A buffered response gets a shorter timeout than an idle connection between requests.
                 setIdleTimeoutUntilComplete(ResponseWriter.WRITE_TIMEOUT.toMillis());
             }
             respond.send(status, content, reservedBytes, this);
@@ -428,7 +435,10 @@ public final class Exchange implements Callback {
         }
     }
 
-    /** Answers with the error that fits {@code failure}. */
+    /**
+     * Responds with the error that corresponds to {@code failure}, or forwards the request if this node is not the
+     * leader.
+     */
     public void fail(Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
@@ -459,7 +469,7 @@ public final class Exchange implements Callback {
         respond(code.httpStatus(), JSON, content, ErrorBody.headerFor(code, revision));
     }
 
-    /** The time limit has passed. */
+    /** Handles a request timeout. */
     void expire(Duration limit) {
         RequestBodyDrainer draining = drain;
         if (draining != null) {
@@ -467,9 +477,9 @@ public final class Exchange implements Callback {
             return;
         }
         RequestStage stage = requestProgress.stage();
-        // If the request changes its state at this very moment, the next check finds it in the new one.
+        // If the stage changes concurrently, the next sweep sees the new stage.
         if (stage == RequestStage.ANSWERED && respond.isOverdue()) {
-            // A client that reads a byte now and then is never idle, and would keep the answer in memory for ever.
+            // A client that reads an occasional byte is never idle and would keep the response in memory forever.
             disconnect();
         }
         if (!requestProgress.claimResponseAt(stage)) {
@@ -488,7 +498,7 @@ public final class Exchange implements Callback {
         send(code.httpStatus(), JSON, content, null, 0);
     }
 
-    /** The answer is on its way. */
+    /** Called when the response has been written. */
     @Override
     public void succeeded() {
         if (RequestBodyDrainer.isNeeded(request, bodyComplete)) {

@@ -5,10 +5,10 @@ import java.util.regex.Pattern;
 import org.eclipse.jetty.http.HttpFields;
 
 /**
- * What a node says about itself and its caller when it forwards a request. Anybody can send this header. If the
- * members share a cluster token, it is believed only from a proven member; without a token it is only a claim.
+ * The forwarding node and original client address of a forwarded request. Any client can send this header. If the
+ * members share a cluster token, it is trusted only from an authenticated member; otherwise it is unverified.
  *
- * @param node {@code null} when the request was not passed on, or by an agent that does not say
+ * @param node {@code null} if the request was not forwarded or the forwarding agent did not send the header
  * @param address {@code null} in the same cases
  */
 record ForwardedBy(String node, String address) {

@@ -12,9 +12,9 @@ import javax.crypto.spec.SecretKeySpec;
 import org.eclipse.jetty.http.HttpFields;
 
 /**
- * Marks a request that one node forwarded to another, and proves that a member did it. Anybody can send the header,
- * and then the request is not forwarded again. But only somebody who has the cluster token can send a value that
- * proves it. The token cannot be computed from that value. Immutable.
+ * Marks a request as forwarded and authenticates the forwarding member. Any client can send the header, which prevents
+ * further forwarding, but a verifiable value requires the cluster token. The token cannot be derived from that value.
+ * Immutable.
  */
 public final class ForwardingMark {
     static final String HEADER = "X-Raftkv-Forwarded";
@@ -29,31 +29,31 @@ public final class ForwardingMark {
         this.proofs = proofs;
     }
 
-    /** @param clusterTokens shared by the members, the one in use first; without any, no mark proves anything */
+    /** @param clusterTokens the members' shared tokens, the active one first; if empty, no mark can be verified */
     public static ForwardingMark of(List<Secret> clusterTokens) {
         return new ForwardingMark(
                 clusterTokens.stream().map(ForwardingMark::proof).toList());
     }
 
-    /** What this node sends with a request that it forwards. */
+    /** Returns the header value for requests that this node forwards. */
     String value() {
         return canVerify() ? proofs.get(0) : UNVERIFIED;
     }
 
-    /** Whether these headers claim to be from a forwarded request. */
+    /** Returns whether the headers claim that the request was forwarded. */
     static boolean isPresentIn(HttpFields headers) {
         return headers.contains(HEADER);
     }
 
-    /** Whether the members share a secret that outsiders do not have. */
+    /** Returns whether the members share a cluster token. */
     boolean canVerify() {
         return !proofs.isEmpty();
     }
 
-    /** Whether a member of this cluster forwarded the request, and so has already admitted it. */
+    /** Returns whether a member of this cluster forwarded the request, and has therefore already admitted it. */
     boolean isVerifiedIn(HttpFields headers) {
         String sent = headers.get(HEADER);
-        // MessageDigest.isEqual takes the same time wherever the two differ.
+        // MessageDigest.isEqual compares in constant time.
         return sent != null
                 && proofs.stream()
                         .anyMatch(proof -> MessageDigest.isEqual(

@@ -10,11 +10,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The exchanges in progress. Limits their number, and ends those whose time is over. One pass over all of them is
- * cheaper than one timer for each. Those that wait for a change are parked: they have a limit of their own.
+ * Tracks the exchanges in progress, limits their number and times them out. One periodic sweep is cheaper than a timer
+ * per exchange. Exchanges that wait for a change are parked and have a separate limit.
  */
 public final class InFlightRequests {
-    /** Above this number, requests are refused as overload, whatever {@code limits.max_connections} allows. */
+    /** Requests above this count are rejected as overload, regardless of {@code limits.max_connections}. */
     static final int EXCHANGES_MAX = 4096;
 
     private final Set<Exchange> exchanges = ConcurrentHashMap.newKeySet();
@@ -62,9 +62,7 @@ public final class InFlightRequests {
         return count.get();
     }
 
-    /**
-     * Requests for keys and values that came before a moment of {@link System#nanoTime} and are not answered yet.
-     */
+    /** Returns the number of pending key-value requests that arrived before the given {@link System#nanoTime} value. */
     public int dataRequestsBefore(long nanos) {
         int data = 0;
         for (Exchange exchange : exchanges) {
@@ -86,7 +84,7 @@ public final class InFlightRequests {
             expireIfTimedOut(exchange, now);
         }
         for (Exchange exchange : parked) {
-            // Waiting has no limit here, but sending the body and taking the answer have.
+            // The wait itself has no timeout here, but reading the body and writing the response do.
             if (exchange.hasResponded() || exchange.isReadingBody()) {
                 expireIfTimedOut(exchange, now);
             }

@@ -21,12 +21,12 @@ import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.ssl.SslHandshakeListener;
 
 /**
- * The clients that a node serves while it changes over, and would refuse once it is closed. A request of a known kind costs
- * one lookup. Safe for any thread.
+ * Records the clients that a node serves during an access migration but would reject once secured. A repeated request
+ * costs one map lookup. Thread-safe.
  */
 public final class InsecureClientLog implements SslHandshakeListener {
     static final int ENTRIES_MAX = 100;
-    /** Longer than {@code raftkvctl access close} waits for quiet. */
+    /** Longer than the quiet period that {@code raftkvctl access enable} waits for. */
     static final Duration RETENTION = Duration.ofHours(48);
 
     private static final int AGENTS_MAX = 100;
@@ -41,10 +41,14 @@ public final class InsecureClientLog implements SslHandshakeListener {
     private final LongSupplier nanoClock;
     private final long startNanos;
     private final Map<ClientKey, RequestCounter> counters = new ConcurrentHashMap<>();
-    /** Where hellos came from. */
+    /** The addresses that have sent a hello. */
     private final Set<InetAddress> agents = ConcurrentHashMap.newKeySet();
 
-    /** @param hungUp in a handshake, without a reason */
+    /**
+     * Groups similar requests from one client.
+     *
+     * @param hungUp whether the client disconnected during a handshake without giving a reason
+     */
     private record ClientKey(
             InetAddress address,
             List<SecurityGap> lacks,
@@ -73,7 +77,7 @@ public final class InsecureClientLog implements SslHandshakeListener {
         this.startNanos = nanoClock.getAsLong();
     }
 
-    /** Access control has let this request pass. */
+    /** Records a request that passed access control, if it lacks TLS or credentials. */
     void onAdmitted(Exchange exchange) {
         if (!enabled) {
             return;
@@ -138,7 +142,10 @@ public final class InsecureClientLog implements SslHandshakeListener {
         }
     }
 
-    /** The latest first. An agent hangs up in a handshake whenever it is stopped at that moment, which says nothing. */
+    /**
+     * Returns the entries, most recent first. Agents' aborted handshakes are omitted, because stopping an agent can
+     * cause them.
+     */
     public synchronized List<InsecureRequestSummary> list() {
         long now = nanoClock.getAsLong();
         counters.values().removeIf(counter -> now - counter.lastNanos > RETENTION.toNanos());
@@ -165,7 +172,7 @@ public final class InsecureClientLog implements SslHandshakeListener {
                 Math.max(0, TimeUnit.NANOSECONDS.toMillis(nowNanos - counter.lastNanos)));
     }
 
-    /** The first product of the header, such as {@code curl/8.5.0} (RFC 9110, section 10.1.5). */
+    /** Returns the first product in a User-Agent header, such as {@code curl/8.5.0} (RFC 9110, section 10.1.5). */
     private static String program(String userAgent) {
         if (userAgent == null || userAgent.isEmpty()) {
             return null;
@@ -178,12 +185,12 @@ public final class InsecureClientLog implements SslHandshakeListener {
         return text.substring(0, Math.min(end, TEXT_CHARS_MAX));
     }
 
-    /** It ends up in an operator's terminal. */
+    /** Replaces control characters, because the text is shown in an operator's terminal. */
     private static String printable(String text) {
         return text == null ? null : text.replaceAll("\\p{C}", "?");
     }
 
-    /** @return {@code null} if the socket is gone */
+    /** @return {@code null} if the socket is closed */
     private static InetAddress addressOf(SocketAddress remote) {
         return remote instanceof InetSocketAddress client ? client.getAddress() : null;
     }

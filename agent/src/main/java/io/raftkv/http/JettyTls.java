@@ -11,8 +11,8 @@ import javax.net.ssl.SSLContext;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 
 /**
- * TLS for the HTTP port and for calls between nodes. Jetty asks its factory for the context with each new connection, so
- * that gets what the files held last.
+ * Configures TLS for the HTTP port and for HTTP calls between nodes. Jetty fetches the context for each new connection,
+ * so new connections use the most recently loaded certificates.
  */
 public final class JettyTls {
     private final CertificateReloader files;
@@ -25,7 +25,7 @@ public final class JettyTls {
 
     /**
      * @return empty if TLS is not enabled
-     * @throws IOException if a file is missing or damaged, or the files do not fit each other
+     * @throws IOException if a file is missing or corrupt, or the files do not match
      */
     public static Optional<JettyTls> of(AgentConfig config) throws IOException {
         Optional<PortTlsFiles> files = TlsPorts.http(config);
@@ -52,12 +52,15 @@ public final class JettyTls {
         };
         configure(factory);
         factory.setNeedClientAuth(clientAuth);
-        // Nodes are reached by address as well as by name: the one certificate answers every name.
+        // Nodes are reached by address as well as by name, and one certificate serves all names.
         factory.setSniRequired(false);
         return factory;
     }
 
-    /** How this node calls others: it trusts {@code tls.ca} alone where that is set, and checks the name it called. */
+    /**
+     * Returns the factory for calls to other nodes. It verifies host names and, if {@code tls.ca} is set, trusts only
+     * that CA.
+     */
     public SslContextFactory.Client client() {
         SslContextFactory.Client factory = new SslContextFactory.Client(false) {
             @Override

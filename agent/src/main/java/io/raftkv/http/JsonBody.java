@@ -24,11 +24,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Request bodies in JSON. */
+/** Parses JSON request bodies and describes parse errors. */
 final class JsonBody {
     /**
-     * Messages between agents: a newer agent may send more fields. Requests of people are checked strictly: a misspelt
-     * field is an error.
+     * Messages between agents, to which a newer agent may add fields. Client requests are parsed strictly, so a
+     * misspelled field is an error.
      */
     private static final Set<Class<?>> LENIENT = Set.of(JoinRequest.class, PeerHello.class);
 
@@ -52,7 +52,8 @@ final class JsonBody {
     }
 
     /**
-     * RFC 8259, section 8.1: only UTF-8. The parser by itself accepts overlong forms, which would be different keys.
+     * Decodes strict UTF-8 (RFC 8259, section 8.1). The JSON parser alone accepts overlong forms, which would be
+     * different keys.
      */
     private static String text(byte[] body) throws CharacterCodingException {
         String text = StandardCharsets.UTF_8
@@ -79,7 +80,7 @@ final class JsonBody {
         return mapper;
     }
 
-    /** Explains the error without repeating the content, because that may contain values. */
+    /** Describes the error without quoting the body, which may contain values. */
     static String explain(IOException failure) {
         if (failure instanceof UnrecognizedPropertyException unknown) {
             List<String> known = unknown.getKnownPropertyIds().stream()

@@ -10,10 +10,7 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.server.handler.ErrorHandler;
 import org.eclipse.jetty.util.Callback;
 
-/**
- * Makes Jetty answer in JSON when it refuses a request by itself, for example because it is not HTTP or its headers are
- * too long.
- */
+/** Returns a JSON error for requests that Jetty itself rejects, such as malformed HTTP or oversized headers. */
 public final class JsonErrorHandler implements Request.Handler {
     private final ServerContext context;
     private final RequestIdGenerator requestIdGenerator = new RequestIdGenerator();

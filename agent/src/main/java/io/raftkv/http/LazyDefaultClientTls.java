@@ -6,15 +6,15 @@ import javax.net.ssl.SSLEngine;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 
 /**
- * How a node without {@code tls.*} talks to members that have it: it trusts whom the JVM trusts. Reads the JVM's
- * certificates with the first such member, because that takes longer than most other steps of a start.
+ * The TLS client settings of a node without {@code tls.*}, for calling members that use TLS. The JVM's default trust
+ * store is loaded on first use, because loading it takes longer than most other startup steps.
  */
 public final class LazyDefaultClientTls extends SslContextFactory.Client {
     private boolean loaded;
 
     @Override
     protected void doStart() {
-        // Nothing is read yet.
+        // Loading is deferred until first use.
     }
 
     @Override

@@ -32,14 +32,14 @@ import org.eclipse.jetty.io.EndPoint.SslSessionData;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.Invocable.InvocationType;
 
-/** Sends an exchange to the leader, with the caller's credentials, and returns its answer to the caller. */
+/** Forwards a request to the leader with the caller's credentials and relays the response. */
 public final class LeaderClient implements AutoCloseable {
     private static final int CONNECTIONS_MAX = 256;
     private static final int QUEUED_MAX = 4096;
     private static final int RESPONSE_BYTES_MAX = 16 << 20;
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
     /**
-     * Well below the leader's own limit, which is 20 seconds in versions 1.0 and 1.1: a request sent into a closing
+     * Well below the leader's idle timeout (20 seconds in versions 1.0 and 1.1), because a request sent on a closing
      * connection has an unknown outcome.
      */
     static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
@@ -67,9 +67,9 @@ public final class LeaderClient implements AutoCloseable {
     }
 
     /**
-     * @param tls how to talk to other nodes, {@code null} for plain HTTP
-     * @param mark by which the leader recognizes a forwarded request
-     * @param headBytesMax the longest request line with headers that may have to be passed on
+     * @param tls the TLS settings for connections to other nodes, or {@code null} for plain HTTP
+     * @param mark identifies forwarded requests to the leader
+     * @param headBytesMax the maximum size of a forwarded request line and headers
      */
     public static LeaderClient start(
             Executor executor,
@@ -83,7 +83,7 @@ public final class LeaderClient implements AutoCloseable {
         connector.setSelectors(1);
         connector.setSslContextFactory(tls == null ? new LazyDefaultClientTls() : tls);
         HttpClientTransport transport = new HttpClientTransportOverHTTP(connector);
-        // The thread that reads an answer passes it on; else Jetty would wake another one each time.
+        // Relay each response on the thread that read it. Otherwise, Jetty would wake another thread every time.
         transport.setInvocationType(InvocationType.NON_BLOCKING);
         HttpClient client = new HttpClient(transport);
         client.setExecutor(executor);
@@ -105,8 +105,8 @@ public final class LeaderClient implements AutoCloseable {
     }
 
     /**
-     * @param onNoEffect called if the leader could not be reached, is drained, or is not the leader: then the request certainly had no
-     * effect
+     * @param onNoEffect called if the target is unreachable, drained or not the leader, in which case the request had
+     *     no effect
      */
     void send(Exchange exchange, String leaderHttp, Runnable onNoEffect) {
         String url = calls.resolveRecordedUrl(leaderHttp);
@@ -118,7 +118,7 @@ public final class LeaderClient implements AutoCloseable {
                 .method(exchange.method())
                 .path(pathAndQuery(exchange.target()))
                 .timeout(remainingMillis(exchange), TimeUnit.MILLISECONDS)
-                // While we wait for an answer, the time limit above applies, which is longer for some routes.
+                // Only the timeout above applies while awaiting the response. It is longer for some routes.
                 .idleTimeout(0, TimeUnit.MILLISECONDS)
                 .headers(headers -> copyHeaders(exchange, withSecrets, headers))
                 .onRequestBegin(beginning -> {
@@ -167,11 +167,11 @@ public final class LeaderClient implements AutoCloseable {
         return result.getFailure() instanceof IOException && tls != null && NO_CIPHER_SUITE.equals(tls.cipherSuite());
     }
 
-    /** Makes or keeps a connection to a member. Nothing comes of a failure. */
+    /** Opens a connection to a member or keeps it alive. Failures are ignored. */
     void preconnect(String memberHttp) {
         requestTo(calls.resolveRecordedUrl(memberHttp))
                 .path("/version")
-                // Or a member that is being closed would list this node among the clients that it is going to refuse.
+                // Without this header, a member in an access migration would list this node as an insecure client.
                 .headers(headers -> headers.put(ForwardingMark.HEADER, ForwardingMark.UNVERIFIED))
                 .timeout(IDLE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .send(result -> {});
@@ -183,7 +183,7 @@ public final class LeaderClient implements AutoCloseable {
         return client.newRequest(member.getHost(), port).scheme(member.getScheme());
     }
 
-    /** Encoded again: only the key matters, and an unusual encoding must not break the client's URI rules. */
+    /** Re-encodes the key, so that an unusual encoding cannot violate the HTTP client's URI rules. */
     private static String pathAndQuery(RawRequestTarget target) {
         String path = target.path();
         if (path.startsWith(RouteTable.KEY_PREFIX)) {
@@ -191,7 +191,8 @@ public final class LeaderClient implements AutoCloseable {
             path = RouteTable.KEY_PREFIX
                     + PercentEncoding.encode(PercentEncoding.decode(path, start, path.length(), false));
         }
-        // A request waits on the node that it came to, and holds none of the few connections to the leader meanwhile.
+        // A request waits on the node that received it, so that it does not occupy one of the few connections to the
+        // leader.
         String query = target.query() == null ? "" : QueryParameters.withoutWait(target.query());
         return query.isEmpty() ? path : path + "?" + query;
     }
@@ -209,7 +210,10 @@ public final class LeaderClient implements AutoCloseable {
         return Math.max(1, limit.toMillis() - spentMillis);
     }
 
-    /** @param withSecrets if not, the leader serves anybody, and this node has checked the client's rights */
+    /**
+     * @param withSecrets if false, the leader accepts anonymous requests and this node has already authorized the
+     *     client
+     */
     private void copyHeaders(Exchange exchange, boolean withSecrets, HttpFields.Mutable headers) {
         for (HttpHeader header : FORWARDED_HEADERS) {
             for (String value : exchange.request().getHeaders().getValuesList(header)) {
@@ -251,7 +255,10 @@ public final class LeaderClient implements AutoCloseable {
         exchange.respond(status, headers.getField(HttpHeader.CONTENT_TYPE), body);
     }
 
-    /** A leader that is drained or stops refuses before it proposes, and hands over. */
+    /**
+     * Returns whether the error is NO_LEADER or DRAINING. A draining or stopping leader rejects requests before
+     * proposing them and transfers leadership.
+     */
     private static boolean isRetryableOnNextLeader(byte[] body) {
         try {
             JsonNode error = Json.mapper().readTree(body);

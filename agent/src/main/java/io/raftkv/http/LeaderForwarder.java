@@ -18,12 +18,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Forwards requests that only the leader can serve. A request is forwarded only once: if the other node is not the
- * leader, it goes back. While there is no leader, requests wait a limited time for the election. Nothing was proposed
- * for them yet, so it is safe to send them later or to refuse them.
+ * Forwards requests that only the leader can serve. A request travels at most one hop: a target that is not the leader
+ * returns it. While there is no leader, requests wait a limited time for the election. They have not been proposed, so
+ * it is safe to send them later or reject them.
  */
 public final class LeaderForwarder {
-    /** Requests that may wait for a leader; one more is refused at once. */
+    /** The maximum number of requests waiting for a leader. Further requests are rejected immediately. */
     static final int WAITING_MAX = 2048;
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaderForwarder.class);
@@ -54,7 +54,7 @@ public final class LeaderForwarder {
         this.waitNanosMax = Math.min(ELECTION_WAIT_MAX.toNanos(), requestTimeout.toNanos() / 2);
     }
 
-    /** Serves an exchange that this node could not serve. */
+    /** Forwards an exchange to the leader, or queues it until a leader is known. */
     void forward(Exchange exchange, NotLeaderException notLeader) {
         exchange.unmarkSubmitted();
         if (ForwardingMark.isPresentIn(exchange.request().getHeaders())) {
@@ -71,7 +71,7 @@ public final class LeaderForwarder {
         }
     }
 
-    /** There is a new leader: requests that wait for one go on at once. */
+    /** Resumes waiting requests immediately after a leader change. */
     public void wakeWaiters() {
         if (waitingCount.get() > 0) {
             nextPoll.pollNow();
@@ -91,8 +91,8 @@ public final class LeaderForwarder {
     }
 
     /**
-     * One of the other followers may be the next leader, and the first connection to it would take a good part of a
-     * hand-over, with TLS half as long as an election. So a node that forwards keeps a connection to each of them.
+     * Keeps a connection open to each other follower, since any of them may become leader. A first connection would add
+     * significantly to a leadership transfer; with TLS, it takes half as long as an election.
      */
     private void preconnectToFollowers(String nodeId) {
         cluster.nodes().nodes().stream()
@@ -103,7 +103,10 @@ public final class LeaderForwarder {
                 .forEach(client::preconnect);
     }
 
-    /** The next leader may have become known while the refusal was on its way, and then no call will wake the request. */
+    /**
+     * Queues the request and rechecks the leader. If the next leader became known while the rejection was in transit,
+     * nothing else would wake the request.
+     */
     private void awaitNextLeader(Exchange exchange, Predicate<LeaderResponse> hasRejected) {
         await(exchange);
         LeaderResponse leader = cluster.leader();
@@ -138,10 +141,10 @@ public final class LeaderForwarder {
         return System.nanoTime() - exchange.attemptNanos() > waitNanosMax;
     }
 
-    /** Checks whether there is a leader by now. */
+    /** Dispatches the waiting requests if a leader is known. */
     private void poll() {
         LeaderResponse leader = cluster.leader();
-        // One pass over the queue: requests that go back into it wait for the next call.
+        // Make a single pass. Requeued requests wait for the next poll.
         for (int left = waitingCount.get(); left > 0; left--) {
             Exchange exchange = waiting.poll();
             if (exchange == null) {

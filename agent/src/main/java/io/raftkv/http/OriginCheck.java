@@ -11,28 +11,28 @@ import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
 
 /**
- * Keeps a web page from using an agent that its visitor's browser can reach. For requests that need no token: a page cannot
- * send one that it does not have. Programs notice nothing of this.
+ * Rejects cross-site and DNS rebinding requests from web pages. The check applies to requests that need no token, since
+ * a page cannot send a token that it does not have. Non-browser clients are unaffected.
  *
- * <p>A browser asks before it lets a foreign page send {@code PUT}, {@code DELETE} or JSON, and that question is answered with
- * 405. What is left is a {@code POST} as a form can send it, and a page whose name its owner points at the agent's address
- * (DNS rebinding).
+ * <p>A browser sends a CORS preflight before a cross-origin {@code PUT}, {@code DELETE} or JSON request, and the
+ * preflight gets a 405. That leaves form-style {@code POST} requests, and pages whose host name is pointed at the
+ * agent's address (DNS rebinding).
  */
 public final class OriginCheck {
     private static final String AUTO = "auto";
     private static final Pattern PORT = Pattern.compile(":\\d*$");
-    /** None of them can be registered by a stranger: IP addresses, and names without a dot. */
+    /** Matches hosts that an attacker cannot register: IP addresses and names without a dot. */
     private static final Pattern LOCAL_NAME = Pattern.compile("[^.]*|[0-9.]+|\\[.*]");
 
-    /** Chrome and its relatives call themselves AppleWebKit too, and have kept the version 537 ever since they parted. */
+    /** Chromium-based browsers also identify as AppleWebKit, but have stayed at version 537 since the fork. */
     private static final Pattern WEBKIT = Pattern.compile("AppleWebKit/(?!537\\.)");
 
     private final List<String> allowedHosts;
     private final Supplier<Stream<String>> memberUrls;
 
     /**
-     * @param allowedHosts {@code server.names}, in small letters; empty to take any
-     * @param memberUrls of the nodes of this cluster
+     * @param allowedHosts {@code server.names} in lowercase, or empty to accept any host
+     * @param memberUrls supplies the URLs of this cluster's nodes
      */
     public OriginCheck(List<String> allowedHosts, Supplier<Stream<String>> memberUrls) {
         this.allowedHosts = List.copyOf(allowedHosts);
@@ -67,15 +67,18 @@ public final class OriginCheck {
         return origin != null && !authorityOf(origin).equalsIgnoreCase(headers.get(HttpHeader.HOST));
     }
 
-    /** Only what a browser would have asked about: it lets {@code text/plain; application/json} through. */
+    /**
+     * Matches only JSON types that trigger a preflight. Browsers send {@code text/plain; application/json} without one.
+     */
     private static boolean isJson(HttpFields headers) {
         String type = headers.get(HttpHeader.CONTENT_TYPE);
         return type != null && type.split(";", 2)[0].strip().equalsIgnoreCase("application/json");
     }
 
     /**
-     * In the mode {@code no-cors}, WebKit sends a blob with any type without asking. Browsers tell the mode only to loopback and
-     * over https; elsewhere, only the name of the browser is left, which no page can change in that mode.
+     * Returns whether the browser may have skipped the preflight. In {@code no-cors} mode, WebKit sends a blob of any
+     * type without one. Browsers report the mode only to loopback and over HTTPS. Elsewhere, this falls back to the
+     * user agent, which a page cannot change in that mode.
      */
     private static boolean mayHaveSkippedPreflight(HttpFields headers) {
         String mode = headers.get("Sec-Fetch-Mode");

@@ -3,7 +3,7 @@ package io.raftkv.http;
 import io.raftkv.command.Bytes;
 import java.util.Arrays;
 
-/** Percent-encoding (RFC 3986, section 2.1) between text and bytes: no byte is special, none is refused. */
+/** Converts between arbitrary bytes and percent-encoded text (RFC 3986, section 2.1). Every byte value is allowed. */
 public final class PercentEncoding {
     private static final char[] HEX = "0123456789ABCDEF".toCharArray();
     private static final char REPLACEMENT = '\uFFFD';
@@ -31,8 +31,7 @@ public final class PercentEncoding {
                 bytes[length++] = (byte) (c == '+' && plusIsSpace ? ' ' : c);
                 i++;
             } else {
-                // Rare: UTF-8 that was not encoded. Bytes that were not valid UTF-8 have become a replacement
-                // character.
+                // Rare case: unencoded UTF-8. Invalid bytes have already become replacement characters.
                 int codePoint = text.codePointAt(i);
                 if (codePoint == REPLACEMENT || Character.isSurrogate(c) && Character.charCount(codePoint) == 1) {
                     throw new IllegalArgumentException("bytes that are not UTF-8 must be percent-encoded");
@@ -47,7 +46,7 @@ public final class PercentEncoding {
         return Bytes.wrap(length == bytes.length ? bytes : Arrays.copyOf(bytes, length));
     }
 
-    /** Every byte that is not unreserved (RFC 3986, section 2.3) as a percent sign and two digits. */
+    /** Percent-encodes every byte except unreserved characters (RFC 3986, section 2.3). */
     public static String encode(Bytes bytes) {
         StringBuilder text = new StringBuilder(bytes.length() + 16);
         for (byte b : bytes.unsafeArray()) {

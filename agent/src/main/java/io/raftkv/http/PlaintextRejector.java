@@ -14,9 +14,14 @@ import org.eclipse.jetty.util.BufferUtil;
 import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.util.thread.Scheduler;
 
-/** A connection without TLS to a port that wants it. It gets one fixed answer; nothing that it sends is parsed. */
+/**
+ * Handles a plaintext connection to a port that requires TLS. It sends one fixed error response and parses no input.
+ */
 final class PlaintextRejector extends AbstractConnection implements Connection.UpgradeTo {
-    /** To close a socket with unread data resets it, and a client that is still sending would lose the answer. */
+    /**
+     * The delay before closing. Closing a socket with unread data resets it, and a client that is still sending would
+     * lose the response.
+     */
     private static final Duration LINGER = Duration.ofSeconds(2);
 
     private static final int DISCARD_BYTES = 8192;

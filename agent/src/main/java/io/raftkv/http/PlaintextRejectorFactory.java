@@ -5,7 +5,7 @@ import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.AbstractConnectionFactory;
 import org.eclipse.jetty.server.Connector;
 
-/** Makes such connections. */
+/** Creates {@link PlaintextRejector} connections. */
 public final class PlaintextRejectorFactory extends AbstractConnectionFactory {
     public PlaintextRejectorFactory() {
         super("plain-refusal");

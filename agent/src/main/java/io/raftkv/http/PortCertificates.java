@@ -25,14 +25,14 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** The certificates of both ports: keeps them up to date, and tells operators about them. */
+/** Reloads the TLS certificates of the HTTP and Raft ports and reports their status. */
 public final class PortCertificates implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     private final Optional<JettyTls> http;
     private final Optional<CertificateReloader> raft;
     private final List<CertificateReloader> reloaders;
-    /** Of its own, because a file system may hang. There is none without TLS. */
+    /** A dedicated thread, because the file system may hang. It is not started without TLS. */
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory("certificates"));
 
@@ -43,7 +43,7 @@ public final class PortCertificates implements AutoCloseable {
                 Stream.concat(http.map(JettyTls::files).stream(), raft.stream()).toList();
     }
 
-    /** @throws IOException if the files of a port cannot be used */
+    /** @throws IOException if a port's TLS files are unusable */
     public static PortCertificates watch(AgentConfig config) throws IOException {
         PortCertificates ports = new PortCertificates(JettyTls.of(config), forRaftPort(config));
         long millis = POLL_INTERVAL.toMillis();
@@ -62,12 +62,12 @@ public final class PortCertificates implements AutoCloseable {
         return http;
     }
 
-    /** For the Raft port. */
+    /** Returns the Raft port's certificate reloader. */
     public Optional<CertificateReloader> raft() {
         return raft;
     }
 
-    /** For {@code /health}. Ports that share their files have one problem. */
+    /** Returns the problems for {@code /health}. Ports that share files report a single problem. */
     public List<HealthProblem> problems() {
         return reloaders.stream()
                 .flatMap(port -> port.problem().stream())
@@ -79,7 +79,10 @@ public final class PortCertificates implements AutoCloseable {
                 .toList();
     }
 
-    /** One series for each file. If only one of its ports has taken a new certificate, the earlier end counts. */
+    /**
+     * Registers one series per certificate file. If only one of a file's ports has reloaded it, the earlier expiry is
+     * reported.
+     */
     public void register(Metrics metrics) {
         for (Path file : reloaders.stream()
                 .map(port -> port.files().certificate())

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** The query string, read strictly. Unknown, repeated or malformed parameters are named in a 400. */
+/** A strictly parsed query string. An unknown, repeated or malformed parameter causes a 400 that names it. */
 public final class QueryParameters {
     static final String WAIT = "wait";
 
@@ -26,7 +26,7 @@ public final class QueryParameters {
 
     private final Map<String, Bytes> values = new HashMap<>();
 
-    /** @param allowed every parameter that the route takes */
+    /** @param allowed all parameters that the route accepts */
     QueryParameters(String query, List<String> allowed) {
         if (query == null || query.isEmpty()) {
             return;
@@ -88,7 +88,7 @@ public final class QueryParameters {
                 .orElse(false);
     }
 
-    /** Digits only: no sign, and not those of other scripts. */
+    /** Parses an integer within bounds. Only ASCII digits are accepted, with no sign. */
     public int integer(String name, int fallback, int min, int max) {
         Optional<String> text = text(name);
         if (text.isEmpty()) {
@@ -103,7 +103,7 @@ public final class QueryParameters {
         throw badRequest("query parameter " + quoted(name) + " must be a number from " + min + " to " + max);
     }
 
-    /** A number of up to eighteen digits. */
+    /** Parses a number of up to 18 digits. */
     public Optional<Long> nonNegativeLong(String name) {
         Optional<String> text = text(name);
         if (text.isPresent() && !text.get().matches("[0-9]{1,18}")) {
@@ -112,7 +112,7 @@ public final class QueryParameters {
         return text.map(Long::parseLong);
     }
 
-    /** Whether a query that was not read yet names {@code wait}, however it is spelt. */
+    /** Returns whether a raw query string contains {@code wait}, even if the name is percent-encoded. */
     static boolean hasWait(String query) {
         return Arrays.stream(query.split("&", -1)).anyMatch(QueryParameters::isWait);
     }
@@ -135,7 +135,7 @@ public final class QueryParameters {
         }
     }
 
-    /** For how long the client wants to wait for a change. */
+    /** Returns how long the client wants to wait for a change. */
     public Optional<Duration> waitTimeout() {
         try {
             Optional<Duration> waitTimeout = text(WAIT).map(ValueParsers::duration);
@@ -152,7 +152,7 @@ public final class QueryParameters {
         return new ApiException(ErrorCode.BAD_REQUEST, message);
     }
 
-    /** In quotes for a message, and shortened if it is very long. */
+    /** Quotes a name for an error message, truncating it if necessary. */
     private static String quoted(String name) {
         return "'" + (name.length() > 64 ? name.substring(0, 64) + "..." : name) + "'";
     }

@@ -4,11 +4,11 @@ import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 
 /**
- * The target of a request exactly as it was sent (RFC 9112, section 3.2), not decoded. A key may contain any byte,
- * and every normalization of paths would turn two keys into one.
+ * An undecoded request target (RFC 9112, section 3.2). A key may contain any byte, so path normalization would conflate
+ * distinct keys.
  *
  * @param path begins with {@code /}
- * @param query without the question mark, {@code null} when there is none
+ * @param query the query without the question mark, or {@code null} if there is none
  */
 public record RawRequestTarget(String path, String query) {
 

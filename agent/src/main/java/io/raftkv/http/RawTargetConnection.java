@@ -12,9 +12,9 @@ import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.internal.HttpConnection;
 
 /**
- * Keeps the request target away from Jetty's URI parser. With every compliance violation allowed, that parser still
- * refuses {@code %00} and paths whose {@code ..} leads above the root, and both are keys here. Jetty sees {@code /} for
- * each request; {@link #target} is what was sent.
+ * An HTTP connection that bypasses Jetty's URI parser. Even with every compliance violation allowed, that parser
+ * rejects {@code %00} and paths whose {@code ..} escapes the root, both of which are valid keys. Jetty sees {@code /}
+ * for every request, and {@link #target} returns the original target.
  *
  * <p>A connection serves one request at a time, in order, so one field is enough.
  */
@@ -23,7 +23,7 @@ public final class RawTargetConnection extends HttpConnection {
 
     private final ClientSocket socket;
     private volatile String target = PLACEHOLDER;
-    // Set while the constructor of the superclass runs: an initializer here would undo that.
+    // Set during the superclass constructor. A field initializer would overwrite it.
     private HttpParser.RequestHandler requestHandler;
 
     RawTargetConnection(HttpConfiguration configuration, Connector connector, EndPoint endPoint) {
@@ -31,10 +31,13 @@ public final class RawTargetConnection extends HttpConnection {
         this.socket = ClientSocket.of(endPoint);
     }
 
-    /** With this, Jetty looks for the next request after an answer that came from another thread, as nearly all do. */
+    /**
+     * Returns the executor on which Jetty reads the next request after a response from another thread, which is the
+     * usual case.
+     */
     @Override
     protected Executor getExecutor() {
-        // The constructor of the superclass asks too.
+        // The superclass constructor also calls this method.
         return socket == null ? super.getExecutor() : socket::executeSoon;
     }
 
@@ -48,8 +51,8 @@ public final class RawTargetConnection extends HttpConnection {
     }
 
     /**
-     * From its second request on, Jetty keeps 100 KiB for a connection to recognise its headers. Only as many connections
-     * as {@code limits.max_connections} allows can have that. Not to be called while a request is being parsed.
+     * Disables Jetty's header cache, which takes 100 KiB per connection from its second request on. At most
+     * {@code limits.max_connections} connections may have one. Must not be called while a request is being parsed.
      */
     void disableHeaderCache() {
         getParser().setHeaderCacheSize(0);
@@ -59,15 +62,19 @@ public final class RawTargetConnection extends HttpConnection {
         return getEndPoint() instanceof SslConnection.SslEndPoint;
     }
 
-    /** The target of the request being served, as sent. */
+    /** Returns the current request's target exactly as sent. */
     public String target() {
         return target;
     }
 
-    /** Looked at by another thread, so it may be a moment late; the caller looks again. */
+    /**
+     * Returns whether reading the headers has exceeded the limit. Called from another thread, so the result may lag;
+     * the caller checks periodically.
+     */
     boolean isInHeadersLongerThan(Duration limit, long nowNanos) {
         HttpParser parser = getParser();
-        // First, because the request may end while we look. Between requests it is 0, which is no time long ago.
+        // Read this first, because the request may end concurrently. Between requests it is 0, which is not a
+        // timestamp.
         long startNanos = parser.getBeginNanoTime();
         return startNanos != 0
                 && nowNanos - startNanos > limit.toNanos()
@@ -84,8 +91,9 @@ public final class RawTargetConnection extends HttpConnection {
     }
 
     /**
-     * Whether the last chunk of the request being served has come, without which a chunked body is not whole (RFC 9112,
-     * section 8). Jetty reports its end also when the client goes away after the carriage return behind any chunk.
+     * Returns whether the current request's last chunk has arrived, without which a chunked body is incomplete (RFC
+     * 9112, section 8). Jetty also reports the end of the body if the client disconnects after the carriage return that
+     * follows any chunk.
      */
     boolean isLastChunkSeen() {
         return ((ChunkWatchingParser) getParser()).lastChunkSeen;

@@ -6,7 +6,7 @@ import org.eclipse.jetty.server.Connector;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
 
-/** Makes such connections. */
+/** Creates {@link RawTargetConnection} instances. */
 public final class RawTargetConnectionFactory extends HttpConnectionFactory {
     public RawTargetConnectionFactory(HttpConfiguration configuration) {
         super(configuration);

@@ -9,9 +9,9 @@ import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.util.thread.Invocable;
 
 /**
- * Reads and drops the rest of a request body that was still arriving when the answer was sent. If we closed the
- * connection at once, it would be reset, and a client that sends everything before it reads would never see why it
- * was refused. Limited in bytes and by the time limit of the exchange; nothing is kept in memory.
+ * Reads and discards the rest of a request body that was still arriving when the response was sent. Closing the
+ * connection immediately would reset it, and a client that sends everything before reading would never see the error.
+ * Draining is bounded by a byte limit and the exchange's timeout, and buffers nothing.
  */
 final class RequestBodyDrainer implements Runnable, Invocable {
     private static final long BYTES_MAX = 64L << 20;
@@ -26,7 +26,10 @@ final class RequestBodyDrainer implements Runnable, Invocable {
         this.onDone = onDone;
     }
 
-    /** A client that expects 100 (Continue) has not sent the body and will not, so there is nothing to wait for. */
+    /**
+     * Returns whether a body remains to be drained. A client that expects 100 (Continue) has not sent the body and
+     * never will.
+     */
     static boolean isNeeded(Request request, boolean bodyComplete) {
         return !bodyComplete
                 && request.getLength() != 0

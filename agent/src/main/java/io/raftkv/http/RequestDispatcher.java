@@ -13,7 +13,7 @@ import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 
-/** Takes a request to its endpoint: route, limits, access, body. Never waits. */
+/** Routes a request, checks limits and access, reads the body and calls the endpoint. Never blocks. */
 public final class RequestDispatcher extends Handler.Abstract.NonBlocking {
     private final ServerContext context;
     private final RouteTable table;
@@ -47,7 +47,8 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking {
         String requestId = requestIdGenerator.resolve(request.getHeaders().get(Exchange.REQUEST_ID));
         Exchange exchange = new Exchange(context, request, response, callback, requestId);
         context.recorder().onStarted(exchange);
-        // While a request is being served its own time limit holds: a large snapshot takes longer than idleness may.
+        // Only the request's own timeout applies while it is served, because a large snapshot can outlast the idle
+        // timeout.
         request.addIdleTimeoutListener(idle -> false);
         try {
             dispatch(exchange);

@@ -3,7 +3,7 @@ package io.raftkv.http;
 import java.security.SecureRandom;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Names requests, so that a client's report, the log and the access log can be brought together. */
+/** Assigns request IDs, which correlate a client's report with the agent's log and the access log. */
 public final class RequestIdGenerator {
     private static final int LENGTH_MAX = 128;
     private static final int PREFIX_BITS = 40;
@@ -14,7 +14,7 @@ public final class RequestIdGenerator {
                             .substring(1) + "-";
     private final AtomicLong next = new AtomicLong(1);
 
-    /** The id that the client sent, or a new one when it sent none or one that could break a log line. */
+    /** Returns the client's ID, or a new ID if the client's is missing or could corrupt a log line. */
     public String resolve(String sent) {
         return sent != null && isSafeToLog(sent) ? sent : prefix + Long.toHexString(next.getAndIncrement());
     }

@@ -3,8 +3,8 @@ package io.raftkv.http;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * How far a request has got, which decides what its one answer may still say. Threads race here on purpose: the one
- * that has a result, the one that checks the time limit, and the one that is about to propose.
+ * Tracks a request's stage, which determines the outcome that its single response may report. Three threads race here
+ * by design: the thread with the result, the timeout thread and the thread that is about to propose.
  */
 final class RequestProgress {
     private final AtomicReference<RequestStage> stage = new AtomicReference<>(RequestStage.OPEN);
@@ -18,26 +18,26 @@ final class RequestProgress {
     }
 
     /**
-     * From here on, the request may take effect even if no answer comes.
+     * Marks the request as submitted, after which it may take effect even if no response arrives.
      *
-     * @return false if it was already answered, perhaps with "no effect": then it must not take effect
+     * @return false if a response, possibly "no effect", was already sent; the request must then not take effect
      */
     boolean tryMarkSubmitted() {
         return stage.compareAndSet(RequestStage.OPEN, RequestStage.HANDED_OVER)
                 || stage.get() == RequestStage.HANDED_OVER;
     }
 
-    /** Nothing was proposed after all. */
+    /** Reverts {@link #tryMarkSubmitted} when nothing was proposed. */
     void unmarkSubmitted() {
         stage.compareAndSet(RequestStage.HANDED_OVER, RequestStage.OPEN);
     }
 
-    /** Whether the caller is the one to answer, however far the request has got. */
+    /** Claims the right to respond at any stage. Returns false if it was already claimed. */
     boolean claimResponse() {
         return stage.getAndSet(RequestStage.ANSWERED) != RequestStage.ANSWERED;
     }
 
-    /** Whether the caller may send an answer that fits {@code expected}. False if the request has moved on since. */
+    /** Claims the right to respond at stage {@code expected}. Returns false if the stage has since changed. */
     boolean claimResponseAt(RequestStage expected) {
         return expected != RequestStage.ANSWERED && stage.compareAndSet(expected, RequestStage.ANSWERED);
     }

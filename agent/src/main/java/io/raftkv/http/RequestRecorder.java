@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps account of requests: under way, metrics, slow operations, access log, audit trail. Called on the threads that
- * serve them.
+ * Records requests in the in-flight set, metrics, slow operation log, access log and audit log. Called on the threads
+ * that serve the requests.
  */
 public final class RequestRecorder {
     private final InFlightRequests inFlight;
@@ -29,7 +29,7 @@ public final class RequestRecorder {
     private final WriteFailureDetector writeFailureDetector;
     private final AuthFailureLog rejections = new AuthFailureLog(System::nanoTime);
 
-    // Filled before the server starts and only read afterwards.
+    // Populated before the server starts and read-only afterward.
     private final Map<Route, RouteMeter> meters = new IdentityHashMap<>();
 
     /** @param audit {@code null} for none */
@@ -61,7 +61,7 @@ public final class RequestRecorder {
         inFlight.add(exchange);
     }
 
-    /** The answer has been sent, or the connection was lost before. */
+    /** Records an exchange whose response was sent or whose connection was lost. */
     void onFinished(Exchange exchange) {
         inFlight.remove(exchange);
         Route route = exchange.route();
@@ -89,14 +89,14 @@ public final class RequestRecorder {
         }
     }
 
-    /** Turned away before its endpoint was called. */
+    /** Records a request that was rejected before reaching its endpoint. */
     void onRejected(ErrorCode code) {
         switch (code) {
             case OVERLOADED -> metrics.rejectedAsOverload();
             case TOO_LARGE -> metrics.rejectedAsTooLarge();
             case RATE_LIMITED -> metrics.rejectedByRate();
             default -> {
-                // Every other refusal is an answer of its route and counted there.
+                // Other rejections are counted as responses of their route.
             }
         }
     }
@@ -122,8 +122,8 @@ public final class RequestRecorder {
     }
 
     /**
-     * Says where requests come from that are rejected because of their credentials. Whoever guesses tokens sends many, so
-     * the log has the first one at once, and then one line in ten seconds.
+     * Logs the source of requests with rejected credentials. Token guessing causes many rejections, so the first is
+     * logged immediately, followed by at most one line every ten seconds.
      */
     static final class AuthFailureLog {
         private static final Logger LOG = LoggerFactory.getLogger(AuthFailureLog.class);
@@ -131,7 +131,7 @@ public final class RequestRecorder {
 
         private final LongSupplier nanoClock;
 
-        // Both under the lock of this object.
+        // The next two fields are guarded by this.
         private Long lastLogNanos;
         private long suppressed;
 

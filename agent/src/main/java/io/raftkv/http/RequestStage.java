@@ -1,9 +1,10 @@
 package io.raftkv.http;
 
+/** The processing stage of a request, which determines whether the request may have taken effect. */
 enum RequestStage {
-    /** Nothing was done yet. An answer may say so, but then the request must not be handed over any more. */
+    /** Nothing has been submitted. A response may report that, but the request must then never be submitted. */
     OPEN,
-    /** From here on, the request may take effect even if no answer comes. */
+    /** The request was submitted and may take effect even if no response arrives. */
     HANDED_OVER,
     ANSWERED
 }

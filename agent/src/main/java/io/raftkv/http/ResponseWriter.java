@@ -8,14 +8,14 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 
 /**
- * The answer of one exchange on its way to the client. The client must read it within a time that depends on its size.
- * Large answers are counted together, so that clients that never read theirs cannot fill the memory.
+ * Writes the response of one exchange. The client must read it within a timeout that depends on its size. Large
+ * responses share a memory budget, so that clients that never read cannot exhaust memory.
  */
 final class ResponseWriter {
-    /** Smaller answers are not worth counting: a connection has one at a time. */
+    /** Smaller responses are not charged to the budget, because a connection has only one at a time. */
     private static final int LARGE_BYTES = 64 << 10;
 
-    /** A client has this long, and more for large answers: 32 KiB a second is enough. */
+    /** The base time for a client to read a response. Large responses get extra time, at 32 KiB per second. */
     static final Duration WRITE_TIMEOUT = Duration.ofSeconds(20);
 
     private static final Duration WRITE_TIMEOUT_PER_KIBIBYTE = Duration.ofMillis(1000 / 32);
@@ -47,13 +47,14 @@ final class ResponseWriter {
         return response.getHeaders().get(header);
     }
 
-    /** How much an answer of this size counts: its bytes if it is large, otherwise nothing. */
+    /** Returns the bytes to charge to the budget: the content's length if it is large, otherwise 0. */
     static int weight(byte[] content) {
         return content.length < LARGE_BYTES ? 0 : content.length;
     }
 
     /**
-     * @param reserved bytes taken from the budget; {@link #releaseBudget} returns them when the client has read the answer
+     * @param reserved the bytes reserved from the budget, which {@link #releaseBudget} releases once the client has
+     *     read the response
      */
     void send(int status, byte[] content, int reserved, Callback callback) {
         response.setStatus(status);
@@ -66,14 +67,15 @@ final class ResponseWriter {
                 + WRITE_TIMEOUT.toNanos()
                 + WRITE_TIMEOUT_PER_KIBIBYTE.toNanos() * (content.length >> 10);
         if (status == 304) {
-            // Jetty adds a length to an answer that it gets in one piece, and caches would take that 0 for the value's.
+            // Jetty adds Content-Length to a response written in one piece, and caches would mistake that 0 for the
+            // value's length.
             response.write(false, null, Callback.from(() -> response.write(true, null, callback), callback::failed));
         } else {
             response.write(true, ByteBuffer.wrap(content), callback);
         }
     }
 
-    /** Starts an answer that its sender writes and supervises itself, so it is never overdue here. */
+    /** Starts a streaming response. The caller writes it and enforces its timeouts, so it is never overdue here. */
     Response stream() {
         response.setStatus(200);
         return response;
@@ -83,12 +85,12 @@ final class ResponseWriter {
         bytes = (int) Math.min(Integer.MAX_VALUE, streamedBytes);
     }
 
-    /** The client has read it, or it failed. In both cases it is no longer in memory. */
+    /** Releases the reserved bytes after the write has completed or failed. */
     void releaseBudget() {
         budget.release(reservedBytes);
     }
 
-    /** Sent, but not read in time. */
+    /** Returns whether the client has failed to read the response in time. */
     boolean isOverdue() {
         return writeDeadlineNanos != 0 && System.nanoTime() - writeDeadlineNanos > 0;
     }

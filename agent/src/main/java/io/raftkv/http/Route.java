@@ -6,17 +6,17 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * One row of the route table: dispatch, access control, the {@code route} label of metrics and the check of
- * {@code agent/docs/api.md} all read it.
+ * An entry in the route table, used for dispatch, access control, the {@code route} metric label and the check of
+ * {@code agent/docs/api.md}.
  *
- * @param template the path; a last segment {@code {key}} stands for all that follows
- * @param role that a caller needs
- * @param audience who else may use it
- * @param body whether the request's body is read before the endpoint is called
- * @param work on which thread the endpoint runs, and whether it is turned away under load
- * @param parameters names of the query parameters that it takes; any other is refused
- * @param effect what a caller may conclude when the answer does not come in time
- * @param timeoutMin a longer time limit than {@code limits.request_timeout}, zero for none
+ * @param template the path; a final {@code {key}} segment matches the rest of the path
+ * @param role the role that a caller needs
+ * @param audience the other callers that may use the route
+ * @param body whether the request body is read before the endpoint is called
+ * @param work selects the endpoint's thread and whether requests are rejected under load
+ * @param parameters the accepted query parameters; any other is rejected
+ * @param effect determines the outcome reported on a timeout
+ * @param timeoutMin a timeout that overrides a shorter {@code limits.request_timeout}, or zero for none
  */
 public record Route(
         String method,
@@ -30,13 +30,16 @@ public record Route(
         Duration timeoutMin,
         RouteHandler endpoint) {
 
-    /** Who may use a route. */
+    /** The callers that may use a route. */
     enum Audience {
-        /** Whoever has its role for all keys. */
+        /** Callers that have the route's role for all keys. */
         ROLE,
-        /** And whoever has the cluster token. */
+        /** Also callers that present the cluster token. */
         MEMBERS_TOO,
-        /** Also who has the role below some prefix only: the endpoint reaches no other keys ({@link AuthorizingKvService}). */
+        /**
+         * Also callers that have the role only for some prefixes. {@link AuthorizingKvService} restricts the endpoint
+         * to those keys.
+         */
         PER_KEY
     }
 
@@ -85,18 +88,18 @@ public record Route(
         return new Route(method, template, role, audience, body, work, parameters, effect, timeout, endpoint);
     }
 
-    /** Whether clients use it for their keys and values, and not operators for the cluster. */
+    /** Returns whether this route serves client data rather than cluster administration. */
     boolean isData() {
         return template.startsWith("/keys") || template.equals("/batch") || template.equals(RoutePaths.SESSIONS);
     }
 
-    /** Whether a request with this query may wait for a change, for as long as its client wants. */
+    /** Returns whether a request with this query may block for a change for as long as the client wants. */
     boolean mayWait(String query) {
         return template.equals(RoutePaths.WATCH)
                 || (query != null && parameters.contains(QueryParameters.WAIT) && QueryParameters.hasWait(query));
     }
 
-    /** Whether the path after the fixed part is a key. */
+    /** Returns whether the rest of the path is a key. */
     boolean hasKeyInPath() {
         return template.endsWith("/{key}");
     }

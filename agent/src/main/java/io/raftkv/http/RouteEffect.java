@@ -1,6 +1,6 @@
 package io.raftkv.http;
 
-/** Whether the request changes anything. */
+/** Distinguishes routes that only read from routes that change state. */
 enum RouteEffect {
     READS,
     WRITES

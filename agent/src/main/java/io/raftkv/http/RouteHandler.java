@@ -1,13 +1,11 @@
 package io.raftkv.http;
 
-/**
- * The code behind a route. Called a second time for the same exchange only if nothing was proposed the first time.
- */
+/** Handles a route's requests. It is called again for the same exchange only if the previous call proposed nothing. */
 @FunctionalInterface
 public interface RouteHandler {
     /**
-     * Starts to serve the exchange and returns without waiting. The exchange is answered now, or when a future
-     * completes. If this throws an exception, that becomes the answer.
+     * Starts serving the exchange without blocking. The response is sent immediately or when a future completes. A
+     * thrown exception becomes the error response.
      */
     void serve(Exchange exchange);
 }

@@ -2,7 +2,7 @@ package io.raftkv.http;
 
 /** The paths that request dispatch treats differently from other routes. */
 public final class RoutePaths {
-    /** Only agents ask this. */
+    /** Called only by other agents. */
     public static final String HELLO = "/cluster/hello";
 
     public static final String WATCH = "/watch";

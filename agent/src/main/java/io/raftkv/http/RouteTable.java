@@ -32,12 +32,12 @@ public final class RouteTable {
         return routes;
     }
 
-    /** The routes of a path by method; {@code null} when there is no such path. */
+    /** Returns a path's routes by method, or {@code null} if the path is unknown. */
     Map<String, Route> routesFor(String path) {
         return path.startsWith(KEY_PREFIX) ? keyRoutes : byPath.get(path);
     }
 
-    /** A server that answers GET answers HEAD (RFC 9110, section 9.1); Jetty leaves the content out. */
+    /** Adds HEAD for every GET route (RFC 9110, section 9.1). Jetty omits the content. */
     private static void addImplicitMethods(Map<String, Route> methods) {
         Route get = methods.get("GET");
         if (get != null) {

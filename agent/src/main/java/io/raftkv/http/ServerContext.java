@@ -5,7 +5,7 @@ import java.util.concurrent.Executor;
 import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.PreEncodedHttpField;
 
-/** What every exchange of one server shares. */
+/** The state shared by all exchanges of one server. */
 public final class ServerContext {
     static final String CLUSTER_HEADER = "X-Raftkv-Cluster";
 
@@ -48,7 +48,7 @@ public final class ServerContext {
         return bodyBudget;
     }
 
-    /** For large answers that wait for their clients to take them. */
+    /** Returns the budget for large responses that clients have not yet read. */
     BodyBudget responseBudget() {
         return responseBudget;
     }
@@ -57,12 +57,12 @@ public final class ServerContext {
         return forwarder;
     }
 
-    /** The header that names cluster and epoch; {@code null} while the node does not know them. */
+    /** Returns the header that identifies the cluster and epoch, or {@code null} while they are unknown. */
     HttpField clusterField() {
         String tag = node.clusterTag();
         ClusterField current = clusterField;
         if (!current.tag().equals(tag)) {
-            // Encoded once per change of epoch, not once per answer.
+            // Encode the header once per epoch instead of once per response.
             current = new ClusterField(tag, new PreEncodedHttpField(CLUSTER_HEADER, tag));
             clusterField = current;
         }

@@ -10,9 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets operations above {@code log.slow_threshold} explain themselves, in the log and to their client. On an
- * overloaded node every operation is slow, and a line for each would make it slower still. So the log has the first
- * one at once, and then one line a second with the worst of those that followed.
+ * Reports a timing breakdown of operations that exceed {@code log.slow_threshold}, in the log and to the client.
+ * Logging every operation would further slow an overloaded node, so the first is logged immediately, followed by the
+ * slowest of each second.
  */
 public final class SlowOperationLog {
     private static final Logger LOG = LoggerFactory.getLogger(SlowOperationLog.class);
@@ -22,14 +22,14 @@ public final class SlowOperationLog {
     private final long thresholdNanos;
     private final Executor delayedExecutor;
 
-    // All three under the lock of this object.
+    // The next three fields are guarded by this.
     private boolean throttling;
     private long suppressed;
     private SlowOperation slowest;
 
     private record SlowOperation(long nanos, String text) {}
 
-    /** @param threshold zero for never */
+    /** @param threshold zero to disable reporting */
     public SlowOperationLog(Duration threshold) {
         this(threshold, CompletableFuture.delayedExecutor(SECONDS_BETWEEN_LINES, TimeUnit.SECONDS));
     }
@@ -44,7 +44,7 @@ public final class SlowOperationLog {
         return nanos > thresholdNanos;
     }
 
-    /** {@code Server-Timing} (W3C): parts in milliseconds. */
+    /** Formats a W3C {@code Server-Timing} header value, with durations in milliseconds. */
     String serverTiming(RequestTrace trace, long totalNanos) {
         StringBuilder text = new StringBuilder(96);
         trace.forEach((requestPhase, nanos) -> text.append(requestPhase.label())

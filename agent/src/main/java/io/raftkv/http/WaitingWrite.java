@@ -1,8 +1,12 @@
 package io.raftkv.http;
 
-/** A write that waits until its condition holds, and may be tried several times. */
+/** A write that waits until its condition holds and may be attempted several times. */
 public interface WaitingWrite {
-    /** Its condition has failed. @return false if the client is to be told so */
+    /**
+     * Called when the write's condition has failed.
+     *
+     * @return false if the failure should be returned to the client
+     */
     boolean continueWaiting();
 
     void onFinished();

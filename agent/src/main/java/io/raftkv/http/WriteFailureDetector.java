@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
 /**
- * Reports that clients' writes keep failing on a node that is ready. It needs no knowledge of the cause, which may be a
- * firewall in front of the leader's HTTP port, for example.
+ * Detects that client writes keep failing on a ready node, whatever the cause (for example, a firewall in front of the
+ * leader's HTTP port).
  */
 public final class WriteFailureDetector {
     public static final Duration INTERVAL = Duration.ofSeconds(1);

@@ -1,9 +1,9 @@
 /**
- * The HTTP interface: Jetty core handlers over a table of routes, no servlets.
+ * The HTTP API, implemented with Jetty core handlers and a route table instead of servlets.
  *
- * <p>Handlers parse, call {@code node}, and answer when the returned future completes: Jetty's threads never block on
- * the log. What only the leader can do is forwarded to it, with the sender's credentials. {@code agent/docs/api.md}
- * describes every route and is compared with the table by a test. Neighbours: {@code node}, {@code store},
+ * <p>Handlers parse a request, call {@code node} and respond when the returned future completes, so Jetty's threads
+ * never block on the log. Leader-only requests are forwarded with the sender's credentials. {@code agent/docs/api.md}
+ * documents every route, and a test compares it with the table. Related packages: {@code node}, {@code store},
  * {@code command}, {@code auth}, {@code metrics}, {@code api}, {@code audit}, {@code config}, {@code pem}.
  */
 package io.raftkv.http;

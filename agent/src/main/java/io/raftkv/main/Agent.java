@@ -60,7 +60,7 @@ import org.eclipse.jetty.io.ClientConnector;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One agent, put together and taken apart. Read {@link #start} from top to bottom: that is the whole agent. */
+/** Wires together, starts and stops the agent's components. {@link #start} shows the complete startup sequence. */
 final class Agent {
     private static final Logger log = LoggerFactory.getLogger(Agent.class);
     private static final int ROCKS_BACKGROUND_JOBS = 2;
@@ -88,11 +88,11 @@ final class Agent {
     }
 
     /**
-     * Returns when requests are answered.
+     * Starts the agent and returns once it serves requests.
      *
-     * @param throwaway whether this is only a test copy, of which no other agent may hear
-     * @param onFatalError ends the process
-     * @throws StartRefusedException if this node must not start on what it found
+     * @param throwaway whether this is a test copy that must not contact other agents
+     * @param onFatalError exits the process
+     * @throws StartRefusedException if the startup checks fail
      * @throws IOException if a disk or a port fails
      */
     static Agent start(
@@ -191,8 +191,8 @@ final class Agent {
     }
 
     /**
-     * Transfers leadership, refuses new requests, ends watches, finishes those in progress, makes a snapshot if it is worth it, and
-     * closes the log last.
+     * Transfers leadership, rejects new requests, ends watches, completes in-flight requests, takes a snapshot if
+     * worthwhile, and finally closes the log.
      */
     void stop(String reason, Duration timeout) {
         long startNanos = System.nanoTime();
@@ -230,9 +230,7 @@ final class Agent {
         }
     }
 
-    /**
-     * The client for hellos and joins. Over TLS it uses the certificates of {@code tls.*}, like forwarded requests do.
-     */
+    /** Starts the client for hellos and joins. Like forwarded requests, it uses the {@code tls.*} certificates. */
     static HttpClient startClient(Optional<JettyTls> tls) throws IOException {
         ClientConnector connector = new ClientConnector();
         connector.setSslContextFactory(tls.map(JettyTls::client).orElseGet(LazyDefaultClientTls::new));
@@ -296,7 +294,7 @@ final class Agent {
                 BuildInfo.OLDEST_READABLE_FORMATS);
     }
 
-    /** Counts what the node does by itself, and tells the chronicle what is an event. */
+    /** Records the node's background activity as metrics and node history events. */
     static final class MetricsNodeListener implements NodeListener {
         private final Metrics metrics;
         private final HistoryRecorder historyRecorder;
@@ -356,7 +354,7 @@ final class Agent {
         }
     }
 
-    /** Passes what the log does to the metrics, and to the original listener. */
+    /** Forwards WAL events to the metrics and the WAL statistics. */
     static final class MetricsWalListener implements WalListener {
         private final WalCounters stats;
         private final WalMetrics metrics;

@@ -24,7 +24,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code raftkv-agent}: runs a node, or checks a configuration. Its subcommands are added in {@link Main}. */
+/**
+ * The {@code raftkv-agent} command, which runs a node or validates a configuration. Its subcommands are added in
+ * {@link Main}.
+ */
 @Command(
         name = "raftkv-agent",
         description = {
@@ -41,7 +44,7 @@ import picocli.CommandLine.Spec;
             "  raftkv-agent --data-dir ./data --http-addr 127.0.0.1:8080"
         })
 final class AgentCommand implements Callable<Integer> {
-    /** Not an exit code: the node runs on its own threads, and the process ends when they do. */
+    /** A sentinel, not an exit code: the node is running on its own threads, and the process exits when they finish. */
     static final int RUNNING = -1;
 
     @Spec
@@ -97,7 +100,7 @@ final class AgentCommand implements Callable<Integer> {
             })
     private boolean throwaway;
 
-    /** Only {@code class-archive} uses it. */
+    /** Used only by {@code class-archive}. */
     @Option(names = "--rehearse", paramLabel = "EXTENT", hidden = true)
     private AgentTrainingScope rehearsed;
 
@@ -143,7 +146,7 @@ final class AgentCommand implements Callable<Integer> {
                     "raftkv-agent: --throwaway needs raft.enabled: false, because members of a cluster contact each other");
             return AgentExitCode.FAILURE.value();
         }
-        // A rehearsal or a test copy may be a child of the service, and must stay out of its history.
+        // A training run or test copy may be a child of the service and must not write to the service's history.
         Optional<Path> cache = throwaway || rehearsed != null ? Optional.empty() : SystemdNotifier.cacheDirectory();
         AgentProcess process = new AgentProcess(loaded, throwaway, cache, BuildInfo.load());
         int outcome = process.run(err);
@@ -162,7 +165,7 @@ final class AgentCommand implements Callable<Integer> {
         return AgentExitCode.OK;
     }
 
-    /** What the command line, the environment and the file say. */
+    /** Returns the configuration sources: flags, environment and file. */
     ConfigSources sources() {
         return sources(
                 validate || printSettings
@@ -192,7 +195,7 @@ final class AgentCommand implements Callable<Integer> {
         }
     }
 
-    /** What {@code --version} prints. */
+    /** Provides the output of {@code --version}. */
     static final class VersionProvider implements picocli.CommandLine.IVersionProvider {
         @Override
         public String[] getVersion() {

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The life of the process around one {@link Agent}: its start, its signals, its end. */
+/** Manages the process lifecycle of an {@link Agent}: startup, signal handling and shutdown. */
 final class AgentProcess {
     private static final Logger log = LoggerFactory.getLogger(AgentProcess.class);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(25);
@@ -39,7 +39,7 @@ final class AgentProcess {
     private final AtomicBoolean shuttingDown = new AtomicBoolean();
     private volatile Agent agent;
 
-    /** @param cacheDirectory of the service that this process is */
+    /** @param cacheDirectory the cache directory of the service that runs this process */
     AgentProcess(LoadedConfig loaded, boolean throwaway, Optional<Path> cacheDirectory, BuildInfo build) {
         this.loaded = loaded;
         this.throwaway = throwaway;
@@ -50,7 +50,7 @@ final class AgentProcess {
     }
 
     /**
-     * Starts the agent; one line in {@code err} says why when it does not run.
+     * Starts the agent. On failure, prints a one-line reason to {@code err}.
      *
      * @return {@link AgentCommand#RUNNING}, or the exit code
      */
@@ -73,12 +73,12 @@ final class AgentProcess {
             return failStartup(
                     err, "cannot start: " + UnresolvedAddress.explain(config, e).orElse(reason(e)));
         } catch (InterruptedException e) {
-            // Nobody but the signal interrupts this thread.
+            // Only the signal handler interrupts this thread.
             StopSignal stop = stopRequest.get();
             return reportExit(err, stop.startupAbortedMessage(), stop.exitCode());
         }
         if (stopRequest.get() != null) {
-            // The signal found nothing to interrupt, so the start was completed.
+            // Startup completed because the signal found nothing to interrupt.
             beginShutdown(agent);
         } else {
             thread("raftkv-ready", supervisor::notifyReady);
@@ -86,7 +86,11 @@ final class AgentProcess {
         return AgentCommand.RUNNING;
     }
 
-    /** After {@link #run}. @return the exit code */
+    /**
+     * Performs the training run. Must be called after {@link #run}.
+     *
+     * @return the exit code
+     */
     int runTraining(AgentTrainingScope agentTrainingScope, PrintWriter err) {
         try {
             new TrainingRun(config.storage().dataDir().resolve("cluster"), build, fatalHandler)
@@ -97,7 +101,7 @@ final class AgentProcess {
         }
     }
 
-    /** Of some exceptions of the JDK, the message is only a path. */
+    /** Describes a failure, including JDK exceptions whose message is only a path. */
     private static String reason(Exception failure) {
         if (failure instanceof AccessDeniedException denied && denied.getReason() == null) {
             return "permission denied: " + denied.getFile();
@@ -111,7 +115,10 @@ final class AgentProcess {
         return reportExit(err, "raftkv-agent: " + reason, AgentExitCode.FAILURE);
     }
 
-    /** Parts that were started already run on until the JVM has ended, and would log after the reason. */
+    /**
+     * Stops logging and prints the reason. Components that have started run until the JVM exits and would otherwise log
+     * after it.
+     */
     private static int reportExit(PrintWriter err, String reason, AgentExitCode exitCode) {
         LogSetup.stop();
         err.println(reason);
@@ -127,11 +134,11 @@ final class AgentProcess {
         }
     }
 
-    /** The first signal stops the agent in good order. A second one, or the time limit, stops it at once. */
+    /** Shuts down gracefully on the first signal, and halts on a second signal or on timeout. */
     private void onStopSignal(StopSignal signal) {
         if (!stopRequest.compareAndSet(null, signal)) {
             if (signal == StopSignal.HUP) {
-                // A terminal that is closed often sends two.
+                // Closing a terminal often sends two SIGHUPs.
                 return;
             }
             FatalExit.logAndHalt(
@@ -147,8 +154,8 @@ final class AgentProcess {
                             signal.description()),
                     AgentExitCode.TERMINATED);
         });
-        // Read after the request was noted, just as run() checks for the request after it has set the agent. So at
-        // least one of them sees the other.
+        // This method sets the request and then reads the agent; run() sets the agent and then reads the request. At
+        // least one sees the other's write.
         Agent running = agent;
         if (running == null) {
             startupThread.interrupt();
@@ -159,8 +166,8 @@ final class AgentProcess {
 
     private void beginShutdown(Agent running) {
         if (shuttingDown.compareAndSet(false, true)) {
-            // Not a daemon, like the thread that received the signal: when everything else has ended, the process must
-            // still wait for this thread.
+            // Do not inherit the signal thread's daemon status: the process must wait for this thread after all others
+            // have ended.
             Thread stopping = new Thread(() -> stop(running), "raftkv-stop");
             stopping.setDaemon(false);
             stopping.start();
@@ -188,8 +195,8 @@ final class AgentProcess {
     }
 
     /**
-     * Asks systemd for more time while a start makes progress. Reading every byte of a restored copy, or replaying a
-     * long log, can take longer than a service may for its start. A start that makes no progress gets no more time.
+     * Extends systemd's start timeout as long as startup makes progress. Reading an entire restored copy or replaying a
+     * long log can exceed that timeout.
      */
     static final class StartupTimeoutExtender {
         static final Duration CHECK_INTERVAL = Duration.ofMinutes(1);
@@ -198,7 +205,7 @@ final class AgentProcess {
 
         private static final Path COUNTERS = Path.of("/proc/self/io");
         private static final String BYTES_READ = "rchar:";
-        /** Progress per minute: even the slowest working disk reads more. */
+        /** The minimum bytes read per minute that count as progress. Even the slowest working disk reads more. */
         private static final long BYTES_MIN = 16L << 20;
 
         private final Path counters;
@@ -215,7 +222,7 @@ final class AgentProcess {
             this.extension = extension;
         }
 
-        /** To be called every {@link #CHECK_INTERVAL}. */
+        /** Extends the timeout if startup has progressed. Must be called every {@link #CHECK_INTERVAL}. */
         void checkProgress() {
             long current = bytesRead();
             if (current - previousBytesRead >= BYTES_MIN) {

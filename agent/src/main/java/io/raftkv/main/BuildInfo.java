@@ -14,12 +14,12 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
 
-/** What was built: written into the jar by the build. */
+/** The version and source revision that the build wrote into the jar. */
 record BuildInfo(String version, String revision) {
-    /** The Raft engine and its version; {@code docs/adr/0001-raft-engine.md} says why this one. */
+    /** The Raft engine and its version. See {@code docs/adr/0001-raft-engine.md} for the rationale. */
     public static final String ENGINE = "sofajraft/1.4.1";
 
-    /** What is written to disk and sent, by the version of its format, until somebody uses what needs a later one. */
+    /** The disk and wire format versions that are written until a feature that needs a later version is used. */
     static final Map<String, Integer> FORMATS = Map.of(
             "wal", Wal.FORMAT_VERSION,
             "snapshot", SnapshotManifest.FORMAT_VERSION_FIRST,
@@ -27,7 +27,7 @@ record BuildInfo(String version, String revision) {
             "backup", BackupManifest.FORMAT_VERSION,
             "protocol", AgentFormats.READABLE.newest("protocol"));
 
-    /** The lowest versions of them that are still read. */
+    /** The oldest format versions that this binary can read. */
     static final Map<String, Integer> OLDEST_READABLE_FORMATS = Map.of(
             "wal",
             1,
@@ -44,7 +44,7 @@ record BuildInfo(String version, String revision) {
 
     private static final String RESOURCE = "build.properties";
 
-    /** What this program was built from. */
+    /** Loads this binary's build information. */
     public static BuildInfo load() {
         Properties properties = new Properties();
         try (InputStream resource = BuildInfo.class.getResourceAsStream(RESOURCE)) {
@@ -58,7 +58,7 @@ record BuildInfo(String version, String revision) {
                 properties.getProperty("version", "unknown"), properties.getProperty("revision", "unknown"));
     }
 
-    /** The line of {@code --version}. */
+    /** Returns the output of {@code --version}. */
     public String versionLine() {
         return "raftkv-agent " + version + " revision=" + revision + " engine=" + ENGINE + " java="
                 + Runtime.version().feature();

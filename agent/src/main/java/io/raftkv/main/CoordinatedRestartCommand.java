@@ -30,7 +30,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code raftkv-agent in-turn}. */
+/**
+ * The {@code raftkv-agent in-turn} command, which restarts the local agent once the cluster can tolerate its absence.
+ */
 @Command(
         name = "in-turn",
         description = {
@@ -41,7 +43,7 @@ import picocli.CommandLine.Spec;
         footerHeading = "%nExamples:%n",
         footer = {"  raftkv-agent in-turn --pid \"$(systemctl show -P MainPID raftkv)\" -- systemctl restart raftkv"})
 final class CoordinatedRestartCommand implements Callable<Integer> {
-    /** Signed anew for each request; long enough for clocks that differ. */
+    /** A new token is signed for each request. The TTL allows for clock skew. */
     private static final Duration TOKEN_TTL = Duration.ofMinutes(10);
 
     @Spec
@@ -102,9 +104,9 @@ final class CoordinatedRestartCommand implements Callable<Integer> {
     }
 
     /**
-     * Its own arguments and variables: they have what any drop-in of its unit adds, and the secret that is in force.
+     * Reads the running agent's arguments and environment, which include any unit drop-ins and the active secret.
      *
-     * @return empty if no agent runs as that process, or only its launcher so far
+     * @return empty if the process is not an agent or is still the launcher
      */
     private Optional<ConfigSources> sourcesOfRunningAgent() throws IOException {
         List<String> commandLine = readProcFile("cmdline");

@@ -9,16 +9,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * When the agent last ended itself for one reason. Nobody can ask a process that has ended, and the next one may find
- * nothing wrong. So the one that ends leaves a file in the data directory, for the metrics of the next. The file need
- * not survive the machine, so it is not forced.
+ * A marker file in the data directory that records when the agent last exited because of one kind of failure. The next
+ * process may find nothing wrong, so it reads the marker for its metrics. The file need not survive a machine crash and
+ * is not fsynced.
  */
 final class FailureMarker {
     private static final String DISK = "disk-failure";
     private static final String HANG = "hang";
 
     private static final Logger log = LoggerFactory.getLogger(FailureMarker.class);
-    /** A disk that hangs must not keep the process from ending. */
+    /** A hung disk must not prevent the process from exiting. */
     private static final Duration WRITE_TIMEOUT = Duration.ofMillis(200);
 
     private final Path file;
@@ -35,7 +35,7 @@ final class FailureMarker {
         return new FailureMarker(dataDirectory.resolve(HANG));
     }
 
-    /** It was now. If the disk does not take even that, only the log knows it. */
+    /** Records a failure at the current time. If the write fails, the failure appears only in the log. */
     void record(String reason) {
         Thread writer = DaemonThreads.start("raftkv-last-failure", () -> write(reason));
         try {
@@ -47,7 +47,8 @@ final class FailureMarker {
 
     private void write(String reason) {
         try {
-            // Created first: a full disk often has room for a name, and the time is all that is read.
+            // Create the file empty first: a full disk often has space for a directory entry, and only the timestamp is
+            // read.
             Files.writeString(file, "");
             Files.writeString(file, reason + "\n");
         } catch (IOException e) {
@@ -55,7 +56,7 @@ final class FailureMarker {
         }
     }
 
-    /** @return in seconds since 1970, 0 if there was none */
+    /** @return the time of the last failure in Unix seconds, or 0 if there was none */
     double epochSeconds() {
         try {
             return Files.exists(file) ? Files.getLastModifiedTime(file).toMillis() / 1000.0 : 0;

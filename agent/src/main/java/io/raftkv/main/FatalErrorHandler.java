@@ -18,14 +18,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends the process at once when its log, its state or an invariant has failed. It answers nobody any more and closes
- * nothing, exactly like a power cut. What it acknowledged is on disk; what it did not acknowledge, it must not touch.
+ * Halts the process when the log, the state or an invariant fails. As in a power failure, no further responses are sent
+ * and nothing is closed. Acknowledged writes are already on disk, and unacknowledged data must not be touched.
  */
 final class FatalErrorHandler implements Consumer<Throwable> {
     private static final Logger log = LoggerFactory.getLogger(FatalErrorHandler.class);
     private static final int FRAMES = 4;
 
-    /** What has failed, in how far that matters to whoever finds the process gone. */
+    /** The category of a failure, which determines the exit code and remedy. */
     private enum FailureKind {
         DISK(
                 AgentExitCode.FATAL,
@@ -55,9 +55,9 @@ final class FatalErrorHandler implements Consumer<Throwable> {
         }
     }
 
-    /** The longest wait for the log line with the reason. If nobody reads the log, the process ends without it. */
+    /** The maximum wait for the reason to be logged. If log output is blocked, the process exits without it. */
     private static final long LOG_WAIT_MILLIS = 1_000;
-    /** The same for the thread that writes it, and maybe a line about each thread, on a machine that has much to do. */
+    /** The maximum wait for the reporting thread, which may need to log a thread dump on a busy machine. */
     private static final long REPORT_TIMEOUT_MILLIS = 10_000;
 
     private final Path dataDirectory;
@@ -70,7 +70,7 @@ final class FatalErrorHandler implements Consumer<Throwable> {
         this(dataDirectory, historyRecorder, Runtime.getRuntime()::halt);
     }
 
-    /** @param halt ends the process with an exit code */
+    /** @param halt terminates the process with an exit code */
     FatalErrorHandler(Path dataDirectory, HistoryRecorder historyRecorder, IntConsumer halt) {
         this.historyRecorder = historyRecorder;
         this.dataDirectory = dataDirectory;
@@ -78,13 +78,15 @@ final class FatalErrorHandler implements Consumer<Throwable> {
     }
 
     /**
-     * One failure often reaches several threads. The first one logs it, and none of them ends the process before that.
+     * Logs the failure and halts. If several threads see the failure, the first logs it and the others wait before
+     * halting.
      */
     @Override
     public void accept(Throwable cause) {
         FailureKind kind = FailureKind.of(cause);
         if (triggered.compareAndSet(false, true)) {
-            // On a thread of its own: this one may hold what the log needs, or nobody may read the log any more.
+            // Log from a separate thread, because this thread may hold a lock that logging needs, or log output may be
+            // blocked.
             FatalExit.logAndHalt(() -> report(kind, cause), REPORT_TIMEOUT_MILLIS, kind.exitCode, halt);
         } else {
             awaitReport();
@@ -107,7 +109,7 @@ final class FatalErrorHandler implements Consumer<Throwable> {
             switch (kind) {
                 case DISK -> FailureMarker.ofDisk(dataDirectory).record(describe(cause));
                 case HANG -> FailureMarker.hang(dataDirectory).record(describe(cause));
-                case BUG -> {} // no metric tells of it
+                case BUG -> {} // no metric reports this kind
             }
         } finally {
             reported.countDown();
@@ -122,7 +124,7 @@ final class FatalErrorHandler implements Consumer<Throwable> {
         }
     }
 
-    /** The chain of causes, as long as each one adds something to the one before it. */
+    /** Formats the chain of causes, stopping at the first cause that adds no information. */
     private static String describe(Throwable failure) {
         StringBuilder text = new StringBuilder(failure.toString());
         for (Throwable cause = failure.getCause();

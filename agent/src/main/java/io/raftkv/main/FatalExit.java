@@ -5,9 +5,9 @@ import io.raftkv.util.DaemonThreads;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 
-/** Ends the process at once, with the reason as its last line. */
+/** Logs a final line with the reason and halts the process. */
 final class FatalExit {
-    /** If nobody reads the log any more, the process ends without the line. */
+    /** If log output is blocked for this long, the process halts without the line. */
     private static final long LOG_TIMEOUT_MILLIS = 1_000;
 
     private FatalExit() {}
@@ -27,18 +27,18 @@ final class FatalExit {
             logThread.start();
             joinUninterruptibly(logThread, timeoutMillis);
         } finally {
-            halt.accept(exitCode.value()); // also if there is no room for another thread
+            halt.accept(exitCode.value()); // even if no thread could be started
         }
     }
 
-    /** Also on a thread that was interrupted: that may be the very reason for which the process ends. */
+    /** Waits even if this thread is interrupted, since the interrupt may be the reason for the exit. */
     private static void joinUninterruptibly(Thread logThread, long timeoutMillis) {
         long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
         while (logThread.isAlive() && System.nanoTime() - deadlineNanos < 0) {
             try {
                 TimeUnit.NANOSECONDS.timedJoin(logThread, deadlineNanos - System.nanoTime());
             } catch (InterruptedException e) {
-                // The process ends in a moment, so nobody misses it.
+                // The process is about to halt, so the interrupt can be ignored.
             }
         }
     }

@@ -7,8 +7,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
 /**
- * Prints the heap in MiB that the configuration asks for. A JVM's heap is fixed when it starts, so the launcher asks
- * first. Prints nothing if the configuration cannot be read: the agent will say why.
+ * Prints the configured heap size in MiB. The launcher runs this first, because a JVM's heap is fixed at startup.
+ * Prints nothing if the configuration is unreadable, which the agent then reports.
  */
 final class HeapSizePrinter {
     private HeapSizePrinter() {}
@@ -16,7 +16,7 @@ final class HeapSizePrinter {
     public static void main(String[] arguments) {
         AgentCommand agent = new AgentCommand();
         try {
-            // What follows a subcommand is not the agent's.
+            // Arguments after a subcommand do not belong to the agent.
             new CommandLine(agent)
                     .setStopAtPositional(true)
                     .setUnmatchedArgumentsAllowed(true)

@@ -28,9 +28,9 @@ import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import org.slf4j.LoggerFactory;
 
-/** Logging, set up in code: one appender to standard error, text for people or one JSON object a line. */
+/** Configures logging programmatically, with one appender that writes text or JSON lines to standard error. */
 final class LogSetup {
-    // Libraries log exceptions and messages of several lines. Their text is kept on one line, without the stack frames.
+    // Libraries log exceptions and multi-line messages. Fold them into one line and drop the stack frames.
     private static final String MESSAGE_PATTERN = "%replace(%replace(%msg %ex{short})"
             + "{'([\\r\\n]+\\s*at [^\\r\\n]*)|(\\s+$)', ''}){'\\s*[\\r\\n]+\\s*', ' | '}";
     private static final String PROJECT_PACKAGE = "io.raftkv";
@@ -39,14 +39,15 @@ final class LogSetup {
 
     private LogSetup() {}
 
-    /** Used until the configuration is known: only what must be seen. */
+    /** Logs only warnings and errors until the configuration is loaded. */
     static void applyDefaults() {
         apply("text", "warn");
     }
 
     /**
      * @param format {@code text} or {@code json}
-     * @param level of our own loggers; libraries log from {@code warn} on, and repeat a message at most once a minute
+     * @param level the level of RaftKV's loggers; libraries log at {@code warn} and above, and repeat a message at most
+     *     once a minute
      */
     static void apply(String format, String level) {
         apply(format, level, (LoggerContext) LoggerFactory.getILoggerFactory());
@@ -65,17 +66,17 @@ final class LogSetup {
         root.setLevel(Level.toLevel(level));
         Logger process = context.getLogger(AgentProcess.class);
         if (!process.isInfoEnabled()) {
-            // Whatever the level: the last line says why the process ended.
+            // The last line must give the exit reason at any log level.
             process.setLevel(Level.INFO);
         }
         LIBRARY_LOGGERS.forEach(name -> context.getLogger(name).setLevel(Level.WARN));
-        // It warns about the content of strangers' requests.
+        // This logger warns about the content of untrusted requests.
         context.getLogger("org.eclipse.jetty.http.HttpParser").setLevel(Level.OFF);
-        // It logs a failed request whole, with keys and values. The sender logs the failure too.
+        // This logger prints entire failed requests, including keys and values. The sender also logs the failure.
         context.getLogger("com.alipay.sofa.jraft.rpc.RpcRequestProcessor").setLevel(Level.OFF);
     }
 
-    /** Nothing is logged any more. */
+    /** Stops all logging. */
     static void stop() {
         ((LoggerContext) LoggerFactory.getILoggerFactory()).stop();
     }
@@ -95,8 +96,8 @@ final class LogSetup {
     }
 
     /**
-     * One log event as one line of text. Whatever a library logs has the level {@code LIB}: most of it is chatter, which
-     * a reader wants to leave out. In JSON the name of the logger tells that.
+     * Formats a log event as one line of text. Library events get the level {@code LIB}, because most are noise that
+     * readers want to filter out. In JSON, the logger name serves that purpose.
      */
     private static final class TextLineLayout extends LayoutBase<ILoggingEvent> {
         private final PatternLayout own;
@@ -122,7 +123,10 @@ final class LogSetup {
         }
     }
 
-    /** One log event as one JSON object on one line: {@code time}, {@code level}, {@code logger}, {@code message}. */
+    /**
+     * Encodes a log event as a single-line JSON object with {@code time}, {@code level}, {@code logger} and
+     * {@code message}.
+     */
     static final class JsonLineEncoder extends EncoderBase<ILoggingEvent> {
         private static final byte[] EMPTY = new byte[0];
 
@@ -158,11 +162,11 @@ final class LogSetup {
     }
 
     /**
-     * Makes warnings of what libraries call errors. For the engine, a member that is down is one; what is an error for this
-     * node, our own code says.
+     * Downgrades library errors to warnings. The engine logs an error whenever a member is down, but only RaftKV's own
+     * code decides what is an error for this node.
      *
-     * <p>This appender and its filter see only what is logged. Logback asks its "turbo filters" each time that a library
-     * wants to know whether somebody debugs it, which Jetty does all the time.
+     * <p>This appender and its filter see only events that are logged. A Logback turbo filter would run on every
+     * debug-level check, which Jetty performs constantly.
      */
     static final class ErrorDowngradingAppender extends ConsoleAppender<ILoggingEvent> {
         @Override
@@ -183,15 +187,15 @@ final class LogSetup {
     }
 
     /**
-     * Lets a library log the same warning only once a minute. The engine tries to reach a member that is down several
-     * times a second, and warns each time. That would be a hundred megabytes a day, in which an operator must find the
-     * line that matters. Figures make no difference, such as the index in {@code lastLogIndex=17}: a member that is
-     * overloaded refuses one entry after the other.
+     * Limits each distinct library warning to once a minute. The engine retries an unreachable member several times per
+     * second and warns each time, which would bury important lines in 100 MB of logs per day. Numbers such as the index
+     * in {@code lastLogIndex=17} are ignored when comparing, because an overloaded member rejects one entry after
+     * another.
      */
     static final class RepeatedWarningFilter extends Filter<ILoggingEvent> {
         private static final long SUPPRESSION_NANOS = Duration.ofMinutes(1).toNanos();
         private static final Pattern NUMBER = Pattern.compile("=\\d+");
-        /** Some messages are never the same, so the oldest ones are forgotten. */
+        /** Some messages never repeat, so the oldest are evicted. */
         private static final int TRACKED_MAX = 500;
 
         private final LongSupplier nanoTime;

@@ -9,9 +9,8 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
 /**
- * One connection to a server in this process, for requests whose only purpose is that the JVM compiles the server's code. It
- * does not use Jetty's client, which shares its parser and buffers with the server: the JVM would learn how they behave for a
- * client, and compile them for that.
+ * A single-connection HTTP client that sends JIT warm-up requests to a server in this process. It avoids Jetty's
+ * client, which shares parser and buffer code with the server and would skew the JIT profile toward client use.
  */
 public final class LoopbackClient implements AutoCloseable {
     public static final String ADDRESS = "127.0.0.1";
@@ -33,7 +32,7 @@ public final class LoopbackClient implements AutoCloseable {
                 + (token.isEmpty() ? "" : "Authorization: Bearer " + token + "\r\n");
     }
 
-    /** @param request method and target, such as {@code GET /health}; it and the body are ASCII */
+    /** @param request the method and target, such as {@code GET /health}; the request and body must be ASCII */
     public LoopbackResponse send(String request, String body) throws IOException {
         String type = body.startsWith("{") ? "Content-Type: application/json\r\n" : "";
         String length = request.startsWith("P") ? LENGTH + body.length() + "\r\n" : "";

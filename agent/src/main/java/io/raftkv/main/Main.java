@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine;
 
-/** The entry of {@code raftkv-agent}. */
+/** The entry point of {@code raftkv-agent}. */
 public final class Main {
     /** Wide enough that no example is wrapped. */
     private static final int HELP_WIDTH = 100;
@@ -38,7 +38,7 @@ public final class Main {
         }
     }
 
-    /** @param arguments only what they need is built */
+    /** @param arguments used to build only the subcommands that they need */
     static CommandLine commandLine(List<String> arguments) {
         AgentCommand agent = new AgentCommand();
         return new CommandLine(agent)

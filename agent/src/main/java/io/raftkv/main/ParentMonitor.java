@@ -5,13 +5,13 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * Notices when the process that started this one has ended. That process held the other end of standard input, which
- * the kernel closes even if the process was killed. No other way to detect this is free of races.
+ * Detects the parent process's exit by waiting for EOF on standard input. The kernel closes the parent's end of the
+ * pipe even if the parent is killed. This is the only race-free method.
  */
 final class ParentMonitor {
     private ParentMonitor() {}
 
-    /** @param onParentExit called once, from a thread of its own; what is read before the end is ignored */
+    /** @param onParentExit called once on a dedicated thread; input before EOF is ignored */
     static void start(InputStream input, Runnable onParentExit) {
         DaemonThreads.start("raftkv-input-watch", () -> awaitEof(input, onParentExit));
     }
@@ -24,7 +24,7 @@ final class ParentMonitor {
                 count = input.read(ignored);
             } while (count >= 0);
         } catch (IOException unreadable) {
-            // The same as an end: after this, nothing could tell us about one.
+            // Treat this as EOF, because a later EOF could not be detected.
         }
         onParentExit.run();
     }

@@ -1,14 +1,17 @@
 package io.raftkv.main;
 
-/** Spares each start what libraries would work out although the agent has no use for it. An operator's own property wins. */
+/**
+ * Sets system properties that skip library initialization that the agent does not need. Properties set by the operator
+ * take precedence.
+ */
 final class StartupProperties {
     private StartupProperties() {}
 
-    /** To be called before any library is touched. */
+    /** Must be called before any library is initialized. */
     static void apply() {
-        // Jetty lists the thousand locales that Java knows. The agent needs only the one that is built in.
+        // Jetty enumerates about a thousand JDK locales. The agent needs only the built-in one.
         System.getProperties().putIfAbsent("java.locale.providers", "SPI");
-        // Jetty would start a JMX server to ask how much to pad a queue. This is enough for references of either size.
+        // Jetty would start a JMX server to determine queue padding. This value suffices for either reference size.
         System.getProperties().putIfAbsent("org.eclipse.jetty.util.referencesPerCacheLine", "16");
     }
 }

@@ -6,7 +6,7 @@ import java.nio.channels.ClosedByInterruptException;
 import java.util.function.Consumer;
 import sun.misc.Signal;
 
-/** A signal that asks the agent to end, and what the last line of the log says of it. */
+/** A signal that stops the agent, with its exit code and log description. */
 enum StopSignal {
     TERM(AgentExitCode.TERMINATED, "SIGTERM (sent by systemctl stop or kill)"),
     INT(AgentExitCode.INTERRUPTED, "SIGINT (Ctrl-C)"),
@@ -20,38 +20,41 @@ enum StopSignal {
         this.description = description;
     }
 
-    /** Replaces the JVM's own handlers, which end the process without a word. An ignored SIGHUP (nohup) stays ignored. */
+    /** Replaces the JVM's handlers, which exit without logging a reason. An ignored SIGHUP (nohup) stays ignored. */
     static void handle(Consumer<StopSignal> handler) {
         for (StopSignal signal : values()) {
             Signal.handle(new Signal(signal.name()), received -> handler.accept(signal));
         }
     }
 
-    /** For a log line: who wanted this process to end. */
+    /** Describes the signal and its usual sender for the log. */
     String description() {
         return description;
     }
 
-    /** Of a process that this signal ended at once. */
+    /** Returns the exit code when this signal stops the process immediately. */
     AgentExitCode immediateExitCode() {
         return immediateExitCode;
     }
 
-    /** After an orderly stop. SIGHUP keeps the code of the JVM: systemd starts a service again that it ended. */
+    /**
+     * Returns the exit code after a graceful shutdown. SIGHUP keeps the JVM's code, so that systemd restarts the
+     * service.
+     */
     AgentExitCode exitCode() {
         return this == HUP ? immediateExitCode : AgentExitCode.OK;
     }
 
-    /** The last line of a process that was asked to end while it started. */
+    /** Returns the final message of a process that received this signal during startup. */
     String startupAbortedMessage() {
         return "raftkv-agent: stopped during startup because it received " + description;
     }
 
     /**
-     * As {@link #startupAbortedMessage()}.
+     * Returns {@link #startupAbortedMessage()}, followed by the failure unless the signal caused it.
      *
-     * @param failure with which the start ended. The signal interrupts the start, and whatever is interrupted fails with
-     *     a reason of its own, such as a port that may be taken. Only another failure is worth telling.
+     * @param failure the startup failure. An interrupted step may fail with a misleading reason, such as a port being
+     *     in use, so only other failures are reported.
      */
     String startupAbortedMessage(Throwable failure) {
         return isInterruption(failure)

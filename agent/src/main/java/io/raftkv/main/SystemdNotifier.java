@@ -12,14 +12,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells systemd about the state of this service if it runs under {@code Type=notify}; otherwise does nothing.
+ * Reports this service's state to systemd under {@code Type=notify}, and does nothing otherwise.
  *
- * <p>The JDK has no Unix datagram sockets, so each message is sent by a short-lived child. Before version 246, systemd
- * drops a message if the child has ended before systemd looks up its service. A node whose readiness was lost would
- * serve until its start times out, and then be killed. So readiness is said several times, which does no harm. More time for a start is asked for again by itself ({@link AgentProcess.StartupTimeoutExtender}).
+ * <p>The JDK has no Unix datagram sockets, so a short-lived child process sends each message. Before version 246,
+ * systemd drops a message if the child exits before systemd looks up its service. A node whose readiness message was
+ * lost would serve until its start timed out and then be killed, so readiness is sent several times, which is harmless.
+ * Timeout extensions are already repeated by {@link AgentProcess.StartupTimeoutExtender}.
  */
 final class SystemdNotifier {
-    /** The pauses before readiness is said again: two minutes together, well within the unit's time for a start. */
+    /** The delays between readiness messages. They total two minutes, well within the unit's start timeout. */
     static final List<Duration> READY_RESEND_DELAYS =
             Stream.of(1, 2, 4, 8, 16, 32, 64).map(Duration::ofSeconds).toList();
 
@@ -34,19 +35,19 @@ final class SystemdNotifier {
     private final Consumer<Duration> sleep;
     private volatile boolean stopping;
 
-    /** The one that started this process, if any. */
+    /** Creates a notifier for the systemd instance that started this process, if any. */
     SystemdNotifier() {
         this(System.getenv("NOTIFY_SOCKET") != null, SystemdNotifier::send, AgentProcess::sleep);
     }
 
-    /** @param systemd takes assignments of sd_notify(3) */
+    /** @param systemd receives sd_notify(3) assignments */
     SystemdNotifier(boolean enabled, Consumer<String> systemd, Consumer<Duration> sleep) {
         this.enabled = enabled;
         this.systemd = systemd;
         this.sleep = sleep;
     }
 
-    /** {@code CacheDirectory=} of the unit; the first, if it names several. */
+    /** Returns the unit's {@code CacheDirectory=}, or the first if there are several. */
     static Optional<Path> cacheDirectory() {
         return Optional.ofNullable(System.getenv("CACHE_DIRECTORY"))
                 .map(list -> list.replaceFirst(":.*", ""))
@@ -54,7 +55,7 @@ final class SystemdNotifier {
                 .map(Path::of);
     }
 
-    /** Requests are answered from now on. Returns when that was said for the last time, so it needs its own thread. */
+    /** Reports that the agent is serving requests. Blocks until the last resend, so it needs its own thread. */
     void notifyReady() {
         notifyState(READY);
         for (Duration pause : READY_RESEND_DELAYS) {
@@ -69,7 +70,7 @@ final class SystemdNotifier {
         }
     }
 
-    /** @param extension time from now before the start counts as failed; never less than was granted before */
+    /** @param extension the time from now until the start times out; never shortens an earlier timeout */
     void extendStartTimeout(Duration extension) {
         notifyState("EXTEND_TIMEOUT_USEC=" + TimeUnit.MICROSECONDS.convert(extension));
     }
@@ -85,7 +86,7 @@ final class SystemdNotifier {
         }
     }
 
-    /** Only later versions of the program have an option for each state. */
+    /** Sends a raw assignment, because only newer versions of systemd-notify have an option for each state. */
     private static void send(String state) {
         try {
             Process process =

@@ -20,7 +20,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code raftkv-agent token}. */
+/** The {@code raftkv-agent token} command, which prints a JWT signed with this host's secret. */
 @Command(
         name = "token",
         description = {

@@ -36,10 +36,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 
 /**
- * An agent's ordinary day, played in one process on data that is thrown away, so that the JVM can record which classes
- * it loads and which code it has to compile ({@code class-archive}). First this process's own agent works, alone and
- * open. Then three more form a cluster. That has TLS and a secret of its own, because any user of the machine can reach
- * loopback.
+ * Runs a typical workload in one process on disposable data, so that the JVM can record the classes it loads and the
+ * code it compiles ({@code class-archive}). The process's own agent runs first, as an unsecured single node. Three more
+ * agents then form a cluster, which uses TLS and its own secret because any local user can reach loopback.
  */
 final class TrainingRun {
     private static final String LOOPBACK = LoopbackClient.ADDRESS;
@@ -47,7 +46,7 @@ final class TrainingRun {
     private static final int CLIENTS = 32;
     private static final int KEYS = 20_000;
     private static final String VALUE = "v".repeat(200);
-    /** Long, because a rehearsal gets only the processor time that nobody else wants. */
+    /** Generous, because a training run gets only idle CPU time. */
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(20);
@@ -68,14 +67,14 @@ final class TrainingRun {
     private final BuildInfo build;
     private final Consumer<Throwable> onFatalError;
 
-    /** @param directory for the files of the cluster; made here, and deleted by the caller */
+    /** @param directory holds the cluster's files; created by this class and deleted by the caller */
     TrainingRun(Path directory, BuildInfo build, Consumer<Throwable> onFatalError) {
         this.directory = directory;
         this.build = build;
         this.onFatalError = onFatalError;
     }
 
-    /** @throws IOException if an agent does not do what it is asked for */
+    /** @throws IOException if a request to an agent fails */
     void run(Agent singleNode, AgentTrainingScope agentTrainingScope)
             throws IOException, InterruptedException, InvalidConfigException, StartRefusedException {
         sendEachRequestType(singleNode, "");
@@ -105,10 +104,10 @@ final class TrainingRun {
         sendEachRequestType(members.get(1), token);
         generateLoad(first, token, requests);
         sendUntilSuccess(first, token, "POST /cluster/transfer", "{\"node_id\":\"node2\"}");
-        generateLoad(first, token, requests / 2 + 1); // which now forwards
+        generateLoad(first, token, requests / 2 + 1); // this node is now a follower and forwards requests
     }
 
-    /** Each kind of request that programs and monitors send, once. */
+    /** Sends one request of each type that applications and monitors use. */
     private static void sendEachRequestType(Agent agent, String token) throws IOException {
         sendUntilSuccess(agent, token, "PUT /keys/key", VALUE);
         sendUntilSuccess(agent, token, "GET /keys/key?wait=1s", "");
@@ -125,7 +124,11 @@ final class TrainingRun {
         }
     }
 
-    /** Asks until it succeeds. @return the body of the answer */
+    /**
+     * Retries a request until it succeeds.
+     *
+     * @return the response body
+     */
     private static String sendUntilSuccess(Agent agent, String token, String request, String body) throws IOException {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
@@ -181,7 +184,10 @@ final class TrainingRun {
                 maker.issueNode(authority, "node", List.of(LOOPBACK)).pem());
     }
 
-    /** Neither the environment nor a file has a say: they describe this machine's real node. */
+    /**
+     * Builds a member's configuration. The environment and configuration file are ignored, because they describe this
+     * host's real node.
+     */
     private LoadedConfig memberConfig(String id, String secret, Optional<Agent> bootstrapNode)
             throws IOException, InvalidConfigException {
         Map<String, String> settings = new HashMap<>();

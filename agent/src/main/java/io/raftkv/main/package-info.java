@@ -1,6 +1,2 @@
-/**
- * The one place that wires everything together, and the command line of {@code raftkv-agent}. {@code Rehearsal}
- * prepares a fast start, together with the script {@code src/main/packaging/class-archive}. The start itself
- * takes {@code LibraryShortcuts}.
- */
+/** The agent's wiring, the {@code raftkv-agent} command line, and the training run that creates the class cache. */
 package io.raftkv.main;

@@ -6,8 +6,8 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * A histogram that costs one adder per bucket: an observation is a short search and two additions, a tenth of a
- * Micrometer timer. Safe for any thread.
+ * A histogram with one adder per bucket. An observation takes a short search and two additions, a tenth of the cost of
+ * a Micrometer timer. Thread-safe.
  */
 final class AdderHistogram {
     final long[] bounds;
@@ -16,8 +16,8 @@ final class AdderHistogram {
     private final LongAdder sum = new LongAdder();
 
     /**
-     * @param bounds inclusive upper bounds, ascending, in the unit of observations
-     * @param unit how many of them make one of what is scraped: 1e9 for nanoseconds scraped as seconds
+     * @param bounds the ascending, inclusive upper bounds, in the unit of observations
+     * @param unit the observation units per exported unit, such as 1e9 for nanoseconds exported as seconds
      */
     AdderHistogram(long[] bounds, double unit) {
         this.bounds = bounds.clone();

@@ -3,7 +3,7 @@ package io.raftkv.metrics;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Backups sent by this node. */
+/** Metrics for the backups that this node sends. */
 public final class BackupMetrics {
     private final AtomicInteger running = new AtomicInteger();
     private final LongAdder sent;
@@ -22,7 +22,7 @@ public final class BackupMetrics {
         return running::decrementAndGet;
     }
 
-    /** A whole archive, as far as this node can tell. */
+    /** Records an archive that was sent completely, as far as this node can determine. */
     public void sent(long archiveBytes) {
         sent.increment();
         bytes.add(archiveBytes);

@@ -5,7 +5,7 @@ import io.prometheus.metrics.model.registry.MetricType;
 import io.prometheus.metrics.model.snapshots.MetricMetadata;
 import java.util.Set;
 
-/** Tells Prometheus' registry of a metric what the catalogue says of it. */
+/** A base class for Prometheus collectors that take their metadata from the metrics catalog. */
 abstract class CatalogCollector implements Collector {
     final MetricsCatalog definition;
 

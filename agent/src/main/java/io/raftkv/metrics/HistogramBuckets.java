@@ -1,6 +1,9 @@
 package io.raftkv.metrics;
 
-/** The buckets in use. Alerts depend on 0.1 s in {@link #LATENCY} and on 0.01 s in {@link #FORCE}. */
+/**
+ * The bucket boundaries of the agent's histograms. Alerts depend on 0.1 s in {@link #LATENCY} and on 0.01 s in
+ * {@link #FORCE}.
+ */
 enum HistogramBuckets {
     /** 100 µs to 10 s. */
     LATENCY(

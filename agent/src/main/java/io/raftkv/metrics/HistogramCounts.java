@@ -2,12 +2,12 @@ package io.raftkv.metrics;
 
 import java.util.Arrays;
 
-/** What a histogram held at one moment, or gained between two. */
+/** A histogram's bucket counts at one point in time, or the difference between two such points. */
 public final class HistogramCounts {
     public static final HistogramCounts NONE = new HistogramCounts(new long[0], new long[0]);
 
     private final long[] bounds;
-    /** One more than bounds: the last bucket has no upper one. */
+    /** Has one more element than the bounds, because the last bucket has no upper bound. */
     private final long[] counts;
 
     HistogramCounts(long[] bounds, long[] counts) {
@@ -19,20 +19,20 @@ public final class HistogramCounts {
         return Arrays.stream(counts).sum();
     }
 
-    /** @param other with the same buckets, or {@link #NONE} */
+    /** @param other counts with the same buckets, or {@link #NONE} */
     public HistogramCounts plus(HistogramCounts other) {
         return combine(other, 1);
     }
 
-    /** @param earlier of the same histogram, or {@link #NONE} */
+    /** @param earlier earlier counts of the same histogram, or {@link #NONE} */
     public HistogramCounts since(HistogramCounts earlier) {
         return combine(earlier, -1);
     }
 
     /**
-     * Estimated within its bucket as Prometheus does it, so that both show the same figure.
+     * Estimates a percentile by interpolating within its bucket as Prometheus does, so that both report the same value.
      *
-     * @return in the unit of the observations; 0 if there are none
+     * @return the estimate in the unit of the observations, or 0 if there are none
      */
     public long percentile(double fraction) {
         double rank = fraction * count();

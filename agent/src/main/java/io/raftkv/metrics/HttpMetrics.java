@@ -6,7 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
-/** Requests, by route. */
+/** Metrics for HTTP requests, by route. */
 public final class HttpMetrics {
     static final String[] STATUS_CLASSES = {"2xx", "3xx", "4xx", "5xx"};
     private static final String UNMATCHED = "unmatched";
@@ -32,7 +32,7 @@ public final class HttpMetrics {
         unmatched = route("other", UNMATCHED);
     }
 
-    /** Registers a route, every series at 0. */
+    /** Registers a route, with every series initialized to 0. */
     public RouteMeter route(String method, String template) {
         LongAdder[] byClass = new LongAdder[STATUS_CLASSES.length];
         for (int i = 0; i < STATUS_CLASSES.length; i++) {
@@ -50,7 +50,7 @@ public final class HttpMetrics {
                 metrics.histogram(MetricsCatalog.HTTP_RESPONSE_SIZE, HistogramBuckets.BYTES, method));
     }
 
-    /** For requests that fit no route. */
+    /** Returns the meter for requests that match no route. */
     public RouteMeter unmatched() {
         return unmatched;
     }

@@ -13,7 +13,7 @@ import io.prometheus.metrics.instrumentation.jvm.ProcessMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.lang.management.ManagementFactory;
 
-/** The usual series of the JVM and of the process. */
+/** Registers the standard JVM and process metrics. */
 final class JvmMetricsRegistration {
     private JvmMetricsRegistration() {}
 
@@ -27,7 +27,8 @@ final class JvmMetricsRegistration {
         JvmRuntimeInfoMetric.builder().register(registry);
         JvmThreadsMetrics.builder().register(registry);
         ProcessMetrics.builder().register(registry);
-        // The library would start a JMX server to ask whether it is tracked, which takes a tenth of a start.
+        // The library would start a JMX server to check for native memory tracking, which takes a tenth of startup
+        // time.
         if (tracksNativeMemory()) {
             JvmNativeMemoryMetrics.builder().register(registry);
         }

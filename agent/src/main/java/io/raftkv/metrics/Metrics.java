@@ -28,8 +28,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * All metrics of one agent. The recorders for the agent's parts are created here, with every series at 0. Other figures
- * are registered with a supplier. Safe for any thread.
+ * The registry of an agent's metrics. It creates the recorders for the agent's components, with every series
+ * initialized to 0. Other values are registered with a supplier. Thread-safe.
  */
 public final class Metrics {
     private final PrometheusRegistry prometheus = new PrometheusRegistry();
@@ -38,7 +38,7 @@ public final class Metrics {
     private final ExpositionFormats formats = ExpositionFormats.init();
     private final Map<MetricsCatalog, HistogramFamily> histograms = new EnumMap<>(MetricsCatalog.class);
 
-    // Micrometer refers to the objects behind function counters weakly: somebody must hold them.
+    // Micrometer holds only weak references to the objects behind function counters.
     private final Collection<Object> strongReferences = new ConcurrentLinkedQueue<>();
 
     private final UsageCounters usage = new UsageCounters();
@@ -83,12 +83,12 @@ public final class Metrics {
         return usage;
     }
 
-    /** What a histogram holds now. */
+    /** Returns a histogram's current bucket counts. */
     public synchronized HistogramCounts bucketCounts(MetricsCatalog metric, String... labelValues) {
         return histograms.get(metric).bucketCounts(labelValues);
     }
 
-    /** A counter, at 0. */
+    /** Registers a counter that starts at 0. */
     public LongAdder counter(MetricsCatalog metric, String... labelValues) {
         LongAdder adder = new LongAdder();
         strongReferences.add(adder);
@@ -96,7 +96,7 @@ public final class Metrics {
         return adder;
     }
 
-    /** A counter whose value is kept elsewhere. */
+    /** Registers a counter whose value is maintained elsewhere. */
     public void counter(MetricsCatalog metric, LongSupplier value, String... labelValues) {
         strongReferences.add(value);
         FunctionCounter.builder(metric.metric(), value, LongSupplier::getAsLong)
@@ -105,7 +105,7 @@ public final class Metrics {
                 .register(registry);
     }
 
-    /** A gauge, read at each scrape. */
+    /** Registers a gauge that is read on each scrape. */
     public void gauge(MetricsCatalog metric, Supplier<Number> value, String... labelValues) {
         Gauge.builder(metric.metric(), value)
                 .description(metric.help())
@@ -113,12 +113,12 @@ public final class Metrics {
                 .register(registry);
     }
 
-    /** A gauge or a counter with one series per member, read at each scrape. */
+    /** Registers a gauge or counter with one series per member, read on each scrape. */
     public void perPeer(MetricsCatalog metric, Supplier<Map<String, Double>> byPeer) {
         prometheus.register(new PeerSeries(metric, byPeer));
     }
 
-    /** A histogram, at 0; a second call with the same label values returns the first one's. */
+    /** Returns the histogram for the label values, registering an empty one on first use. */
     synchronized AdderHistogram histogram(MetricsCatalog metric, HistogramBuckets buckets, String... labelValues) {
         Check.argument(metric.kind() == PrometheusMetricKind.HISTOGRAM, "%s is a %s", metric.metric(), metric.kind());
         HistogramFamily family = histograms.get(metric);
@@ -142,9 +142,9 @@ public final class Metrics {
     }
 
     /**
-     * The content type that a scraper gets.
+     * Returns the content type for a scrape.
      *
-     * @param accept its {@code Accept} header, {@code null} for none
+     * @param accept the scraper's {@code Accept} header, or {@code null} if absent
      */
     public String contentType(String accept) {
         return formats.findWriter(accept).getContentType();
@@ -155,7 +155,7 @@ public final class Metrics {
         formats.findWriter(accept).write(out, prometheus.scrape());
     }
 
-    /** One series per member, which disappears when the member is removed. */
+    /** Collects one series per member. A series disappears when its member is removed. */
     static final class PeerSeries extends CatalogCollector {
         private final Supplier<Map<String, Double>> byPeer;
 
@@ -197,8 +197,8 @@ public final class Metrics {
     }
 
     /**
-     * Leaves our names as the catalogue writes them. Micrometer's own convention drops {@code _total} from gauges, and
-     * the runbook's alerts ask for gauges that have it.
+     * Preserves the catalog's metric names. Micrometer's convention strips {@code _total} from gauges, but the
+     * runbook's alerts query gauges with that suffix.
      */
     static final class ExactNaming extends PrometheusNamingConvention {
         @Override

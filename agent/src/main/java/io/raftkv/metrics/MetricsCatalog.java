@@ -7,9 +7,9 @@ import static io.raftkv.metrics.PrometheusMetricKind.HISTOGRAM;
 import java.util.List;
 
 /**
- * Every metric of the agent under its exact name. Dashboards, alerts and {@code agent/docs/metrics.md} depend on them.
- * A test compares this table with a live scrape. Do not change the names that the runbook uses, including the three
- * gauges that end in {@code _total}.
+ * Defines every agent metric by its exact name. Dashboards, alerts and {@code agent/docs/metrics.md} depend on these
+ * names, and a test compares this table with a live scrape. Do not change the names that the runbook uses, including
+ * the three gauges that end in {@code _total}.
  */
 public enum MetricsCatalog {
     HTTP_REQUESTS(
@@ -288,7 +288,7 @@ public enum MetricsCatalog {
         this.labels = List.of(labels);
     }
 
-    /** The name as it is scraped, without the suffixes of a histogram. */
+    /** Returns the exported name, without histogram suffixes. */
     public String metric() {
         return metric;
     }

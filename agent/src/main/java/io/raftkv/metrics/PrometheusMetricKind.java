@@ -1,6 +1,6 @@
 package io.raftkv.metrics;
 
-/** Prometheus' types. */
+/** The Prometheus type of a metric. */
 public enum PrometheusMetricKind {
     COUNTER,
     GAUGE,

@@ -1,6 +1,6 @@
 package io.raftkv.metrics;
 
-/** Why a proposal failed. */
+/** The reason that a proposal failed. */
 public enum ProposalFailure {
     NOT_LEADER,
     TIMEOUT,

@@ -8,13 +8,13 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Elections, proposals and their durations, as seen on this node. */
+/** Metrics for the elections, proposals and Raft latencies that this node observes. */
 public final class RaftMetrics {
     private static final long RECENT_NANOS = TimeUnit.MINUTES.toNanos(15);
     private static final int RECENT_MAX = 1_000;
 
     private final LongAdder leaderChanges;
-    /** When they happened, by {@link System#nanoTime}. */
+    /** The {@link System#nanoTime} of each recent leader change. */
     private final Deque<Long> recentLeaderChanges = new ArrayDeque<>();
 
     private final LongAdder electionsWon;
@@ -46,7 +46,7 @@ public final class RaftMetrics {
         metrics.gauge(MetricsCatalog.HANG, () -> lastHangSeconds);
     }
 
-    /** @param epochSeconds when an earlier process of this node ended itself because it hung; 0 if none has */
+    /** @param epochSeconds the time at which this node's agent last exited because it hung, or 0 if it never has */
     public void setLastHangTime(double epochSeconds) {
         lastHangSeconds = epochSeconds;
     }
@@ -73,7 +73,7 @@ public final class RaftMetrics {
         }
     }
 
-    /** This node won an election. */
+    /** Records that this node won an election. */
     public void elected() {
         electionsWon.increment();
     }
@@ -105,7 +105,7 @@ public final class RaftMetrics {
         readIndex.observe(nanos);
     }
 
-    /** Whether this node's state was found to differ from that of the others. */
+    /** Sets whether this node's state has diverged from the other replicas. */
     public void diverged(boolean now) {
         diverged = now;
     }

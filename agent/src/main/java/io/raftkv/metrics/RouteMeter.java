@@ -3,7 +3,7 @@ package io.raftkv.metrics;
 import io.raftkv.metrics.HttpMetrics.SizeMeter;
 import java.util.concurrent.atomic.LongAdder;
 
-/** The series of one route. */
+/** Records the request count, duration and sizes of one route. */
 public final class RouteMeter {
     private final LongAdder[] byClass;
     private final AdderHistogram duration;
@@ -15,9 +15,9 @@ public final class RouteMeter {
         this.sizes = sizes;
     }
 
-    /** A request that took as long as its client wanted: its time and size say nothing about the node. */
+    /** Counts a request without its duration and size, which the client controls for watches and waiting requests. */
     public void finished(int status) {
-        // Not an answer at all, such as a connection lost before one: the server did not deliver.
+        // A request without a response, such as on a lost connection, counts as a server error.
         int statusClass = status >= 200 && status < 600 ? status / 100 - 2 : HttpMetrics.STATUS_CLASSES.length - 1;
         byClass[statusClass].increment();
     }

@@ -1,6 +1,6 @@
 package io.raftkv.metrics;
 
-/** Ends when closed. */
+/** A handle that counts a backup as running until it is closed. */
 public interface RunningBackup extends AutoCloseable {
     @Override
     void close();

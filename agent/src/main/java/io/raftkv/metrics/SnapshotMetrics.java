@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Snapshots made and installed. */
+/** Metrics for snapshot creation, installation and scrubbing. */
 public final class SnapshotMetrics {
     private final Map<SnapshotTrigger, LongAdder> created = new EnumMap<>(SnapshotTrigger.class);
     private final Map<SnapshotTrigger, LongAdder> failed = new EnumMap<>(SnapshotTrigger.class);
@@ -39,13 +39,13 @@ public final class SnapshotMetrics {
         failed.get(trigger).increment();
     }
 
-    /** The newest one was read back. */
+    /** Records a scrub of the newest snapshot. */
     public void scrubbed(long bytes, int problems) {
         scrubbedBytes.add(bytes);
         scrubErrors.add(problems);
     }
 
-    /** The state was replaced by a snapshot from a leader. */
+    /** Records that a leader's snapshot replaced the state. */
     public void installed() {
         received.increment();
         created.get(SnapshotTrigger.INSTALL).increment();

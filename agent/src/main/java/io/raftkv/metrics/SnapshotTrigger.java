@@ -1,6 +1,6 @@
 package io.raftkv.metrics;
 
-/** Why a snapshot was made. */
+/** The reason that a snapshot was created. */
 public enum SnapshotTrigger {
     AUTO,
     MANUAL,

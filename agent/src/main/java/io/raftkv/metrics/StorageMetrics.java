@@ -5,14 +5,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Operations on the key space and their outcomes. */
+/** Metrics for key-value operations and their outcomes. */
 public final class StorageMetrics {
     private final Map<StorageOperation, Map<StorageOutcome, LongAdder>> outcomes =
             new EnumMap<>(StorageOperation.class);
     private final Map<StorageOperation, AdderHistogram> durations = new EnumMap<>(StorageOperation.class);
     private final Map<StorageOperation, LongAdder> slow = new EnumMap<>(StorageOperation.class);
 
-    /** @param cacheEnabled without a cache there is no series of hits: an alert on their rate must stay silent */
+    /** @param cacheEnabled if false, no cache hit series is registered, so that hit-rate alerts do not fire */
     public StorageMetrics(Metrics metrics, boolean cacheEnabled) {
         for (StorageOperation operation : StorageOperation.values()) {
             Map<StorageOutcome, LongAdder> counters = new EnumMap<>(StorageOutcome.class);
@@ -39,7 +39,7 @@ public final class StorageMetrics {
         durations.get(operation).observe(nanos);
     }
 
-    /** It took longer than {@code log.slow_threshold}. */
+    /** Records an operation that exceeded {@code log.slow_threshold}. */
     public void slow(StorageOperation operation) {
         slow.get(operation).increment();
     }

@@ -3,7 +3,7 @@ package io.raftkv.metrics;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** What is done to the key space. */
+/** The type of a key-value operation, used as a metric label. */
 public enum StorageOperation {
     GET(StorageOutcome.CACHE_HIT, StorageOutcome.CACHE_MISS, StorageOutcome.NOT_FOUND, StorageOutcome.ERROR),
     PUT(StorageOutcome.SUCCESS, StorageOutcome.ERROR),

@@ -1,6 +1,6 @@
 package io.raftkv.metrics;
 
-/** How one operation ended. */
+/** The outcome of a key-value operation, used as a metric label. */
 public enum StorageOutcome {
     CACHE_HIT,
     CACHE_MISS,

@@ -1,6 +1,6 @@
 package io.raftkv.metrics;
 
-/** Why a stream ended. */
+/** The reason that a watch stream ended. */
 public enum StreamEndReason {
     CLIENT,
     SLOW,

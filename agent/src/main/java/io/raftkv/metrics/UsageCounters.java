@@ -3,13 +3,14 @@ package io.raftkv.metrics;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * What clients have done and seen since the agent started, as no series says it: keys instead of requests, and each request
- * once, on the node that the client asked. For the node's history.
+ * Counts client activity since startup for the node history. Unlike the exported metrics, it counts keys instead of
+ * write requests, and counts each request only on the node that the client called.
  *
- * @param puts keys written, and {@code deletes}: keys deleted that existed
- * @param refusals requests for keys that the cluster could not serve, and that had no effect
- * @param errors requests for keys that failed otherwise
- * @param denials requests of any kind with wrong credentials or too few rights
+ * @param puts keys written
+ * @param deletes existing keys deleted
+ * @param refusals key requests that the cluster could not serve and that had no effect
+ * @param errors key requests that failed for other reasons
+ * @param denials requests of any kind with invalid credentials or insufficient permissions
  */
 public record UsageCounters(
         LongAdder puts, LongAdder deletes, LongAdder refusals, LongAdder errors, LongAdder denials) {
@@ -17,7 +18,7 @@ public record UsageCounters(
         this(new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder());
     }
 
-    /** @param status of the answer to a client */
+    /** @param status the HTTP status returned to the client */
     public void recordResponse(int status, boolean dataRequest) {
         if (status == 401 || status == 403) {
             denials.increment();

@@ -3,7 +3,7 @@ package io.raftkv.metrics;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What the write-ahead log and the group commits before it do. */
+/** Metrics for the write-ahead log and group commits. */
 public final class WalMetrics {
     private final AdderHistogram fsyncDuration;
     private final AdderHistogram batchSize;
@@ -43,20 +43,24 @@ public final class WalMetrics {
         metrics.gauge(MetricsCatalog.DISK_FAILURE, () -> diskFailedSeconds);
     }
 
-    /** One group commit went out. @param oldestWaitNanos how long its first operation had waited */
+    /**
+     * Records a proposed group commit.
+     *
+     * @param oldestWaitNanos how long its first operation waited
+     */
     public void proposed(int commands, long oldestWaitNanos) {
         batchSize.observe(commands);
         batchWait.observe(oldestWaitNanos);
     }
 
-    /** Entries were written and forced. */
+    /** Records entries that were written and fsynced. */
     public void appended(int entries, long bytes, long fsyncNanos) {
         appendedEntries.add(entries);
         appendedBytes.add(bytes);
         fsyncDuration.observe(fsyncNanos);
     }
 
-    /** Segments that a snapshot made superfluous were deleted. */
+    /** Records the deletion of segments that a snapshot covers. */
     public void compacted(long bytes, long nanos) {
         compactionDuration.observe(nanos);
         compactions.increment();
@@ -68,22 +72,22 @@ public final class WalMetrics {
         failedCompactions.increment();
     }
 
-    /** @param duringFsync whether the disk failed to force what it had taken */
+    /** @param duringFsync whether the fsync failed, rather than the write */
     public void failed(boolean duringFsync) {
         (duringFsync ? fsyncErrors : appendErrors).increment();
     }
 
-    /** @param corrupt whether the disk gave back something else than was written */
+    /** @param corrupt whether the data read differs from the data written */
     public void readFailed(boolean corrupt) {
         (corrupt ? corruptReads : readErrors).increment();
     }
 
-    /** An unfinished append was cut off at the last start. */
+    /** Records that an incomplete append was truncated at startup. */
     public void tornTailTruncated() {
         tornTails.increment();
     }
 
-    /** @param epochSeconds when the disk ended an earlier process, 0 for never */
+    /** @param epochSeconds the time at which the agent last exited because of a disk failure, or 0 if it never has */
     public void setLastDiskFailureTime(double epochSeconds) {
         diskFailedSeconds = epochSeconds;
     }

@@ -8,14 +8,14 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
-/** Streams of changes, and requests that wait for one. */
+/** Metrics for watch streams and waiting requests. */
 public final class WatchMetrics {
     private final AtomicInteger streams = new AtomicInteger();
     private final LongAdder changes;
     private final AdderHistogram delay;
     private final Map<StreamEndReason, LongAdder> ended = new EnumMap<>(StreamEndReason.class);
 
-    /** @param parked streams and waiting requests together */
+    /** @param parked supplies the combined number of streams and waiting requests */
     public WatchMetrics(Metrics metrics, IntSupplier parked, Supplier<Number> historyRevisions) {
         metrics.gauge(MetricsCatalog.WATCH_STREAMS, streams::get);
         metrics.gauge(MetricsCatalog.WAITING_REQUESTS, () -> Math.max(0, parked.getAsInt() - streams.get()));
@@ -37,7 +37,7 @@ public final class WatchMetrics {
         ended.get(reason).increment();
     }
 
-    /** @param dueNanos {@link System#nanoTime} since which the first of these changes could have been sent */
+    /** @param dueNanos the {@link System#nanoTime} at which the first of these changes became ready to send */
     public void sent(int count, long dueNanos) {
         if (count > 0) {
             changes.add(count);

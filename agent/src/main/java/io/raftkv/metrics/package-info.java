@@ -1,4 +1,5 @@
 /**
- * The metric catalogue, under the exact names of the runbook. A leaf: others hand it suppliers and call its recorders.
+ * The metrics catalog and recorders, using the runbook's exact metric names. This is a leaf package: other packages
+ * register suppliers and call its recorders.
  */
 package io.raftkv.metrics;

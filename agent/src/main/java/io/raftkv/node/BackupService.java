@@ -37,8 +37,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Makes the backups of this node: a fresh snapshot, or the end of another backup, and the log after it up to the last
- * entry applied here, which is committed. Nothing is copied; the files are only kept from being deleted.
+ * Prepares this node's backups. A backup starts at a new snapshot or at the end of a parent backup, and includes the
+ * log up to the last applied, and therefore committed, entry. Files are pinned against deletion rather than copied.
  */
 public final class BackupService {
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofMinutes(10);
@@ -154,7 +154,7 @@ public final class BackupService {
                             + self.clusterId() + " epoch " + self.epoch());
         }
         LogPosition last = parent.last();
-        // Kept before it is examined, so that nothing is deleted in between.
+        // Pin the log before examining it, so that nothing is deleted in between.
         LogHold logHold = wal.hold(last.index());
         try {
             StateHeader end = state.get();
@@ -176,7 +176,8 @@ public final class BackupService {
     }
 
     /**
-     * Entries committed by the others may be applied here before this disk has them, but a backup reads from this disk.
+     * Waits until the applied entries are on the local disk, from which the backup reads. Entries that other members
+     * committed may be applied here before that.
      */
     private void awaitLog(StateHeader end) {
         long last = end.applied().index();
@@ -194,8 +195,8 @@ public final class BackupService {
     }
 
     /**
-     * The last entry itself must be in the log, because only its term shows whether it is the same entry as in the
-     * other backup.
+     * Verifies the parent's last entry. It must still be in the log, because only its term proves that both histories
+     * match.
      */
     private void requireSameHistory(ParentBackup parent) {
         LogPosition last = parent.last();
@@ -219,7 +220,7 @@ public final class BackupService {
                 parent.name() + " cannot be continued: " + reason + ". Create a full backup instead");
     }
 
-    /** @param end read at once, so that hash and count are those of the index */
+    /** @param end read atomically, so that the hash and key count match the index */
     private PinnedBackup pinnedBackup(BackupStart start, StateHeader end, LogHold logHold, SnapshotHold snapshotHold)
             throws IOException {
         BackupSource source = new BackupSource(
@@ -231,7 +232,10 @@ public final class BackupService {
         return new PinnedBackup(PreparedBackup.of(disk, source, Instant.now()), logHold, snapshotHold);
     }
 
-    /** A starting node may still learn that it must not serve. A draining node knows everything already. */
+    /**
+     * Fails if the node is faulty or still starting, since it may yet learn that it must not serve. A draining node
+     * passes.
+     */
     private void requireTrustedData() {
         if (gate.isClosed(NotServingReason.STARTING)) {
             throw gate.rejection().orElseThrow();
@@ -242,7 +246,7 @@ public final class BackupService {
         }
     }
 
-    /** A client that is slow for hours must not fill the disk of the node. */
+    /** Cancels a backup that pins log segments while disk space is low, so that a slow client cannot fill the disk. */
     private void requireDiskSpace(LogHold logHold) {
         if (reserve.isLow() && logHold.retainedBytes() > 0) {
             throw new ApiException(
@@ -253,7 +257,7 @@ public final class BackupService {
         }
     }
 
-    /** When this returns, everything that was acknowledged before is applied here. */
+    /** Waits until every previously acknowledged write is applied on this node. */
     private void awaitReadBarrier() {
         await(new ReadBarrier(engine, requestTimeout).await(), requestTimeout, leaderTracker::readFailure);
     }
@@ -323,7 +327,7 @@ public final class BackupService {
 
         @Override
         public void writeTo(OutputStream target) throws IOException {
-            // Checked again just before the end mark, so that a fenced node never completes an archive.
+            // The checks also run just before the end marker, so that a fenced node never completes an archive.
             BackupThrottle throttle =
                     BackupThrottle.of(() -> state.get().applied().index());
             prepared.writeTo(target, (done, total) -> {
@@ -343,13 +347,13 @@ public final class BackupService {
     }
 
     /**
-     * How long a backup pauses while clients write, so that they hardly notice it. It then uses a small share of the
-     * processors, and all of them when nobody writes. A backup that mostly waits for its reader never pauses.
+     * Throttles a backup to a small share of the CPUs while clients are writing, to minimize its impact. A backup is
+     * not throttled if there are no writes or it mostly waits for its reader.
      */
     static final class BackupThrottle {
-        /** Share of all processors together. */
+        /** The fraction of total CPU capacity that a throttled backup may use. */
         private static final double CPU_SHARE = 0.05;
-        /** Shorter intervals would miss that somebody writes. */
+        /** Shorter intervals could miss ongoing writes. */
         private static final long CHECK_INTERVAL_NANOS = 10_000_000;
 
         private final double cpus;
@@ -360,7 +364,7 @@ public final class BackupService {
         private long startCpuNanos;
         private long startNanos;
 
-        /** For work of the thread that makes it. */
+        /** Creates a throttle that measures the calling thread's CPU time. */
         static BackupThrottle of(LongSupplier appliedIndex) {
             return new BackupThrottle(
                     Runtime.getRuntime().availableProcessors(),
@@ -369,7 +373,7 @@ public final class BackupService {
                     System::nanoTime);
         }
 
-        /** @param cpuNanos processor time that the backup has taken so far */
+        /** @param cpuNanos supplies the CPU time that the backup has used so far */
         BackupThrottle(int cpus, LongSupplier appliedIndex, LongSupplier cpuNanos, LongSupplier clock) {
             this.cpus = cpus;
             this.appliedIndex = appliedIndex;
@@ -384,7 +388,7 @@ public final class BackupService {
             startNanos = clock.getAsLong();
         }
 
-        /** Called between two pieces. The caller sleeps for the returned time before the next one. */
+        /** Returns how long the caller must sleep before the next chunk. */
         long pauseNanos() {
             long usedCpuNanos = cpuNanos.getAsLong() - startCpuNanos;
             if (usedCpuNanos < CHECK_INTERVAL_NANOS) {

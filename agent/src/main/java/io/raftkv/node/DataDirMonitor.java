@@ -12,16 +12,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices that somebody has deleted this node's files, or put others in their place, while it runs. Nothing fails then:
- * the process goes on with files that have no name any more, and all of it is gone when it ends. So it looks at what is
- * found under the names. If the others are safe without it, the node leaves the cluster. Else it stays and votes, because
- * what it has open may be the last copy, but takes no more that could be lost with it. {@link #check} is called about once
- * a second.
+ * Detects that this node's files were deleted or replaced while it is running. No I/O fails in that case: the process
+ * keeps using unlinked files, which vanish when it exits. This class therefore checks which files the paths refer to.
+ *
+ * <p>If the cluster is safe without this node, the node leaves. Otherwise it stays and votes, because its open files
+ * may be the last copy, but accepts no more data that could be lost with it. {@link #check} is called about once per
+ * second.
  */
 final class DataDirMonitor {
-    /** The log has no file for a moment while it starts over. */
+    /** One check is not enough, because the log briefly has no file while it is reset. */
     private static final int CHECKS_TO_CONFIRM = 2;
-    /** Others whose files went at the same moment have to notice first, or all would leave together. */
+    /** Gives members that lost their files at the same time a chance to notice. Otherwise, all would leave together. */
     private static final int CHECKS_BETWEEN_PEER_QUERIES = 3;
 
     private static final Logger log = LoggerFactory.getLogger(DataDirMonitor.class);
@@ -36,14 +37,14 @@ final class DataDirMonitor {
     private volatile boolean lossConfirmed;
     private volatile boolean engineStopped;
 
-    /** What is found under the names of this node's files. */
+    /** Checks that the data paths still refer to this node's files. */
     @FunctionalInterface
     interface FileIdentityCheck {
-        /** @throws IOException when nobody can tell, which proves nothing */
+        /** @throws IOException if the check is inconclusive */
         boolean pathsReferToOwnFiles() throws IOException;
     }
 
-    /** @param safeWithoutThisNode asks the others, and may take a second */
+    /** @param safeWithoutThisNode queries the other members, which may take a second */
     DataDirMonitor(
             String nodeId,
             Path directory,
@@ -86,11 +87,11 @@ final class DataDirMonitor {
     }
 
     /**
-     * What to do with failures of the engine. Without its files it fails sooner or later: when the key space needs a new table,
-     * or a snapshot has to be sent. To end the process then would lose what only it holds, and blame the disk. So only the engine
-     * stops, and {@link #check} goes on. Safe for any thread.
+     * Returns a thread-safe handler for engine failures. Without its files, the engine eventually fails, when the key
+     * space needs a new table or a snapshot must be sent. Exiting would lose data that only this process holds and
+     * misreport a disk failure, so only the engine stops and {@link #check} continues.
      *
-     * @param onFatalError gets every other failure, also one that missing files do not explain
+     * @param onFatalError receives every failure that missing files do not explain
      */
     Consumer<Throwable> engineFailureHandler(Consumer<Throwable> onFatalError, Runnable stopEngine) {
         return failure -> {
@@ -121,7 +122,7 @@ final class DataDirMonitor {
         return lossConfirmed;
     }
 
-    /** What to do while the node stays, because the others are not safe without it. */
+    /** Returns the problem to report while the node stays because the cluster is not safe without it. */
     Optional<HealthProblem> problem() {
         return lossConfirmed && !hasLeft
                 ? Optional.of(problem(

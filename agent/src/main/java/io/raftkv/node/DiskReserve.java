@@ -10,9 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Refuses writes that need space before the disk is full, so that deletes, snapshots, compaction and membership changes
- * still have room. Allows them again when there is space. {@link #measure} is called about once a second; a check costs
- * one volatile read.
+ * Rejects writes that need disk space before the disk is full, so that deletes, snapshots, compaction and membership
+ * changes still work. Writes resume once space is available. {@link #measure} is called about once per second; a check
+ * costs one volatile read.
  */
 final class DiskReserve {
     private static final Logger log = LoggerFactory.getLogger(DiskReserve.class);
@@ -30,7 +30,9 @@ final class DiskReserve {
         this.reserveBytes = reserveBytes;
     }
 
-    /** Measures the free space. If that fails, the last figure stays: the next write will meet the fault itself. */
+    /**
+     * Measures the free space. On failure, the previous value is kept, since the next write will hit the fault itself.
+     */
     public void measure() {
         long free;
         try {
@@ -50,12 +52,12 @@ final class DiskReserve {
         return freeBytes < reserveBytes;
     }
 
-    /** Whether {@code bytes} more of free space would be enough for all writes. */
+    /** Returns whether freeing {@code bytes} would satisfy the reserve. */
     boolean isEnoughWith(long bytes) {
         return freeBytes + bytes >= reserveBytes;
     }
 
-    /** Whether work that frees space can wait. It can, as long as twice the reserve is free. */
+    /** Returns whether at least twice the reserve is free, in which case reclaiming space can wait. */
     boolean hasHeadroom() {
         return freeBytes / 2 >= reserveBytes;
     }
@@ -68,7 +70,7 @@ final class DiskReserve {
         return reserveBytes;
     }
 
-    /** The error for a request that needs space; empty while there is room. */
+    /** Returns the error for a request that needs disk space, or empty if there is enough. */
     public Optional<ApiException> rejection() {
         if (!isLow()) {
             return Optional.empty();

@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes this node out of service without stopping it: it is not ready, refuses data requests, and does not lead if
- * another voter can. It still votes and keeps its copy of the log. This lasts until {@link #end} or until the process
- * ends; after a restart, the node serves.
+ * Takes this node out of service without stopping it. A drained node is not ready, rejects data requests and yields
+ * leadership if another voter can lead. It still votes and replicates the log. A drain lasts until {@link #end} and
+ * does not survive a restart.
  */
 final class DrainController {
     private static final Logger log = LoggerFactory.getLogger(DrainController.class);
@@ -35,8 +35,8 @@ final class DrainController {
     }
 
     /**
-     * Starts or continues a drain; may be called again. Completes when this node no longer leads, or when no other node
-     * can take over. If no node took over in time, the drain does not fail: it tries again for as long as it lasts.
+     * Starts a drain; idempotent. Completes when this node is no longer the leader or no other node can take over. A
+     * leadership transfer that times out does not fail the drain and is retried while the drain lasts.
      */
     CompletableFuture<Void> begin() {
         synchronized (this) {
@@ -56,7 +56,7 @@ final class DrainController {
         });
     }
 
-    /** The process is about to stop: from now on, nothing opens the gate again. */
+    /** Closes the serving gate permanently, because the process is about to stop. */
     synchronized void drainForShutdown() {
         stopping = true;
         gate.close(
@@ -76,7 +76,10 @@ final class DrainController {
         gate.open(NotServingReason.DRAINING);
     }
 
-    /** Called regularly by {@link LeaderExecutor}, because an election may bring leadership back here. */
+    /**
+     * Transfers leadership away if this node is drained. Called periodically by {@link LeaderExecutor}, because the
+     * node may be reelected.
+     */
     void yieldLeadership() {
         if (isRequested()) {
             transfer.transferToBestSuccessor();

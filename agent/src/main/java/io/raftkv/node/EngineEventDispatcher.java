@@ -13,8 +13,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /**
- * Passes on what the engine reports. It exists before the engine, which may apply entries and lead before its start has
- * returned; what depends on the engine subscribes afterwards and is told the present state of leadership then.
+ * Dispatches Raft engine events to the node's components. It is created before the engine, which may apply entries and
+ * become leader before its start method returns. Components that depend on the engine subscribe later and immediately
+ * receive the current leadership state.
  */
 public final class EngineEventDispatcher implements EngineListener {
     private final KeySpaceReader state;
@@ -24,7 +25,7 @@ public final class EngineEventDispatcher implements EngineListener {
     private final NodeListener listener;
     private final Consumer<Throwable> fatal;
     private final CopyOnWriteArrayList<Consumer<Boolean>> leadershipListeners = new CopyOnWriteArrayList<>();
-    /** 0 while this node does not lead. */
+    /** 0 while this node is not the leader. */
     private volatile long leaderTerm;
 
     private volatile long revision;
@@ -46,33 +47,36 @@ public final class EngineEventDispatcher implements EngineListener {
         this.revision = state.header().revision();
     }
 
-    /** Up to which the records have followed the state. That of the state itself is ahead of them for a moment. */
+    /** Returns the revision that the system records reflect. The state's revision may briefly be ahead. */
     long revision() {
         return revision;
     }
 
     /**
-     * Whether this node leads and has applied everything of earlier terms.
+     * Returns whether this node is the leader and has applied all entries from earlier terms.
      *
-     * @param term that the engine is in: what is heard here comes behind all that is still to be applied, and may be of
-     *     an earlier leadership
+     * @param term the engine's current term. Events queue behind unapplied entries, so the last event may be from an
+     *     earlier term.
      */
     boolean leadsIn(long term) {
         return leaderTerm == term;
     }
 
-    /** The term in which this node was last told that it leads; 0 if it was told otherwise since. */
+    /** Returns the term in which this node last gained leadership, or 0 if it has since lost it. */
     long leadingTerm() {
         return leaderTerm;
     }
 
-    /** Hears {@code true} when leadership was gained and {@code false} when it was lost; and once now. */
+    /**
+     * Registers a listener that receives {@code true} on gaining leadership and {@code false} on losing it. It is also
+     * called immediately with the current state.
+     */
     void onLeadership(Consumer<Boolean> listener) {
         leadershipListeners.add(listener);
         listener.accept(leaderTerm > 0);
     }
 
-    /** Hears from now on when this node has begun to lead, or to follow. */
+    /** Sets the listener that runs when this node becomes leader or starts following a leader. */
     void onNewLeader(Runnable listener) {
         newLeaderListener = listener;
     }
@@ -92,7 +96,8 @@ public final class EngineEventDispatcher implements EngineListener {
             }
         });
         revision = run.header().revision();
-        // Last: who is woken reads the new value, and a token that these entries revoked sees nothing of them.
+        // Notify watches last, so that woken readers see the new value and a token that these entries revoked sees none
+        // of them.
         watches.ifPresent(present -> present.onApplied(run.trail(), run.header()));
     }
 

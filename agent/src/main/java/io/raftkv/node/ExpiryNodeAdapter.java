@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** This node as expiry and sessions see it. */
+/** Adapts this node to the interface that key expiry and sessions use. */
 record ExpiryNodeAdapter(
         RaftEngine engine,
         ServingGate gate,
@@ -36,7 +36,10 @@ record ExpiryNodeAdapter(
         return room.get();
     }
 
-    /** A round succeeds on a follower too. It was this leader's if the node leads in the same term afterwards. */
+    /**
+     * Confirms leadership with a read-index round. A round also succeeds on a follower, so the node must still lead in
+     * the same term afterward.
+     */
     @Override
     public CompletableFuture<?> confirmLeadership(long term) {
         return rounds.join().handle((index, failure) -> {

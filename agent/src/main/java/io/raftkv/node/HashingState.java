@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The state, with a look at its hash wherever replicas are compared: a run of entries is cut there, so that the state
- * really passes through that index, however the engine grouped the entries.
+ * Wraps the replicated state and records its hash at the indexes where replicas are compared. Entry batches are split
+ * at those indexes, so that the state passes through them regardless of how the engine groups entries.
  */
 final class HashingState implements ReplicatedState {
     private final ReplicatedState state;

@@ -11,14 +11,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Reads and writes of the data space. Futures fail with {@link io.raftkv.api.ApiException}, or with
- * {@code NotLeaderException} when a write must go to another node.
+ * Reads and writes keys in the data space. Futures fail with {@link io.raftkv.api.ApiException}, or with
+ * {@code NotLeaderException} if a write must go to another node.
  */
 public interface KvService {
-    /** @param trace is told where the time went, before the future completes; so is that of a write */
+    /** @param trace receives the timing breakdown before the future completes, as it does for writes */
     CompletableFuture<Optional<StoredValue>> get(Bytes key, ReadConsistency consistency, RequestTrace trace);
 
-    /** All mutations, in order, if every condition holds; see {@link io.raftkv.command.Command.Write}. */
+    /** Applies all mutations in order if every condition holds. See {@link io.raftkv.command.Command.Write}. */
     CompletableFuture<CommandResult> write(List<Condition> conditions, List<Mutation> mutations, RequestTrace trace);
 
     CompletableFuture<ListPage> list(ListQuery query, ReadConsistency consistency);

@@ -4,7 +4,9 @@ import io.raftkv.command.Bytes;
 import io.raftkv.statemachine.KeyExpiry;
 
 /**
- * @param value {@code null} when values were not asked for
- * @param end {@code null} for a key that stays
+ * One key in a listing.
+ *
+ * @param value {@code null} if values were not requested
+ * @param end {@code null} if the key does not expire
  */
 public record ListItem(Bytes key, long revision, Bytes value, KeyExpiry end) {}

@@ -3,8 +3,8 @@ package io.raftkv.node;
 import java.util.List;
 
 /**
- * One consistent page, in the order asked for.
+ * A consistent page of keys in the requested order.
  *
- * @param revision of the state that it shows
+ * @param revision the revision of the state that was read
  */
 public record ListPage(List<ListItem> items, boolean hasMore, long revision) {}

@@ -3,10 +3,10 @@ package io.raftkv.node;
 import io.raftkv.statemachine.KeyRange;
 
 /**
- * Which keys to list.
+ * The parameters of a key listing.
  *
- * @param limit at most this many keys
- * @param values are left out of the page unless asked for
- * @param bytesMax stop once the page has more bytes than this, because a page of large values must fit into memory
+ * @param limit the maximum number of keys
+ * @param values whether to include values
+ * @param bytesMax the size beyond which the page ends, so that a page of large values fits in memory
  */
 public record ListQuery(KeyRange range, boolean reverse, int limit, boolean values, long bytesMax) {}

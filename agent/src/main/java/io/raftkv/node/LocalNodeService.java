@@ -29,9 +29,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** {@link NodeService} of a running node. Nothing here waits for the log or for another node. */
+/** Implements {@link NodeService} for a running node. Status queries never wait for the log or another node. */
 final class LocalNodeService implements NodeService {
-    /** A node further behind the commit index that it knows is still catching up. */
+    /** A node that lags its known commit index by more entries is still catching up. */
     private static final long LAG_ENTRIES_MAX = 1000;
 
     private final NodeIdentity self;
@@ -87,7 +87,7 @@ final class LocalNodeService implements NodeService {
         }
         divergenceDetector.alarm().ifPresent(problems::add);
         problems.addAll(storageProblems.get());
-        // A fenced node's engine may still be on its way to its end.
+        // A fenced node's engine may still be shutting down.
         boolean votes = status.role().isVoter()
                 && !gate.isFenced()
                 && engine.diskStall().isEmpty();

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What every node does regularly, whether or not it leads. One thread. */
+/** Runs the periodic tasks of every node, leader or not, on a single thread. */
 final class MaintenanceTasks implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(MaintenanceTasks.class);
     private static final Duration STARTUP_POLL_INTERVAL = Duration.ofMillis(20);
@@ -27,7 +27,7 @@ final class MaintenanceTasks implements AutoCloseable {
     private final Consumer<Throwable> onFatalError;
     private final ScheduledExecutorService thread;
 
-    /** @param tasks each is called about once a second, in this order */
+    /** @param tasks the tasks to run in order, about once per second */
     MaintenanceTasks(
             ServingGate gate,
             EpochInitializer epoch,
@@ -50,7 +50,10 @@ final class MaintenanceTasks implements AutoCloseable {
         thread.scheduleWithFixedDelay(this::runTasks, INTERVAL.toMillis(), INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** State from an earlier epoch must not be served, because its revisions could match again. */
+    /**
+     * Starts serving once the epoch is open. State from an earlier epoch must not be served, because its revisions
+     * could match again.
+     */
     private void openWhenReady() {
         if (epoch.isOpen()) {
             gate.open(NotServingReason.STARTING);

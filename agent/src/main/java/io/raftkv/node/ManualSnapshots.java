@@ -15,9 +15,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Makes the snapshots that operators ask for. People copy them as backups, so they hold what was acknowledged before
- * the request, also on a follower. Without a leader nobody can tell, and then an incomplete snapshot is better than
- * none.
+ * Creates the snapshots that operators request. Operators copy them as backups, so they include every write
+ * acknowledged before the request, even on a follower. Without a leader this cannot be confirmed, and the snapshot is
+ * created with a warning.
  */
 final class ManualSnapshots {
     private static final String MAY_LACK_WRITES =
@@ -29,8 +29,8 @@ final class ManualSnapshots {
     private final Supplier<Optional<String>> logRetentionReason;
 
     /**
-     * @param requestTimeout how long to wait for the confirmation
-     * @param logRetentionReason what keeps the log before a snapshot, in words; empty when it can go
+     * @param requestTimeout how long to wait for the leader's confirmation
+     * @param logRetentionReason describes why the log before a snapshot is retained, or is empty if it can be deleted
      */
     ManualSnapshots(RaftEngine engine, Duration requestTimeout, Supplier<Optional<String>> logRetentionReason) {
         this.engine = engine;
@@ -38,13 +38,18 @@ final class ManualSnapshots {
         this.barrier = new ReadBarrier(engine, requestTimeout);
     }
 
-    /** @param warning what the operator should know, {@code null} if there is nothing */
+    /**
+     * A created snapshot.
+     *
+     * @param warning a warning for the operator, or {@code null} if there is none
+     */
     record SnapshotResult(SnapshotManifest manifest, String warning) {}
 
     CompletableFuture<SnapshotResult> create() {
         return barrier.await()
                 .handle((index, unconfirmed) -> unconfirmed == null ? null : MAY_LACK_WRITES)
-                // Not on the thread that had the answer: the engine may hold a lock there, and this deletes files.
+                // Switch threads, because the engine may hold a lock on the completing thread and this step deletes
+                // files.
                 .thenComposeAsync(warning -> engine.snapshotPreservingTransfers()
                         .handle((manifest, failure) -> {
                             if (failure != null) {
@@ -54,7 +59,10 @@ final class ManualSnapshots {
                         }));
     }
 
-    /** Whoever asks for a snapshot often wants the space of the log. The engine keeps that until the next snapshot. */
+    /**
+     * Compacts the log, or adds the reason for retaining it to the warning. Operators often take a snapshot to free log
+     * space, which the engine would otherwise keep until the next snapshot.
+     */
     private String compactLogOrWarn(String warning) {
         Optional<String> retentionReason = logRetentionReason.get();
         if (retentionReason.isEmpty()) {
@@ -65,7 +73,7 @@ final class ManualSnapshots {
                 .orElse(null);
     }
 
-    /** What to answer when the engine has made no snapshot. */
+    /** Converts a snapshot failure to an API error. */
     static ApiException creationError(Throwable failure) {
         boolean outOfSpace = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                 .anyMatch(cause -> cause instanceof KeySpaceException storage && storage.isOutOfSpace());

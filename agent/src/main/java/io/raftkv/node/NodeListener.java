@@ -2,26 +2,32 @@ package io.raftkv.node;
 
 import io.raftkv.raft.ProposerListener;
 
-/** Hears what a node does by itself, for metrics. Called on the threads that did it: be quick, never throw. */
+/**
+ * Receives a node's background events for metrics. Callbacks run on the originating thread and must not block or throw.
+ */
 public interface NodeListener extends ProposerListener {
     NodeListener NONE = new NodeListener() {};
 
-    /** This node has begun or ceased to lead in a term. */
+    /** Called when this node gains or loses leadership in a term. */
     default void leadershipChanged(boolean active, long term) {}
 
     default void automaticSnapshotCreated(long durationNanos) {}
 
     default void automaticSnapshotFailed() {}
 
-    /** Whether this node's state differs from that of others at the same index, and no majority shares it. */
+    /** Reports whether this node's state differs from other members' at the same index, with no majority sharing it. */
     default void divergenceChanged(boolean active) {}
 
-    /** The newest snapshot was read back. @param problems what was found wrong with it */
+    /**
+     * Called after the newest snapshot is scrubbed.
+     *
+     * @param problems the number of problems found
+     */
     default void snapshotScrubbed(long bytes, int problems) {}
 
-    /** The state holds what the log held at the start. */
+    /** Called when all entries that were in the log at startup have been applied. */
     default void replayed(long durationNanos) {}
 
-    /** The whole state was replaced by a snapshot from the leader. */
+    /** Called when a snapshot from the leader has replaced the entire state. */
     default void snapshotInstalled() {}
 }

@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 
-/** The configuration in the words of the parts that it is for. */
+/** Translates the agent's configuration into options for the node's components. */
 public record NodeOptions(AgentConfig config) {
     private static final Duration CONTACT_WINDOW_MIN = Duration.ofSeconds(2);
     private static final int JITTER_SECONDS = 10;
@@ -63,21 +63,24 @@ public record NodeOptions(AgentConfig config) {
                 ProposerOptions.DEFAULT_QUEUE_CAPACITY);
     }
 
-    /** Empty if they are switched off. */
+    /** Returns the watch limits, or empty if watches are disabled. */
     Optional<WatchLimits> watches() {
         return Optional.of(config.watch().historyBytes())
                 .filter(bytes -> bytes > 0)
                 .map(bytes -> WatchLimits.of(bytes, Runtime.getRuntime().maxMemory()));
     }
 
-    /** Different on each node and stable for each: replicas must not flush for their snapshots together. */
+    /**
+     * Returns the snapshot policy with a stable per-node jitter, so that replicas do not flush for snapshots at the
+     * same time.
+     */
     SnapshotPolicy snapshots(String nodeId) {
         int jitter = Math.floorMod(nodeId.hashCode(), JITTER_SECONDS);
         return new SnapshotPolicy(
                 config.storage().snapshotEvery(), config.storage().snapshotMinInterval(), Duration.ofSeconds(jitter));
     }
 
-    /** For how long after it was last heard a member counts as alive. */
+    /** Returns how long a member counts as alive after its last contact. */
     Duration contactWindow() {
         Duration twoElections = config.raft().electionTimeout().multipliedBy(2);
         return twoElections.compareTo(CONTACT_WINDOW_MIN) > 0 ? twoElections : CONTACT_WINDOW_MIN;

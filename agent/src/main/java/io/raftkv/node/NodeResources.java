@@ -15,14 +15,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Everything that was prepared for a node before it starts.
+ * The resources and recovered state that are prepared before a node starts.
  *
- * @param foundingIndex last index of the log when this node founded its epoch, 0 otherwise
- * @param initialMembership this node alone for a founder, empty for a joiner
- * @param fence why this node must stay silent, if members said so in an earlier life
- * @param membersOnDisk base URLs to ask before the state names anybody
- * @param ahead members that an earlier life saw in a higher epoch which nobody led
- * @param throwaway whether this is a copy that shows a state as it was: no key and no session of it expires
+ * @param foundingIndex the log's last index when this node bootstrapped its epoch, otherwise 0
+ * @param initialMembership only this node for a bootstrap node, or empty for a joining node
+ * @param fence the reason that this node was fenced in an earlier run, if any
+ * @param membersOnDisk the base URLs to contact until the state lists members
+ * @param ahead the members that an earlier run saw in a higher epoch without a leader
+ * @param throwaway whether this is a test copy, in which keys and sessions never expire
  */
 public record NodeResources(
         AgentConfig config,

@@ -12,13 +12,15 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** This node itself: its state, its figures, its snapshots. Only {@link #snapshot},
- * {@link #backup} and {@link #drain} wait for anything. */
+/**
+ * Provides this node's status, statistics and maintenance operations. Only {@link #snapshot}, {@link #backup} and
+ * {@link #drain} wait for anything.
+ */
 public interface NodeService {
-    /** Status {@code healthy} or {@code degraded}. */
+    /** Returns the status {@code healthy} or {@code degraded}. */
     HealthResponse health();
 
-    /** Status {@code ready} or {@code not ready}. */
+    /** Returns the status {@code ready} or {@code not ready}. */
     HealthResponse ready();
 
     StatsResponse stats();
@@ -36,40 +38,41 @@ public interface NodeService {
     WalResponse wal();
 
     /**
-     * Completes when the snapshot is durable and published. It has everything that was acknowledged before this call,
-     * or a warning.
+     * Takes a snapshot and completes when it is durable and published. The snapshot includes every write acknowledged
+     * before this call, or else the response has a warning.
      */
     CompletableFuture<SnapshotResponse> snapshot();
 
     /**
-     * Makes a snapshot and keeps it together with the log after it, or only the log after another backup. Waits for
-     * that, and for a quorum unless {@code consistency} is stale, so never call it on a thread that serves requests.
+     * Prepares a backup by pinning a new snapshot and the log after it, or only the log after a parent backup. Blocks
+     * for this, and for a quorum unless {@code consistency} is stale, so it must not be called on a request thread.
      *
-     * @param parent the backup that this one continues; empty for a full backup
-     * @param consistency linearizable: everything that was acknowledged before this call is in the backup
-     * @throws io.raftkv.api.ApiException if this node must not give out its data, or if nobody can confirm that the
-     *     data is complete
+     * @param parent the parent backup, or empty for a full backup
+     * @param consistency if linearizable, the backup includes every write acknowledged before this call
+     * @throws io.raftkv.api.ApiException if this node must not serve its data or cannot confirm that the data is
+     *     complete
      */
     OutgoingBackup backup(ReadConsistency consistency, Optional<ParentBackup> parent) throws IOException;
 
     /**
-     * The same, but no snapshot is made: it begins as early as the log of this node allows. That is with the first entry
-     * of all or, where that is gone, with the oldest snapshot that the log still follows.
+     * Prepares a backup like {@link #backup}, but starts as early as the log allows instead of taking a snapshot: at
+     * the first entry or, if that was compacted, at the oldest snapshot that is contiguous with the log.
      */
     OutgoingBackup backupFromOldest(ReadConsistency consistency) throws IOException;
 
     String nodeId();
 
     /**
-     * Takes the node out of service: it is not ready, refuses data requests, and gives up leadership if another voter
-     * can take it. Completes when that has happened or cannot happen; requests in progress may still continue. May be
-     * called again.
+     * Takes the node out of service: it becomes not ready, rejects data requests and transfers leadership if another
+     * voter can lead. Completes when that is done or impossible; in-flight requests may still be running. Idempotent.
      */
     CompletableFuture<Void> drain();
 
-    /** Lets a drained node serve again; does nothing when it was not. */
+    /** Returns a drained node to service. Does nothing if the node is not drained. */
     void undrain();
 
-    /** {@code <cluster id>/<epoch>}, for the header of every answer; empty while the node does not know it. */
+    /**
+     * Returns {@code <cluster id>/<epoch>} for the header of every response, or an empty string while it is unknown.
+     */
     String clusterTag();
 }

@@ -4,21 +4,21 @@ import io.raftkv.command.LogPosition;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** A backup that a node is about to send. The snapshot and log that it needs are kept until it is closed. */
+/** A backup that is ready to be sent. Its snapshot and log are pinned until it is closed. */
 public interface OutgoingBackup extends AutoCloseable {
-    /** The usual name of the archive, without its suffix. */
+    /** Returns the archive's default name, without the suffix. */
     String name();
 
-    /** The instant that it represents: the last entry in it. */
+    /** Returns the position of the backup's last log entry. */
     LogPosition last();
 
-    /** Size of all its files before compression. Apart from a few headers, the archive is never larger. */
+    /** Returns the uncompressed size of all files. The archive exceeds this by at most a few headers. */
     long contentBytes();
 
     /**
-     * Writes the archive. If this fails, no reader accepts what was written so far.
+     * Writes the archive. After a failure, readers reject the partial output.
      *
-     * @throws io.raftkv.api.ApiException if this node learns meanwhile that its data must not be used
+     * @throws io.raftkv.api.ApiException if this node learns during the write that its data must not be used
      */
     void writeTo(OutputStream target) throws IOException;
 

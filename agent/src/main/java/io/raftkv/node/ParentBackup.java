@@ -6,10 +6,10 @@ import io.raftkv.util.Check;
 import java.util.UUID;
 
 /**
- * The end of a backup that an incremental backup continues.
+ * Identifies the parent of an incremental backup and the position at which it ends.
  *
- * @param name of that backup, for people and catalogues
- * @param epoch of its last entry
+ * @param name the parent's name, for display and catalogs
+ * @param epoch the epoch of the parent's last entry
  */
 public record ParentBackup(String name, UUID clusterId, long epoch, LogPosition last) {
     public ParentBackup {

@@ -26,9 +26,12 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The key space and its snapshots as the engine drives them. */
+/** Implements the Raft engine's replicated state on top of the key space and the snapshot store. */
 public final class PersistentReplicatedState implements ReplicatedState {
-    /** Local value of the state: the configuration in force, as {@link GroupConfiguration#encode} writes it. */
+    /**
+     * The name of the state's local value that holds the active configuration, encoded by
+     * {@link GroupConfiguration#encode}.
+     */
     private static final String MEMBERSHIP = "membership";
 
     private static final Logger LOG = LoggerFactory.getLogger(PersistentReplicatedState.class);
@@ -61,7 +64,7 @@ public final class PersistentReplicatedState implements ReplicatedState {
         this.newest = store.newest().orElse(null);
     }
 
-    /** The configuration in force at the state's applied index, as the state itself carries it. */
+    /** Returns the configuration that is active at the state's applied index, as stored in the state. */
     public static Optional<Membership> membership(KeySpaceReader state) {
         Bytes encoded = state.local(MEMBERSHIP);
         return encoded == null

@@ -10,11 +10,11 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /**
- * Waits until this node has everything that was acknowledged before the call. The time limit is that of the request:
- * that of one round is much shorter, so on a busy cluster it ends while an answer is still on its way.
+ * Waits until this node has applied every write acknowledged before the call. It retries until the request timeout,
+ * because a single round's much shorter timeout can expire on a busy cluster while a response is in transit.
  */
 final class ReadBarrier {
-    /** The engine may also fail at once, and must not be asked in a busy loop. */
+    /** Prevents a busy loop if the engine fails immediately. */
     private static final long RETRY_DELAY_MILLIS = 50;
 
     private final RaftEngine engine;
@@ -25,7 +25,7 @@ final class ReadBarrier {
         this.requestTimeout = requestTimeout;
     }
 
-    /** Fails with {@link TimeoutException} when the time is over, and at once if there is no leader. */
+    /** Returns a future that fails with {@link TimeoutException} on timeout, or immediately if there is no leader. */
     CompletableFuture<Long> await() {
         long startNanos = System.nanoTime();
         return engine.readIndex()

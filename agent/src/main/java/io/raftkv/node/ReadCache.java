@@ -10,25 +10,25 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 
 /**
- * Recently read values of the data space. It never holds a value that the key space has left:
+ * Caches recently read values of the data space. It never retains a value that the key space has replaced:
  *
  * <ul>
- *   <li>A miss reads the key space <em>inside</em> the cache's lock of that key.
- *   <li>The apply thread commits to the key space first and then takes the same lock ({@link #applied}): a fill that
- *       read before the commit has been stored by then and is overwritten, one that comes after reads the new value.
- *   <li>When the whole state is replaced, a new cache takes the place of the old one: a fill still under way ends in
- *       the old one, which nobody reads any more.
+ *   <li>A miss reads the key space <em>while holding</em> the cache's lock for that key.
+ *   <li>The apply thread commits to the key space and then takes the same lock ({@link #applied}). A load that read
+ *       before the commit has been stored by then and is overwritten; a later load reads the new value.
+ *   <li>When the entire state is replaced, so is the cache. A load still in progress completes into the old cache,
+ *       which is no longer read.
  * </ul>
  *
- * <p>Both bounds hold at every moment with one weigher: an entry weighs its bytes, but at least the share of {@code
- * maxBytes} that falls to it when the cache is full of {@code maxEntries}. So neither more bytes nor more entries fit.
- * The price: where small and large values are mixed, eviction begins somewhat before either bound is reached.
+ * <p>One weigher enforces both limits: an entry's weight is its size, but at least {@code maxBytes} divided by
+ * {@code maxEntries}. As a trade-off, with a mix of small and large values, eviction starts somewhat before either
+ * limit is reached.
  */
 public final class ReadCache {
-    /** What an entry costs beside key and value: nodes of the map, of the eviction queues, and the two wrappers. */
+    /** The per-entry overhead of the map node, the eviction queue nodes and the two wrappers. */
     static final int ENTRY_OVERHEAD_BYTES = 160;
 
-    // Weights are summed in a long but weighed as int: larger units keep one entry's weight far from the limit.
+    // Weights are summed as a long, but each is an int. Larger units keep an entry's weight well below that limit.
     private static final long WEIGHT_MAX = 1L << 40;
 
     private final boolean enabled;
@@ -50,7 +50,7 @@ public final class ReadCache {
         this.current = new Generation();
     }
 
-    /** The cached value, or {@code null}; does not read the key space and counts only a hit. */
+    /** Returns the cached value, or {@code null}. Does not read the key space or count a miss. */
     public StoredValue getIfPresent(Bytes key) {
         if (!enabled) {
             return null;
@@ -62,7 +62,7 @@ public final class ReadCache {
         return value;
     }
 
-    /** The cached value, else what {@code keySpace} answers, which is kept unless it is {@code null}. */
+    /** Returns the cached value or loads it from {@code keySpace}. A {@code null} result is not cached. */
     public StoredValue get(Bytes key, Function<Bytes, StoredValue> keySpace) {
         if (!enabled) {
             misses.increment();
@@ -81,8 +81,9 @@ public final class ReadCache {
     }
 
     /**
-     * The key space now holds {@code value} ({@code null} for none). Called on the apply thread after the commit.
-     * {@code compute} and not {@code computeIfPresent}: only the former waits for a fill of the same key under way.
+     * Updates a cached key to {@code value}, or removes it if that is {@code null}. Called on the apply thread after
+     * the commit. Uses {@code compute} because, unlike {@code computeIfPresent}, it waits for a concurrent load of the
+     * same key.
      */
     public void applied(Bytes key, StoredValue value) {
         if (!enabled) {
@@ -96,7 +97,7 @@ public final class ReadCache {
         });
     }
 
-    /** Forgets everything, fills under way included. Called after the state was replaced, before it is read. */
+    /** Discards all entries, including loads in progress. Called after the state is replaced and before it is read. */
     public void invalidateAll() {
         current = new Generation();
     }
@@ -114,7 +115,7 @@ public final class ReadCache {
                 evictionsByAge.sum());
     }
 
-    /** Runs pending evictions now, for tests and exact figures. */
+    /** Runs pending evictions, for tests and exact statistics. */
     void cleanUp() {
         current.values.cleanUp();
     }
@@ -123,7 +124,7 @@ public final class ReadCache {
         return (long) key.length() + value.value().length() + ENTRY_OVERHEAD_BYTES;
     }
 
-    /** One life of the cache, between two replacements of the state. */
+    /** The cache contents between two replacements of the state. */
     private final class Generation {
         private final LongAdder bytes = new LongAdder();
         private final Cache<Bytes, StoredValue> values;

@@ -1,6 +1,11 @@
 package io.raftkv.node;
 
-/** @param hits reads answered from the cache, {@code misses} those that went to the key space */
+/**
+ * The read cache's statistics.
+ *
+ * @param hits the reads served from the cache
+ * @param misses the reads that went to the key space
+ */
 public record ReadCacheStats(
         boolean enabled,
         long entries,
@@ -10,7 +15,7 @@ public record ReadCacheStats(
         long misses,
         long evictionsBySize,
         long evictionsByAge) {
-    /** 0 to 1; 0 before the first read. */
+    /** Returns the hit rate from 0 to 1, or 0 before the first read. */
     public double hitRate() {
         long reads = hits + misses;
         return reads == 0 ? 0 : (double) hits / reads;

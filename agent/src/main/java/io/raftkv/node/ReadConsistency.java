@@ -1,9 +1,9 @@
 package io.raftkv.node;
 
-/** How fresh a read must be. */
+/** The consistency level of a read. */
 public enum ReadConsistency {
     /** Sees every write acknowledged before it began. */
     LINEARIZABLE,
-    /** Whatever this node has applied; answers without a leader. */
+    /** Reads this node's applied state and does not need a leader. */
     STALE
 }

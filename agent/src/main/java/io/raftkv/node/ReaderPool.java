@@ -10,7 +10,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Threads for reads that may wait for the disk. A full queue rejects, so that the client learns about the overload.
+ * A thread pool for reads that may block on the disk. It rejects reads when its queue is full, so that clients see the
+ * overload.
  */
 final class ReaderPool implements Executor, AutoCloseable {
     private static final int QUEUE_CAPACITY = 16_384;

@@ -5,7 +5,7 @@ import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.RaftEngine;
 import java.util.function.LongSupplier;
 
-/** Measures how long a start took until the state held everything that the log held when it was opened. */
+/** Measures the time to apply all entries that were in the log at startup. */
 final class ReplayTimer {
     private final RaftEngine engine;
     private final long lastIndexAtStart;
@@ -13,7 +13,11 @@ final class ReplayTimer {
     private final LongSupplier nanoClock;
     private final long startNanos;
 
-    /** Begins to measure. @param lastIndexAtStart of the log, as it was opened */
+    /**
+     * Starts the timer.
+     *
+     * @param lastIndexAtStart the log's last index when it was opened
+     */
     ReplayTimer(RaftEngine engine, long lastIndexAtStart, NodeListener listener, LongSupplier nanoClock) {
         this.engine = engine;
         this.lastIndexAtStart = lastIndexAtStart;
@@ -23,8 +27,8 @@ final class ReplayTimer {
     }
 
     /**
-     * @return whether there is nothing more to watch: the replay has ended and the listener has heard of it, or
-     *     this node takes no part and replays nothing
+     * @return true if the replay has finished and the listener was notified, or if this node is inactive and replays
+     *     nothing
      */
     boolean checkFinished() {
         EngineStatus status = engine.status();

@@ -27,8 +27,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * The data space of a running node: writes travel through the log, reads wait until this node is recent enough and then
- * ask the cache and the key space. Whatever may touch the disk runs on {@code readers}, never on an engine thread.
+ * Serves a running node's data space. Writes go through the log. Reads wait until this node has caught up and then
+ * query the cache and the key space. Anything that may access the disk runs on {@code readers}, never on an engine
+ * thread.
  */
 final class ReplicatedKvService implements KvService {
     private final CommandWriter writer;
@@ -43,8 +44,8 @@ final class ReplicatedKvService implements KvService {
     private final ReadBarrier barrier;
 
     /**
-     * @param diskSpaceError the error for what needs space while there is none
-     * @param readers bounded: rejects when its queue is full
+     * @param diskSpaceError supplies the error for writes that need disk space while there is none
+     * @param readers a bounded pool that rejects tasks when its queue is full
      * @param scanners a separate pool for lists, so that a get never waits behind them
      */
     public ReplicatedKvService(
@@ -109,7 +110,7 @@ final class ReplicatedKvService implements KvService {
                 .thenCompose(ignored -> read(() -> page(query), scanners));
     }
 
-    /** Skips a read that has been queued for longer than its client waits. */
+    /** Runs a read on the pool, unless it has been queued for longer than the request timeout. */
     private <T> CompletableFuture<T> read(Supplier<T> read, Executor pool) {
         long queuedNanos = System.nanoTime();
         return CompletableFuture.supplyAsync(
@@ -160,8 +161,8 @@ final class ReplicatedKvService implements KvService {
     }
 
     /**
-     * A follower refuses every write before it forwards it. Unless that failure is a {@link CompletionException} already, each
-     * stage of the future wraps it in one, with a stack trace that nobody reads.
+     * A {@link CompletionException} without a stack trace. A follower rejects every write before forwarding it, and
+     * each future stage would otherwise wrap that failure and capture an unused stack trace.
      */
     private static final class StacklessRejection extends CompletionException {
         private static final long serialVersionUID = 1L;

@@ -80,16 +80,14 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * A node from the moment its files are prepared until it has stopped. Assembles the parts, starts them and stops them.
- */
+/** Assembles, starts and stops the components of a node whose files have been prepared. */
 public final class RunningNode implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(RunningNode.class);
-    /** A system property for tests, because a test cannot write 100,000 entries to see replicas compared. */
+    /** A system property for tests, which cannot write 100,000 entries to trigger a replica comparison. */
     private static final String STATE_HASH_INTERVAL = "raftkv.stateHashInterval";
 
     private static final Duration PEER_QUERY_TIMEOUT = Duration.ofSeconds(2);
-    // If the next start has only little to replay, a snapshot is not worth a slower stop.
+    // A short replay at the next start does not justify delaying shutdown for a snapshot.
     private static final long FINAL_SNAPSHOT_OPERATIONS_MIN = 2_000;
     private static final Duration FINAL_SNAPSHOT_TIME_MIN = Duration.ofSeconds(5);
 
@@ -136,11 +134,11 @@ public final class RunningNode implements AutoCloseable {
     }
 
     /**
-     * Starts the node. When this returns, it takes part in its cluster, or stays silent for a reason that its health
+     * Starts the node. On return, it either participates in its cluster or is inactive for a reason that its health
      * check reports.
      *
-     * @param onFatalError ends the process
-     * @throws StartRefusedException if members know that this data directory must not be used
+     * @param onFatalError exits the process
+     * @throws StartRefusedException if members report that this data directory must not be used
      * @throws IOException if the engine cannot start
      */
     public static RunningNode start(
@@ -407,7 +405,7 @@ public final class RunningNode implements AutoCloseable {
         return raftSessionService;
     }
 
-    /** Empty if they are switched off. */
+    /** Returns the watch service, or empty if watches are disabled. */
     public Optional<WatchHub> watches() {
         return watches;
     }
@@ -432,7 +430,7 @@ public final class RunningNode implements AutoCloseable {
         return status;
     }
 
-    /** Transfers leadership, if this node has it and another node can take it. */
+    /** Transfers leadership if this node is the leader and another node can take over. */
     public void yieldLeadership() {
         try {
             transfer.transferToBestSuccessor();
@@ -441,13 +439,13 @@ public final class RunningNode implements AutoCloseable {
         }
     }
 
-    /** Refuses new requests from now on; requests in progress continue. Returns when the watches have ended. */
+    /** Rejects new requests while in-flight requests continue. Returns when all watches have ended. */
     public void drain() {
         drainController.drainForShutdown();
         watches.ifPresent(WatchHub::awaitEnded);
     }
 
-    /** Makes a last snapshot if the next start would have much to replay and there is enough time {@code remaining}. */
+    /** Takes a final snapshot if the next start would have a long replay and enough time is {@code remaining}. */
     public void takeFinalSnapshot(Duration remaining) {
         boolean worthwhile =
                 snapshots.operationsSinceSnapshot() >= FINAL_SNAPSHOT_OPERATIONS_MIN || snapshotHasStaleUrls();
@@ -467,7 +465,10 @@ public final class RunningNode implements AutoCloseable {
         }
     }
 
-    /** The next start asks the members at these URLs, before it has read its log. */
+    /**
+     * Returns whether the snapshot lists outdated member URLs, which the next start would contact before reading its
+     * log.
+     */
     private boolean snapshotHasStaleUrls() {
         return state.newestSnapshot().stream()
                 .flatMap(snapshot -> snapshot.manifest().members().stream())
@@ -480,7 +481,7 @@ public final class RunningNode implements AutoCloseable {
                         .isPresent());
     }
 
-    /** Stops everything, the log last but one and the key space last. */
+    /** Stops all components, ending with the log and then the key space. */
     @Override
     public void close() {
         watches.ifPresent(WatchHub::close);
@@ -497,14 +498,15 @@ public final class RunningNode implements AutoCloseable {
         parts.state().close();
     }
 
-    /** Until the node has caught up for the first time. */
+    /** Marks the access records as current once the node has caught up for the first time. */
     private void checkAccessCaughtUp(EpochInitializer epoch, PreservedTokens carried) {
         if (access.isCaughtUp() || !epoch.isOpen()) {
             return;
         }
         carried.delete();
         EngineStatus current = engine.status();
-        // The commit index is that of the snapshot until a leader has told a later one, together with its own entry.
+        // The commit index equals the snapshot's index until a leader sends a later one, along with an entry from its
+        // own term.
         boolean appliedLeaderEntry =
                 current.leader().isPresent() && parts.state().header().applied().term() == current.term();
         if (appliedLeaderEntry && current.appliedIndex() >= current.commitIndex() - Quorum.LAG_MAX
@@ -513,7 +515,9 @@ public final class RunningNode implements AutoCloseable {
         }
     }
 
-    /** Of which the cluster writes a later version than the first, because somebody has used what needs it. */
+    /**
+     * Returns the formats that the cluster writes in a later version, because a feature that needs it has been used.
+     */
     private Map<String, Integer> raisedFormats() {
         Map<String, Integer> raised = new HashMap<>(expiryState.isInUse() ? AgentFormats.WITH_TTL : Map.of());
         if (access.isUsed()) {
@@ -531,7 +535,7 @@ public final class RunningNode implements AutoCloseable {
                 reclaimer.isCompacting());
     }
 
-    /** The error for a request that needs space, while there is none here or in the cluster. */
+    /** Returns the error for a request that needs disk space, if this node or the cluster has too little. */
     private Optional<ApiException> diskSpaceError() {
         return reserve.rejection().or(voterDiskMonitor::rejection);
     }
@@ -546,7 +550,10 @@ public final class RunningNode implements AutoCloseable {
         return problems;
     }
 
-    /** The log before a snapshot stays for members that need it, as long as there is plenty of room. */
+    /**
+     * Describes why the log before a snapshot is retained. It is kept for lagging members while there is ample disk
+     * space.
+     */
     private Optional<String> logRetentionReason(ClusterView view) {
         List<String> lagging = view.laggingMembers();
         long mebibytes = parts.wal().wal().deletableBytes() >> 20;
@@ -567,7 +574,10 @@ public final class RunningNode implements AutoCloseable {
         return voterDiskMonitor.isSafeWithoutThisNode();
     }
 
-    /** Asks the members before the engine can vote: if they know a later life of this node, that is final. */
+    /**
+     * Queries the members before the engine can vote. If they know of a later incarnation of this node, the refusal is
+     * final.
+     */
     private boolean mayParticipate(PeerClient client) throws StartRefusedException {
         NodeIdentity self = parts.self();
         return new StartupFenceCheck(self, parts.state().header(), client)

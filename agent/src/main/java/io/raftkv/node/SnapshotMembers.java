@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The members that a snapshot names: the configuration in force at its index, joined with the records in it. */
+/** Builds a snapshot's member list by joining the configuration at its index with its member records. */
 final class SnapshotMembers {
     private SnapshotMembers() {}
 

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes snapshots of this node, so that its log can be shortened: according to the policy, and when the log has filled
- * the disk. {@link #check} is called about once a second, on one thread.
+ * Takes snapshots so that the log can be compacted, according to the policy or when the log has filled the disk.
+ * {@link #check} is called about once per second from a single thread.
  */
 final class SnapshotScheduler {
     private static final Logger log = LoggerFactory.getLogger(SnapshotScheduler.class);
@@ -37,7 +37,7 @@ final class SnapshotScheduler {
     private volatile long lastEndNanos = System.nanoTime();
     private volatile Duration lastDuration = Duration.ZERO;
 
-    /** @param deletableLogBytes how much of the log could go after a snapshot */
+    /** @param deletableLogBytes supplies the log bytes that could be deleted after a snapshot */
     SnapshotScheduler(
             RaftEngine engine,
             ReplicatedState state,
@@ -83,7 +83,7 @@ final class SnapshotScheduler {
     private boolean isDue(Duration sinceLast) {
         long operations = operationsSinceSnapshot();
         if (reserve.isLow() && reserve.isEnoughWith(deletableLogBytes.getAsLong())) {
-            // Clients can write again after it. Until then, there may never be enough operations.
+            // A snapshot would unblock writes. While they are blocked, the operation threshold may never be reached.
             return policy.afterAnyOperation().isDue(operations, sinceLast, lastDuration);
         }
         long snapshotIndex =
@@ -94,16 +94,16 @@ final class SnapshotScheduler {
     }
 
     /**
-     * Whether a member is receiving this leader's newest snapshot. When the next snapshot is made, the engine forgets
-     * the term of this one and starts sending again from the beginning. So under load, a member that needs longer than
-     * the interval would never catch up. The log grows while the next snapshot waits, but not beyond the point where
-     * clients could no longer write.
+     * Returns whether a member is receiving this leader's newest snapshot. A new snapshot would make the engine discard
+     * the current snapshot's term and restart the transfer, so under load a member that needs longer than the snapshot
+     * interval would never catch up. The log grows while the snapshot is deferred, but only until it would block
+     * writes.
      */
     private boolean isSendingSnapshot() {
         return engine.progress().values().stream().anyMatch(PeerProgress::installing);
     }
 
-    /** Changes applied since the newest snapshot, counted by the revision counter, without its jump at a new epoch. */
+    /** Returns the number of revisions applied since the newest snapshot, excluding the jump at a new epoch. */
     long operationsSinceSnapshot() {
         StateHeader header = state.header();
         Optional<SnapshotManifest> snapshot = state.newestSnapshot().map(PublishedSnapshot::manifest);

@@ -21,18 +21,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the newest snapshot back once a day, because disks lose bytes without saying so, and the time to learn of it is
- * while the other members still have them. Most tables of a snapshot are the very files of the state. Damage is
- * reported; the data is left alone. {@link #scrubIfDue} is called about once a second.
+ * Verifies the newest snapshot once a day, to detect silent disk corruption while other members still have intact
+ * copies. Most of a snapshot's table files are shared with the live state. Corruption is reported but not repaired.
+ * {@link #scrubIfDue} is called about once per second.
  */
 final class SnapshotScrubber implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SnapshotScrubber.class);
-    /** A system property for tests: milliseconds until the first one, and from each to the next. */
+    /** A system property for tests that sets the initial delay and the interval, in milliseconds. */
     private static final String INTERVAL_PROPERTY = "raftkv.scrubMillis";
 
     private static final Duration INITIAL_DELAY = Duration.ofHours(1);
     private static final Duration DEFAULT_INTERVAL = Duration.ofDays(1);
-    /** So slow that no client notices: 100 GB take two hours. */
+    /** Slow enough not to affect clients: 100 GB takes two hours. */
     private static final long BYTES_PER_SECOND = 16L << 20;
 
     private final Disk disk;
@@ -104,7 +104,7 @@ final class SnapshotScrubber implements AutoCloseable {
         thread.shutdownNow();
     }
 
-    /** Waits whenever more was read than the time since the beginning allows. */
+    /** Limits the average read rate by pausing the reading thread. */
     private record Throttle(long begunNanos, AtomicLong read) {
         Throttle(long begunNanos) {
             this(begunNanos, new AtomicLong());

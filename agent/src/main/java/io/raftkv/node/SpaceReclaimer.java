@@ -73,7 +73,7 @@ final class SpaceReclaimer implements AutoCloseable {
 
     private void check() {
         try {
-            // A background compaction does not watch the free space, and would fill the disk.
+            // A background compaction ignores free space and would fill the disk.
             parts.state().setAutomaticCompaction(!reserve.isLow());
             if (System.nanoTime() - nextRunNanos < 0 || gate.faultRejection().isPresent()) {
                 return;
@@ -94,7 +94,10 @@ final class SpaceReclaimer implements AutoCloseable {
         }
     }
 
-    /** Uses an upper bound of the gain. If other programs have filled the disk, the old snapshots stay. */
+    /**
+     * Returns whether compaction could restore the reserve, using an upper bound of the gain. If other programs have
+     * filled the disk, the old snapshots are kept.
+     */
     private boolean mayRestoreReserve() throws IOException {
         long snapshotBytes = parts.snapshots().candidates().stream()
                 .flatMap(found -> found.snapshot().stream())

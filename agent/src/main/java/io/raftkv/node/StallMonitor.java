@@ -83,7 +83,10 @@ final class StallMonitor implements AutoCloseable {
         previous = current;
     }
 
-    /** If the other disks are no faster, an election would only stop the reads that this leader can still serve. */
+    /**
+     * Returns whether the other voters can commit without this node. If their disks are no faster, an election would
+     * only interrupt the reads that this leader can still serve.
+     */
     private boolean canOthersCommit(List<PeerAddress> voters) {
         long keepingUp = engine.progress().entrySet().stream()
                 .filter(peer -> voters.contains(peer.getKey()) && !reportsStall.test(peer.getKey()))

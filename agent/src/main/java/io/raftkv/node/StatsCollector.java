@@ -33,8 +33,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Collects the figures of this node: from memory, the names of files, the file store, and the newest snapshot's
- * manifest. For requests that may look at the disk.
+ * Collects this node's statistics from memory, directory listings, the file store and the newest snapshot's manifest.
+ * Use it only for requests that may access the disk.
  */
 public final class StatsCollector {
     private static final String SNAPSHOT_PREFIX = "snapshot-";
@@ -117,7 +117,11 @@ public final class StatsCollector {
                         .toList());
     }
 
-    /** The answer for a snapshot that has just been made. @param warning {@code null} for none */
+    /**
+     * Builds the response for a newly created snapshot.
+     *
+     * @param warning {@code null} for none
+     */
     SnapshotResponse snapshot(SnapshotManifest manifest, long durationMillis, String warning) {
         Path directory = newestSnapshot
                 .get()

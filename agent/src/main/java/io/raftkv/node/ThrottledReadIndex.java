@@ -5,13 +5,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * ReadIndex rounds for callers to whom two milliseconds do not matter. A round costs the cluster ten times as much as a renewal of
- * a session, so at a few thousand renewals a second most of the work would be rounds. Here, who comes right after a round has
- * begun waits a moment for others. Each caller's round still begins after its call.
+ * Batches ReadIndex rounds for callers that can tolerate a 2 ms delay. A round costs ten times as much as a session
+ * renewal, so rounds would dominate at a few thousand renewals per second. A caller that arrives just after a round has
+ * started waits briefly to share the next round. Every caller's round still starts after its call.
  */
 final class ThrottledReadIndex {
     static final long MIN_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
-    /** So many are worth a round at once. */
+    /** A round starts immediately once this many callers are waiting. */
     static final int BATCH_SIZE = 16;
 
     private final Supplier<CompletableFuture<Long>> round;

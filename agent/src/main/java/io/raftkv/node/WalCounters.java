@@ -2,7 +2,7 @@ package io.raftkv.node;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts what the log did since this process started. */
+/** Counts the WAL's fsyncs, entries and bytes since the process started. */
 public final class WalCounters {
     private final LongAdder fsyncs = new LongAdder();
     private final LongAdder entries = new LongAdder();

@@ -12,7 +12,10 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** This node as its watches see it. They exist before the engine, which applies entries while it starts. */
+/**
+ * Adapts this node to the interface that watches use. Watches are created before the engine, which applies entries
+ * during startup.
+ */
 final class WatchNodeAdapter implements WatchBackend {
     private final ServingGate gate;
     private volatile Running running;
@@ -23,7 +26,7 @@ final class WatchNodeAdapter implements WatchBackend {
         this.gate = gate;
     }
 
-    /** Before the first client comes. */
+    /** Attaches the running engine. Must be called before the first client request. */
     void attach(RaftEngine engine, LeaderTracker leaderTracker, KvService keys, Duration requestTimeout) {
         running = new Running(engine, new ReadBarrier(engine, requestTimeout), leaderTracker, keys);
     }

@@ -46,7 +46,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkv-agent offline backup}. */
+/** Implements {@code raftkv-agent offline backup}, which backs up a stopped node. */
 @Command(
         name = "backup",
         description = {
@@ -91,7 +91,7 @@ final class BackupCommand extends OfflineSubcommand {
             description = "The .tar.gz file to write; it must not exist yet (default: standard output).")
     private Path archive;
 
-    /** @param sizeBytes of its files before compression, at most */
+    /** @param sizeBytes an upper bound on the uncompressed size */
     private record BackupSummary(
             String dataDir,
             String clusterId,
@@ -160,14 +160,14 @@ final class BackupCommand extends OfflineSubcommand {
     }
 
     /**
-     * What a backup of a stopped node contains: the newest intact snapshot, and the log after it. From a cluster member
-     * it takes only entries known to be committed. Later ones may belong to an attempt that the other members have
-     * replaced.
+     * Selects the contents of a stopped node's backup: the newest intact snapshot and the log after it. For a cluster
+     * member, only entries known to be committed are included, because the other members may have overwritten later
+     * ones.
      *
-     * @param alone whether the node was the only voter, so that all of its log is committed
+     * @param alone whether the node was the only voter, so that its entire log is committed
      * @param base the snapshot to start from, or the beginning of the log if there is none
-     * @param lastIndex of the last entry that is taken
-     * @param leftOut entries after it that this node holds
+     * @param lastIndex the index of the last included entry
+     * @param leftOut the number of later entries on this node
      */
     record OfflineBackupPlan(
             DataDirectoryReport reading, boolean alone, ReplayBase base, long lastIndex, long leftOut) {
@@ -177,7 +177,7 @@ final class BackupCommand extends OfflineSubcommand {
                     .reversed();
         }
 
-        /** @param wholeLog also take entries that are not known to be committed */
+        /** @param wholeLog whether to include entries that are not known to be committed */
         static OfflineBackupPlan of(Disk disk, DataDirectoryReport report, boolean wholeLog) throws IOException {
             requireIntactLog(report);
             RecoverableRange recoverableRange = RecoverableRange.of(report);
@@ -210,7 +210,10 @@ final class BackupCommand extends OfflineSubcommand {
                     report, report.path() + " has no intact snapshot, and its log does not start at entry 1");
         }
 
-        /** A backup up to the damage would contain old data, and nobody who finds the archive later would know. */
+        /**
+         * Rejects a missing or corrupt log. A backup that stopped at the corruption would be outdated without showing
+         * it.
+         */
         private static void requireIntactLog(DataDirectoryReport report) throws OfflineException {
             if (report.identity().isPresent()
                     && report.log().isEmpty()
@@ -236,7 +239,7 @@ final class BackupCommand extends OfflineSubcommand {
             return snapshot.isEmpty() || SnapshotVerification.FULL.isValid(disk, snapshot.get());
         }
 
-        /** At least the size of the files in the archive. */
+        /** Returns an upper bound on the size of the archived files. */
         long sizeBytes() {
             long log = reading.log().map(WalReport::segments).orElse(List.of()).stream()
                     .mapToLong(SegmentInfo::sizeBytes)
@@ -245,7 +248,7 @@ final class BackupCommand extends OfflineSubcommand {
                     + base.snapshot().map(found -> found.manifest().sizeBytes()).orElse(log);
         }
 
-        /** How much of the node's data it contains, for people. */
+        /** Describes how much of the node's data the backup covers. */
         String describe() {
             String end = "up to index " + lastIndex;
             if (leftOut > 0) {
@@ -258,17 +261,17 @@ final class BackupCommand extends OfflineSubcommand {
     }
 
     /**
-     * The files for a backup of a stopped node. An archive starts with a snapshot. If the node never made one, it is
-     * made here, in a temporary directory that is deleted on close.
+     * Provides the files for a stopped node's backup. An archive starts with a snapshot, so if the node has none, one
+     * is built in a temporary directory that is deleted on close.
      */
     record OfflineBackupFiles(BackupSource source, Optional<TemporaryDirectory> built) implements AutoCloseable {
         private static final String CREATED_BY = "raftkv-agent offline backup";
 
         /**
-         * Reads every key of the state that is backed up.
+         * Prepares the files and verifies every key in the state to back up.
          *
-         * @param workDirectory where states are rebuilt
-         * @throws OfflineException if the keys do not match what the state says about itself
+         * @param workDirectory the directory in which the state is rebuilt
+         * @throws OfflineException if the keys do not match the state's header
          */
         static OfflineBackupFiles of(Disk disk, OfflineBackupPlan plan, Path workDirectory) throws IOException {
             Optional<PublishedSnapshot> snapshot = plan.base().snapshot();

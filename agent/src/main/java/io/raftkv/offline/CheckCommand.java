@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkv-agent offline check}. */
+/** Implements {@code raftkv-agent offline check}, which checks a stopped node's data directory for corruption. */
 @Command(
         name = "check",
         description = {

@@ -14,7 +14,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkv-agent offline diff}. */
+/** Implements {@code raftkv-agent offline diff}, which compares two stopped members' data. */
 @Command(
         name = "diff",
         description = {
@@ -67,10 +67,10 @@ final class DiffCommand extends OfflineSubcommand {
     }
 
     /**
-     * What {@code offline diff} finds. It compares two nodes at the highest index at which both can be rebuilt and have
-     * the same history, so it does not matter if one of them is ahead.
+     * The result of {@code offline diff}. The nodes are compared at the highest index at which both can be rebuilt and
+     * share the same history, so either may be ahead.
      *
-     * @param differingKeys all of them; {@code differences} names the first
+     * @param differingKeys the total number of differing keys, of which {@code differences} lists the first
      */
     record ReplicaComparison(
             String clusterId,
@@ -82,10 +82,10 @@ final class DiffCommand extends OfflineSubcommand {
             DiffCommand.ReplicaComparison.Side b,
             long differingKeys,
             List<KeyDifference> differences) {
-        /** One of the two nodes, and how far its data goes beyond the compared index. */
+        /** One node's state at the compared index, and its highest recoverable index. */
         record Side(String dataDir, String stateHash, long keyCount, long revision, long reaches) {}
 
-        /** @throws OfflineException if there is no such index, or one of the states is damaged */
+        /** @throws OfflineException if there is no common index, or either state is corrupt */
         static ReplicaComparison of(
                 Disk disk, DataDirectoryReport a, DataDirectoryReport b, int limit, Path workDirectory)
                 throws IOException {
@@ -98,7 +98,7 @@ final class DiffCommand extends OfflineSubcommand {
                             RebuiltState.of(disk, a, rangeA.baseOf(index).orElseThrow(), index, workDirectory);
                     RebuiltState stateOfB =
                             RebuiltState.of(disk, b, rangeB.baseOf(index).orElseThrow(), index, workDirectory)) {
-                // Counted from the keys, because a wrong header must not make two states look equal.
+                // Recompute from the keys, so that a wrong header cannot make two states look equal.
                 stateOfA.verifyTotals(a);
                 stateOfB.verifyTotals(b);
                 boolean same = stateOfA.header().hash().equals(stateOfB.header().hash())

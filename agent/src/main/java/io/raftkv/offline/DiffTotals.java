@@ -1,9 +1,9 @@
 package io.raftkv.offline;
 
 /**
- * Differences of one kind.
+ * The number and size of the differences of one kind.
  *
- * @param bytes of these keys and their values, in B where they are there, else in A
+ * @param bytes the total size of the keys and values, taken from B if present and otherwise from A
  */
 record DiffTotals(long keys, long bytes) {
     static final DiffTotals NONE = new DiffTotals(0, 0);

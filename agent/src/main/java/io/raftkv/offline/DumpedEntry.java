@@ -18,11 +18,12 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * One entry of a log, for {@code offline wal-dump}.
+ * A log entry as printed by {@code offline wal-dump}.
  *
- * @param stampMillis leader's time, milliseconds since 1970; {@code null} for an entry without one
- * @param voters and {@code nonvoters} of a configuration
- * @param problem why this program cannot decode the content, {@code null} if it can
+ * @param stampMillis the leader's timestamp in Unix milliseconds, or {@code null} if the entry has none
+ * @param voters the voters in a configuration entry
+ * @param nonvoters the nonvoters in a configuration entry
+ * @param problem the decoding error, or {@code null} if the entry was decoded
  */
 record DumpedEntry(
         long index,
@@ -128,16 +129,16 @@ record DumpedEntry(
     }
 
     /**
-     * One part of a command in a log.
+     * One part of a logged command.
      *
-     * @param what {@code put}, {@code delete}, {@code if_revision}, {@code if_exists}, {@code open_epoch}, {@code
-     *     open_session}, {@code close_session}, {@code expire_session}, {@code expire} or {@code tick}
+     * @param what {@code put}, {@code delete}, {@code if_revision}, {@code if_exists}, {@code open_epoch},
+     *     {@code open_session}, {@code close_session}, {@code expire_session}, {@code expire} or {@code tick}
      * @param space {@code data}, or {@code system} for the cluster's own records
-     * @param sizeBytes of the value that is put
-     * @param value {@code null} unless values were asked for
-     * @param number the revision of a condition or of a key that expires, the epoch, or the session that ends
-     * @param ttlMs of a key that is put, or of a session that is opened
-     * @param session to which a put binds its key
+     * @param sizeBytes the size of a put's value
+     * @param value the value, or {@code null} unless values were requested
+     * @param number the revision of a condition or expiring key, the epoch, or the ID of the ending session
+     * @param ttlMs the TTL of the written key or opened session
+     * @param session the session to which a put attaches its key
      */
     record DumpedChange(
             String what,

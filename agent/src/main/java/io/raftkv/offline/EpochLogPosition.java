@@ -1,4 +1,4 @@
 package io.raftkv.offline;
 
-/** An entry as Raft identifies it; within one epoch a term and an index have one content. */
+/** Identifies a log entry across epochs. A term and an index identify an entry only within one epoch. */
 record EpochLogPosition(long epoch, long term, long index) {}

@@ -23,7 +23,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkv-agent offline hash}. */
+/** Implements {@code raftkv-agent offline hash}, which computes a stopped node's state hash. */
 @Command(
         name = "hash",
         description = {
@@ -81,10 +81,9 @@ final class HashCommand extends OfflineSubcommand {
     }
 
     /**
-     * A reader that picks keys while somebody else reads all of them, so that a sample over the whole key space costs
-     * no scan of its own. Every key gets a rank from the seed and its own bytes, and the lowest ranks are the sample
-     * (bottom-k): each key has the same chance, and the choice does not depend on the order in which, or by how many
-     * threads, they are read.
+     * Samples keys during another caller's full scan, so that sampling needs no separate scan. Each key is ranked by a
+     * seeded hash, and the lowest ranks form the sample (bottom-k). Every key is equally likely to be chosen,
+     * regardless of scan order or thread count.
      */
     static final class SamplingReader implements KeySpaceReader {
         private final KeySpaceReader reader;
@@ -92,12 +91,12 @@ final class HashCommand extends OfflineSubcommand {
         private final long seed;
         private final PriorityQueue<Candidate> candidates = new PriorityQueue<>(Comparator.reverseOrder());
         /**
-         * Keys with a higher rank are certainly not in the sample. Nearly all keys are, so this is checked without the
+         * Keys with a higher rank cannot be in the sample. This excludes nearly all keys, so it is checked without the
          * lock.
          */
         private volatile long highestRank = Long.MAX_VALUE;
 
-        /** @param seed of the choice: the same state and seed give the same keys */
+        /** @param seed the sampling seed; the same state and seed give the same keys */
         SamplingReader(KeySpaceReader reader, int size, long seed) {
             Check.argument(size >= 0, "a sample of %s keys", size);
             this.reader = reader;
@@ -113,10 +112,10 @@ final class HashCommand extends OfflineSubcommand {
             }
         }
 
-        /** @param key as text; as base64 where it is not UTF-8 */
+        /** @param key the key as text, or as base64 if it is not valid UTF-8 */
         record SampledKey(String key, String encoding, long revision) {}
 
-        /** Of the data space, in the order of the keys; all of them when there are no more than were asked for. */
+        /** Returns the sampled data keys in key order, or all keys if there are no more than the sample size. */
         synchronized List<SampledKey> keys() {
             return candidates.stream()
                     .sorted(Comparator.comparing(Candidate::key))
@@ -144,7 +143,7 @@ final class HashCommand extends OfflineSubcommand {
             }
         }
 
-        /** FNV-1a over the key, begun with the seed. */
+        /** Computes a seeded FNV-1a hash of the key. */
         private long rank(Bytes key) {
             long hash = seed;
             for (byte one : key.unsafeArray()) {
@@ -153,7 +152,7 @@ final class HashCommand extends OfflineSubcommand {
             return mix(hash);
         }
 
-        /** The finalizer of SplitMix64: every bit of the input moves every bit of the result. */
+        /** Applies the SplitMix64 finalizer, in which every input bit affects every output bit. */
         private static long mix(long bits) {
             long first = (bits ^ bits >>> 30) * 0xbf58476d1ce4e5b9L;
             long second = (first ^ first >>> 27) * 0x94d049bb133111ebL;

@@ -23,7 +23,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkv-agent offline history}. */
+/**
+ * Implements {@code raftkv-agent offline history}, which lists the key changes in a stopped node's WAL or an unpacked
+ * backup.
+ */
 @Command(
         name = "history",
         description = {
@@ -124,7 +127,7 @@ final class HistoryCommand extends OfflineSubcommand {
         }
     }
 
-    /** One line for each thing that is told. */
+    /** Prints one line per event. */
     private final class PrintingListener implements KeyHistoryListener {
         @Override
         public void onStart(StateHeader state, boolean continues, boolean complete) {
@@ -167,11 +170,11 @@ final class HistoryCommand extends OfflineSubcommand {
     }
 
     /**
-     * Where a history begins or ends.
+     * The start or end of a history.
      *
-     * @param stampMillis leader's time at this entry, milliseconds since 1970; 0 before the first one
-     * @param continues whether the log leads on from the earlier state; only for a beginning
-     * @param complete whether certainly no change is missing before it; only for a beginning
+     * @param stampMillis the leader's timestamp at this entry in Unix milliseconds, or 0 before the first entry
+     * @param continues whether the log continues from the earlier state; set only for a start
+     * @param complete whether it is certain that no earlier change is missing; set only for a start
      */
     private record HistoryPoint(
             long index, long term, long stampMillis, long epoch, long revision, Boolean continues, Boolean complete) {
@@ -193,15 +196,16 @@ final class HistoryCommand extends OfflineSubcommand {
     }
 
     /**
-     * One change of one key.
+     * A change to one key.
      *
      * @param change {@code put} or {@code deleted}
-     * @param index of its entry; {@code null} where only the states before and after are known, like {@code stampMillis}
-     * @param revision after it; {@code null} where it is not known
-     * @param replaced whether the key existed before
-     * @param sizeBytes of the value that was put
-     * @param value its first bytes, if asked for
-     * @param cause {@code expired} or {@code session} for a key that no client deleted
+     * @param index the entry's index; like {@code stampMillis}, {@code null} if only the states before and after are
+     *     known
+     * @param revision the revision after the change, or {@code null} if unknown
+     * @param replaced whether the key already existed
+     * @param sizeBytes the size of a put's value
+     * @param value the value's first bytes, if requested
+     * @param cause {@code expired} or {@code session} if the key was not deleted by a client
      */
     private record PrintedChange(
             String change,
@@ -234,7 +238,7 @@ final class HistoryCommand extends OfflineSubcommand {
                     cause == null ? null : cause.name().toLowerCase(Locale.ROOT));
         }
 
-        /** Never half a character, so that the beginning of a text is text. */
+        /** Truncates at a UTF-8 character boundary, so that text remains valid. */
         private static Bytes truncate(Bytes value, int maxBytes) {
             if (value.length() <= maxBytes) {
                 return value;

@@ -9,9 +9,9 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Which keys, as ranges without a key in common.
+ * Selects the keys for a history, as disjoint ranges and single keys.
  *
- * @param single those that were named one by one
+ * @param single the keys that were specified individually
  */
 record HistoryKeyFilter(SortedSet<Bytes> single, List<KeyRange> ranges) {
     static HistoryKeyFilter of(List<Bytes> singleKeys, List<KeyRange> ranges) {
@@ -27,7 +27,7 @@ record HistoryKeyFilter(SortedSet<Bytes> single, List<KeyRange> ranges) {
                 outermost);
     }
 
-    /** Ranges of prefixes are never half in one another. */
+    /** Checks containment, which is sufficient because prefix ranges never partially overlap. */
     private static boolean covers(KeyRange outer, KeyRange inner) {
         return outer.intersect(inner).equals(inner);
     }

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkv-agent offline inspect}. */
+/** Implements {@code raftkv-agent offline inspect}, which shows a stopped node's identity and a summary of its data. */
 @Command(
         name = "inspect",
         description = {

@@ -30,8 +30,8 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Reads every byte that a node needs, and lists everything that is wrong. Skips {@code state/} and {@code
- * raft/snapshot/}, because a start rebuilds them.
+ * Verifies every byte that a node needs and reports all problems. Skips {@code state/} and {@code raft/snapshot/},
+ * which are rebuilt at startup.
  */
 final class IntegrityChecker {
     private static final String SNAPSHOT = "SNAPSHOT_DAMAGED";
@@ -90,7 +90,10 @@ final class IntegrityChecker {
         }
     }
 
-    /** A member does not need this file. A founder needs it, to know which snapshot an operator restored. */
+    /**
+     * Checks the {@code checkPublishedMarker} file. Only a bootstrap node needs it, to identify the snapshot that an
+     * operator restored.
+     */
     private void checkPublishedMarker() throws IOException {
         SnapshotStore store = new SnapshotStore(disk, directoryReport.path());
         boolean needed = directoryReport.identity().isEmpty()
@@ -133,7 +136,7 @@ final class IntegrityChecker {
         directoryReport.log().ifPresent(this::checkWalEpoch);
     }
 
-    /** The bytes may be exactly what was written, and this program may still not understand them. */
+    /** Checks that this version can decode the entry, which a valid checksum does not guarantee. */
     private void checkContent(WalEntry entry, Path file, long offset, long length) {
         try {
             if (entry.type() == WalEntryType.DATA) {
@@ -188,7 +191,7 @@ final class IntegrityChecker {
         }
     }
 
-    /** Whether the keys in a snapshot are what its manifest says. */
+    /** Returns a problem if the snapshot's keys do not match its manifest. */
     private static Optional<String> checkContent(PublishedSnapshot snapshot) {
         try (KeySpaceView view = RocksKeySpace.openReadOnly(snapshot.directory())) {
             Optional<String> mismatch = snapshot.manifest().findMismatch(view.header());
@@ -207,7 +210,10 @@ final class IntegrityChecker {
         }
     }
 
-    /** Problems between files that are each intact: a log that does not continue the snapshot, or a missing log. */
+    /**
+     * Checks for inconsistencies between intact files, such as a missing log or one that does not continue the
+     * snapshot.
+     */
     private void checkConsistency() {
         boolean explained = findings.stream().anyMatch(finding -> finding.severity() == IntegritySeverity.DAMAGE);
         if (directoryReport.refusal().isPresent() && !explained) {

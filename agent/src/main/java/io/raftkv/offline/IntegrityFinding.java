@@ -6,9 +6,9 @@ import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import io.raftkv.api.HealthProblem;
 
 /**
- * One thing that {@code offline check} found.
+ * A single finding of {@code offline check}.
  *
- * @param offset byte in the file, {@code null} where the file as a whole is meant
+ * @param offset the byte offset, or {@code null} if the finding applies to the whole file
  */
 @JsonPropertyOrder({"severity", "code", "file", "offset", "problem", "remedy"})
 record IntegrityFinding(
@@ -27,7 +27,7 @@ record IntegrityFinding(
         return what.message();
     }
 
-    /** Empty where nothing needs to be done. */
+    /** Returns the remedy, or an empty string if no action is needed. */
     @JsonProperty("remedy")
     String remedy() {
         return what.remedy() == null ? "" : what.remedy();

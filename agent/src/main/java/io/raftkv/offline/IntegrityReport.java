@@ -3,7 +3,7 @@ package io.raftkv.offline;
 import io.raftkv.api.AgentExitCode;
 import java.util.List;
 
-/** What {@code offline check} found: the most serious problem, and all of them. */
+/** The result of {@code offline check}. The most severe finding determines the exit code. */
 record IntegrityReport(String dataDir, int snapshots, int segments, List<IntegrityFinding> findings) {
     AgentExitCode exitCode() {
         if (has(IntegritySeverity.DAMAGE)) {

@@ -1,10 +1,11 @@
 package io.raftkv.offline;
 
+/** The severity of a finding of {@code offline check}. */
 enum IntegritySeverity {
-    /** Everything is in order; only mentioned so that nobody wonders about it. */
+    /** Informational; nothing is wrong. */
     NOTE,
-    /** Damaged, but the node can start without it. */
+    /** The data is corrupt, but the node can start without it. */
     WARNING,
-    /** Damaged, and the node needs it. */
+    /** The data is corrupt, and the node needs it. */
     DAMAGE
 }

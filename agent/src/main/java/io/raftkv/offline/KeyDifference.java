@@ -1,11 +1,11 @@
 package io.raftkv.offline;
 
 /**
- * A key that is not the same on both sides. Its value is not shown.
+ * A key that differs between two states. The value is not included.
  *
  * @param space {@code data}, or {@code system} for the cluster's own records
- * @param key as text; as base64 where it is not UTF-8
- * @param revisionA {@code null} where it is absent
+ * @param key the key as text, or as base64 if it is not valid UTF-8
+ * @param revisionA the key's revision in A, or {@code null} if it is absent
  * @param kind {@code only_a}, {@code only_b}, {@code revision} or {@code value}
  */
 record KeyDifference(String space, String key, String encoding, Long revisionA, Long revisionB, String kind) {}

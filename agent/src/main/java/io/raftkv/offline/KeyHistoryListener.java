@@ -5,21 +5,21 @@ import io.raftkv.command.StateHeader;
 import io.raftkv.statemachine.KeyChange;
 import io.raftkv.statemachine.StoredValue;
 
-/** Hears everything in order. */
+/** Receives the events of a key history in order. */
 interface KeyHistoryListener {
     /**
-     * @param state from which the log leads on
-     * @param continues whether it is the earlier state
-     * @param complete whether no change of these keys can be missing between the earlier state and this one. Without
-     *     an earlier state: whether there was nothing before
+     * @param state the state from which the log is replayed
+     * @param continues whether that state equals the earlier state
+     * @param complete whether no change to the selected keys can be missing between the two states or, without an
+     *     earlier state, whether the replay starts at the first entry
      */
     void onStart(StateHeader state, boolean continues, boolean complete);
 
     /**
-     * After {@link #onStart}, and before the first change: what is known of the time before.
+     * Reports a difference that predates this log. Called after {@link #onStart} and before the first change.
      *
-     * @param before in the earlier state, {@code null} when absent there
-     * @param after at the beginning of this log, {@code null} when absent there
+     * @param before the value in the earlier state, or {@code null} if absent
+     * @param after the value at the start of this log, or {@code null} if absent
      */
     void onDifference(Bytes key, StoredValue before, StoredValue after);
 

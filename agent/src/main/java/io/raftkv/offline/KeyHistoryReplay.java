@@ -22,11 +22,11 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What happened to some keys, as far as one log tells. It is replayed from a snapshot, because only the state decides
- * which writes take effect.
+ * Reconstructs the history of selected keys from one log. The log is replayed from a snapshot, because only the state
+ * determines which writes take effect.
  *
- * <p>Several logs tell one history if each run keeps the state at its end and the next one goes on after it: what two
- * logs have in common is told once, and where one does not lead on to the next, the two states are compared.
+ * <p>Several logs can be chained if each run saves its final state and the next run continues from it. Overlapping
+ * entries are reported once. If one log does not continue into the next, the two states are compared.
  */
 record KeyHistoryReplay(
         Disk disk,
@@ -35,12 +35,12 @@ record KeyHistoryReplay(
         HistoryKeyFilter selection,
         KeyHistoryListener listener) {
 
-    /** @param from the state after this entry is the first that is told of */
+    /** @param from the index of the first reported state */
     private record Span(long from, long to) {}
 
     /**
-     * @param earlierState kept by an earlier run
-     * @param savedState where the state at the end is to be kept
+     * @param earlierState the state saved by an earlier run
+     * @param savedState the directory in which to save the final state
      * @throws OfflineException if no state can be rebuilt from this directory
      */
     void replay(ReplayPeriod period, Optional<Path> earlierState, Optional<Path> savedState) throws IOException {
@@ -99,7 +99,10 @@ record KeyHistoryReplay(
         StateDiff.walk(before, after, KeyNamespace.DATA, range, listener::onDifference);
     }
 
-    /** A revision is given once within an epoch: who has the same one in both states was not written in between. */
+    /**
+     * Returns whether the selected keys are certain to be unchanged. Revisions are unique within an epoch, so a key
+     * with the same revision in both states was not written in between.
+     */
     private boolean isUnchanged(KeySpaceReader before, KeySpaceReader after) {
         if (before.header().epoch() != after.header().epoch()) {
             return false;
@@ -113,7 +116,7 @@ record KeyHistoryReplay(
                                                 before.get(KeyNamespace.DATA, key), after.get(KeyNamespace.DATA, key)));
     }
 
-    /** What was there before is told only of keys that were named: below a prefix there may be millions. */
+    /** Reports initial values only for individually specified keys, because a prefix may match millions. */
     private void reportExistingKeys(KeySpaceReader state) {
         for (Bytes key : selection.single()) {
             StoredValue present = state.get(KeyNamespace.DATA, key);
@@ -137,7 +140,10 @@ record KeyHistoryReplay(
         return RebuiltState.of(disk, reading, recoverable.baseOf(index).orElseThrow(), index, workDirectory);
     }
 
-    /** From the first state that leads on to the end of the log, or from a later one if that is early enough. */
+    /**
+     * Returns the index range to replay. It starts at the oldest state from which the end of the log is reachable, or
+     * later if the period allows.
+     */
     private Span span(RecoverableRange recoverable, ReplayPeriod period) throws IOException {
         long end = recoverable
                 .highest()

@@ -11,11 +11,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The data directory of a stopped node. No agent can start on it until this is closed. */
+/** A stopped node's data directory, locked so that no agent can start on it until this object is closed. */
 record LockedDataDirectory(Path path, DirectoryLock lock) implements AutoCloseable {
     private static final Path THIS_PROCESS = Path.of("/proc/self");
 
-    /** For reading: changes nothing, and other readers may come in. */
+    /** Opens the directory with a shared lock, without modifying it. */
     static LockedDataDirectory openForReading(Disk disk, Path directory) throws IOException {
         Path path = requireDataDirectory(disk, directory);
         try {
@@ -26,7 +26,8 @@ record LockedDataDirectory(Path path, DirectoryLock lock) implements AutoCloseab
     }
 
     /**
-     * For changes. Only the owner may do this: root would leave files behind that the agent's own user cannot replace.
+     * Opens the directory with an exclusive lock. Only the owner may do so, because root would create files that the
+     * agent's user cannot replace.
      */
     static LockedDataDirectory openForWriting(Disk disk, Path directory) throws IOException {
         Path path = requireDataDirectory(disk, directory);
@@ -44,7 +45,10 @@ record LockedDataDirectory(Path path, DirectoryLock lock) implements AutoCloseab
         return DataDirectoryReport.of(disk, path);
     }
 
-    /** For commands that read every key, which find damage in the tables of a snapshot themselves. */
+    /**
+     * Inspects the directory without verifying digests, for commands that read every key and thereby detect corrupt
+     * snapshot tables.
+     */
     DataDirectoryReport inspectWithoutDigests(Disk disk) throws IOException {
         return DataDirectoryReport.withoutDigests(disk, path);
     }
@@ -76,7 +80,7 @@ record LockedDataDirectory(Path path, DirectoryLock lock) implements AutoCloseab
     }
 
     private static void requireOwner(Path path) throws IOException {
-        // By number, because a user in a container may have no name.
+        // Compare UIDs, because a user in a container may have no name.
         Object owner = Files.getAttribute(path, "unix:uid");
         Object user = Files.getAttribute(THIS_PROCESS, "unix:uid");
         if (!owner.equals(user)) {

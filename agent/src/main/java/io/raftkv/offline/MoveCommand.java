@@ -8,7 +8,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code raftkv-agent offline move}: for {@code raftkvctl}, which knows what has to come before and after. */
+/**
+ * Implements the hidden {@code raftkv-agent offline move} command, which moves a data directory as one step of a
+ * {@code raftkvctl} operation.
+ */
 @Command(name = "move", hidden = true, description = "Move a data directory on behalf of raftkvctl.")
 final class MoveCommand implements Callable<Integer> {
     @Spec

@@ -4,7 +4,10 @@ import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The group {@code raftkv-agent offline}; by itself, without its commands, enough to be listed in a help. */
+/**
+ * Defines the {@code raftkv-agent offline} command group. The group can be listed in help without loading its
+ * subcommands.
+ */
 @Command(
         name = OfflineCommand.NAME,
         description = "Inspect, back up, repair or recover a stopped node's data directory.",
@@ -30,8 +33,8 @@ public final class OfflineCommand {
             MoveCommand.class);
 
     /**
-     * The group with only the commands that {@code arguments} can call, or with all of them if it calls none. Picocli
-     * reads annotations by reflection; for all commands, that takes longer than some of them run.
+     * Builds the group with only the subcommands named in {@code arguments}, or with all if none is named. Picocli
+     * reads annotations by reflection, so loading every subcommand takes longer than running some of them.
      */
     public static CommandLine forArguments(List<String> arguments) {
         CommandLine group = new CommandLine(new OfflineCommand());

@@ -23,7 +23,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkv-agent offline metrics}. */
+/** Implements {@code raftkv-agent offline metrics}, which shows a node's metrics and event history. */
 @Command(
         name = "metrics",
         description = "Show a node's metrics and event history.",
@@ -87,7 +87,7 @@ class OfflineMetricsCommand extends OfflineSubcommand {
         }
     }
 
-    /** Where the node has written last: it may have run both as a service and by hand. */
+    /** Returns the directory with the newest history, since the node may have run both as a service and manually. */
     private Path historyDirectory() throws IOException {
         boolean inData = !Files.notExists(file(directory));
         if (!Files.notExists(file(cacheDirectory))
@@ -107,7 +107,10 @@ class OfflineMetricsCommand extends OfflineSubcommand {
                         + " specify it with --cache-dir");
     }
 
-    /** Whether the node is this machine's service, and not one beside it, such as one of a playground. */
+    /**
+     * Returns whether the data directory belongs to this host's service rather than to another node, such as a
+     * playground node.
+     */
     private boolean isService() throws IOException {
         Path requested = directory.toAbsolutePath().normalize();
         try (HistoryFile historyFile = HistoryFile.openForReading(cacheDirectory)) {

@@ -21,12 +21,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What {@code offline inspect} finds: one stopped node at a glance. Fields are absent where nothing is known.
+ * Summarizes a stopped node for {@code offline inspect}. Unknown fields are omitted.
  *
- * @param raft {@code whole}, or what is wrong with {@code raft/}
+ * @param raft {@code whole}, or the problem with {@code raft/}
  * @param supersededBy the epoch in which the cluster continued without this node
- * @param recordsProblem why members have no names, empty when they have
- * @param start {@code ok}, or why an agent would refuse to start on this directory
+ * @param recordsProblem the reason that member names are unavailable, or an empty string
+ * @param start {@code ok}, or the reason that an agent would refuse to start on this directory
  */
 record OfflineNodeReport(
         String dataDir,
@@ -51,7 +51,7 @@ record OfflineNodeReport(
         String recordsProblem,
         List<OfflineNodeReport.Snapshot> snapshots,
         String start) {
-    /** The log. Torn bytes were never acknowledged; they are cut at the next start, not now. */
+    /** A summary of the WAL. Torn bytes were never acknowledged, and are not truncated until the next start. */
     record Log(
             long firstIndex,
             long lastIndex,
@@ -62,12 +62,15 @@ record OfflineNodeReport(
             String verdict,
             Long tornBytes) {}
 
-    /** What the state is after snapshot and log, as far as its header tells without reading every key. */
+    /** The state after applying the snapshot and the log, taken from its header without reading every key. */
     record State(long index, long revision, long keyCount) {}
 
     record Removed(String name, String address, String removed) {}
 
-    /** @param problem empty when manifest, names and sizes are right; {@code check} reads the content too */
+    /**
+     * @param problem empty if the manifest, file names and sizes are valid; {@code offline check} also verifies the
+     *     contents
+     */
     record Snapshot(
             String directory,
             Long index,
@@ -125,7 +128,7 @@ record OfflineNodeReport(
                 reading.refusal().map(Throwable::getMessage).orElse("ok"));
     }
 
-    /** The members in force, named by the records. */
+    /** Returns the members of the active configuration, with names from the member records. */
     static List<InspectedMember> members(DataDirectoryReport reading, ReplayedMemberRecords records) {
         List<InspectedMember> members = new ArrayList<>();
         reading.members().ifPresent(configuration -> {

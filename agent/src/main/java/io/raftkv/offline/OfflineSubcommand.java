@@ -17,7 +17,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** What all offline commands share: where results and errors are printed, and how they become exit codes. */
+/** Base class for offline commands. Prints results and errors, and maps errors to exit codes. */
 @Command(mixinStandardHelpOptions = true)
 abstract class OfflineSubcommand implements Callable<Integer> {
     @Spec
@@ -32,13 +32,13 @@ abstract class OfflineSubcommand implements Callable<Integer> {
 
     final Disk disk = new LocalDisk();
 
-    /** How a result is printed. */
+    /** The output format. */
     enum Format {
         table,
         json
     }
 
-    /** Does the work of this command, and prints its result. */
+    /** Runs the command and prints its result. */
     abstract AgentExitCode run() throws IOException;
 
     @Override
@@ -62,23 +62,23 @@ abstract class OfflineSubcommand implements Callable<Integer> {
         }
     }
 
-    /** @param example of a value that would do */
+    /** @param example a valid value to suggest */
     static void requireNotNegative(String option, int value, int example) throws OfflineException {
         if (value < 0) {
             throw new OfflineException(AgentExitCode.USAGE, option + " is negative: " + value, option + " " + example);
         }
     }
 
-    /** The result, on standard output. */
+    /** Prints the result to standard output. */
     void print(String kind, Object data, TextOutputBuilder textOutputBuilder) {
         PrintWriter out = command.commandLine().getOut();
         out.println(format == Format.json ? json(kind, data, true) : textOutputBuilder.toString());
         out.flush();
     }
 
-    /** One of many results: in JSON one object a line. Shown at the latest when the command ends. */
+    /** Prints one of many results, as one object per line in JSON. Output may be buffered until the command ends. */
     void printLine(String kind, Object data, TextOutputBuilder textOutputBuilder) {
-        // There may be millions: println would flush each.
+        // Avoid println, which would flush each of potentially millions of lines.
         command.commandLine()
                 .getOut()
                 .print((format == Format.json ? json(kind, data, false) : textOutputBuilder) + System.lineSeparator());
@@ -94,14 +94,14 @@ abstract class OfflineSubcommand implements Callable<Integer> {
                         + verdict.describe()));
     }
 
-    /** Details about a refusal, for people. Programs get them from {@code --dry-run}. */
+    /** Prints the details of a rejection in table mode. Scripts get them from {@code --dry-run}. */
     void explain(TextOutputBuilder textOutputBuilder) {
         if (format == Format.table) {
             printError(textOutputBuilder.toString());
         }
     }
 
-    /** What is said beside the result, on standard error. */
+    /** Prints a diagnostic message to standard error. */
     void printError(String text) {
         command.commandLine().getErr().println(text);
     }

@@ -8,9 +8,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
 /**
- * A key or value as it is shown.
+ * A key or value encoded for display.
  *
- * @param data as text; as base64 where it is not UTF-8
+ * @param data the bytes as text, or as base64 if they are not valid UTF-8
  * @param encoding {@code utf8} or {@code base64}
  */
 record PrintableBytes(String data, String encoding) {
@@ -24,7 +24,7 @@ record PrintableBytes(String data, String encoding) {
         return keyNamespace == KeyNamespace.DATA ? "data" : "system";
     }
 
-    /** On one line, and harmless to a terminal. */
+    /** Returns a single line with control characters escaped, which is safe to print to a terminal. */
     String text() {
         if (encoding.equals("base64")) {
             return "base64:" + data;

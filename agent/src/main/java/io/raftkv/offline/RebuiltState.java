@@ -24,9 +24,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The state of a stopped node at one index, rebuilt in a temporary directory. The directory is deleted on close, and
- * also after Ctrl-C. Shares files with the snapshot by hard link if the file system allows it, and copies them
- * otherwise.
+ * A stopped node's state at one index, rebuilt in a temporary directory that is deleted on close or Ctrl-C. Snapshot
+ * files are hard-linked if the file system allows it, and copied otherwise.
  */
 final class RebuiltState implements AutoCloseable {
     static final RocksOptions OPTIONS = RocksOptions.ofBudget(64 << 20).withoutCachedScans();
@@ -41,8 +40,8 @@ final class RebuiltState implements AutoCloseable {
     }
 
     /**
-     * @param workDirectory where to build it
-     * @throws OfflineException if the snapshot is damaged, or there is no room for a copy
+     * @param workDirectory the directory in which to rebuild the state
+     * @throws OfflineException if the snapshot is corrupt, or there is too little disk space for a copy
      */
     static RebuiltState of(Disk disk, DataDirectoryReport report, ReplayBase base, long index, Path workDirectory)
             throws IOException {
@@ -78,32 +77,30 @@ final class RebuiltState implements AutoCloseable {
     }
 
     /**
-     * Goes on along the log.
+     * Applies further log entries.
      *
-     * @param upTo last entry to apply
-     * @param listener hears every change on the way
+     * @param upTo the last entry to apply
+     * @param listener receives every applied change
      */
     void replay(DataDirectoryReport report, long upTo, Consumer<KeyChange> listener) throws IOException {
         WalReplayer.run(disk, report.path(), upTo, new KvStateMachine(keySpace, listener));
     }
 
-    /** @param copy a directory that does not exist; the copy stays when this is closed */
+    /** @param copy a directory that does not exist yet; the copy remains after this state is closed */
     void copyTo(Path copy) {
         keySpace.checkpoint(copy);
     }
 
     /**
-     * Reads and counts every key, on all processors.
+     * Reads and counts every key, using all CPUs.
      *
-     * @throws OfflineException if the keys are not what the state says of itself
+     * @throws OfflineException if the keys do not match the state's header
      */
     StateTotals verifyTotals(DataDirectoryReport report) throws OfflineException {
         return verifyTotals(report, keySpace);
     }
 
-    /**
-     * @param scanReader this state's {@link #reader}, or a wrapper around it that also observes; used by several threads
-     */
+    /** @param scanReader this state's {@link #reader}, or an observing wrapper around it; used by several threads */
     StateTotals verifyTotals(DataDirectoryReport report, KeySpaceReader scanReader) throws OfflineException {
         try {
             StateTotals totals = StateTotals.of(scanReader);
@@ -120,7 +117,7 @@ final class RebuiltState implements AutoCloseable {
         }
     }
 
-    /** With the way to all that is damaged there. */
+    /** Creates a corruption error whose remedy is to run {@code offline check}. */
     static OfflineException corruptionError(DataDirectoryReport report, String reason) {
         return new OfflineException(
                 AgentExitCode.DAMAGED,

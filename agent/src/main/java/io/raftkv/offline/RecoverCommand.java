@@ -16,7 +16,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkv-agent offline recover}. */
+/**
+ * Implements {@code raftkv-agent offline recover}, which recovers a cluster from one member after permanent quorum
+ * loss.
+ */
 @Command(
         name = "recover",
         description = {
@@ -107,11 +110,11 @@ final class RecoverCommand extends OfflineSubcommand {
     }
 
     /**
-     * What {@code offline recover} will do, or did.
+     * The plan or result of {@code offline recover}.
      *
      * @param action {@code planned}, {@code done} or {@code nothing to do}
-     * @param uncertain first entry that was never known to be committed; the recovery commits these entries
-     * @param kept where the replaced files are, {@code null} before they are
+     * @param uncertain the first entry not known to be committed; the recovery commits it and all later entries
+     * @param kept the directory with the replaced files, or {@code null} before the recovery
      */
     record RecoveryReport(
             String action,
@@ -128,7 +131,7 @@ final class RecoverCommand extends OfflineSubcommand {
             Long uncertain,
             List<InspectedMember> abandoned,
             String kept) {
-        /** @param kept where the files of before are; {@code null} until it was carried out */
+        /** @param kept the directory with the replaced files, or {@code null} before the recovery */
         static RecoveryReport of(ForcedRecovery recovery, ReplayedMemberRecords records, Path kept) {
             DataDirectoryReport reading = recovery.report();
             StoredIdentity identity = reading.identity().orElseThrow();
@@ -187,10 +190,10 @@ final class RecoverCommand extends OfflineSubcommand {
     }
 
     /**
-     * What {@code offline recover --take-back} will do, or did.
+     * The plan or result of {@code offline recover --take-back}.
      *
      * @param action {@code planned}, {@code done} or {@code nothing to do}
-     * @param epoch that the member belongs to afterwards
+     * @param epoch the member's epoch after the rollback
      */
     record RollbackReport(String action, String nodeId, String clusterId, long epoch) {
         static RollbackReport of(RecoveryRollback rollback, boolean dryRun) {

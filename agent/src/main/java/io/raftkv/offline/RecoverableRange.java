@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The indexes at which the state of a stopped node can be rebuilt: at each of its snapshots, and from there to the end
- * of its log.
+ * Determines the indexes at which a stopped node's state can be rebuilt: at each snapshot, and from there to the end of
+ * the log.
  */
 final class RecoverableRange {
     private final DataDirectoryReport directoryReport;
@@ -38,7 +38,7 @@ final class RecoverableRange {
         return new RecoverableRange(directoryReport, bases);
     }
 
-    /** The highest index at which the state can be rebuilt; empty if it cannot be rebuilt at all. */
+    /** Returns the highest index at which the state can be rebuilt, or empty if there is none. */
     Optional<Long> highest() {
         return bases.stream().map(this::lastIndexFrom).max(Long::compare);
     }
@@ -47,27 +47,29 @@ final class RecoverableRange {
         return bases.stream().map(ReplayBase::index).min(Long::compare);
     }
 
-    /** The nearest base from which the state at {@code index} can be rebuilt. */
+    /** Returns the nearest base from which the state at {@code index} can be rebuilt. */
     Optional<ReplayBase> baseOf(long index) {
         return bases.stream()
                 .filter(base -> base.index() <= index && index <= lastIndexFrom(base))
                 .max((a, b) -> Long.compare(a.index(), b.index()));
     }
 
-    /** Each state to begin with, and how far the log leads from there. */
+    /** Maps each base to the last index that can be replayed from it. */
     Map<ReplayBase, Long> lastIndexByBase() {
         Map<ReplayBase, Long> reached = new LinkedHashMap<>();
         bases.forEach(base -> reached.put(base, lastIndexFrom(base)));
         return reached;
     }
 
-    /** Up to this index, everything is certainly committed. Beyond it, the disk of one member cannot tell. */
+    /**
+     * Returns the last index known to be committed. One member's disk cannot show whether later entries are committed.
+     */
     long knownCommitted() {
         long ofSnapshots = bases.stream().mapToLong(ReplayBase::index).max().orElse(0);
         return directoryReport.isLoneVoter() ? highest().orElse(0L) : ofSnapshots;
     }
 
-    /** The entry at {@code index}; empty where neither log nor snapshot says what it was. */
+    /** Returns the position of the entry at {@code index}, or empty if neither the log nor a snapshot records it. */
     Optional<EpochLogPosition> positionOf(long index) {
         if (index == 0) {
             return Optional.of(new EpochLogPosition(0, 0, 0));
@@ -93,7 +95,7 @@ final class RecoverableRange {
                         epoch, directoryReport.termFrom().floorEntry(index).getValue(), index));
     }
 
-    /** Ranges for people: {@code 100, 200 to 257}. */
+    /** Formats the ranges for display, such as {@code 100, 200 to 257}. */
     String describe() {
         List<String> ranges = new ArrayList<>();
         long covered = -1;

@@ -24,7 +24,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkv-agent offline repair}. */
+/**
+ * Implements {@code raftkv-agent offline repair}, which copies the intact data from a corrupt data directory into a new
+ * one.
+ */
 @Command(
         name = "repair",
         description = {
@@ -78,7 +81,7 @@ final class RepairCommand extends OfflineSubcommand {
             return AgentExitCode.OK;
         }
         copy.write(salvage);
-        // The proof: the copy can be rebuilt into a state, counted key by key.
+        // Verify the copy by rebuilding its state and counting every key.
         StateHashReport hashReport =
                 StateHashReport.at(disk, DataDirectoryReport.of(disk, target), null, workDirectory.path(), 0, 0);
         RepairReport done = RepairReport.of(report.path(), salvage, notSaved, target.toString(), hashReport);
@@ -89,7 +92,7 @@ final class RepairCommand extends OfflineSubcommand {
         return AgentExitCode.OK;
     }
 
-    /** At most the size of snapshot and log now. */
+    /** Returns an upper bound on the copy's size: the current size of the snapshot and the WAL. */
     private static long sizeBytes(Disk disk, Path directory, SalvagePlan salvage) throws IOException {
         long bytes = salvage.snapshot()
                 .map(snapshot -> snapshot.manifest().sizeBytes())
@@ -105,13 +108,13 @@ final class RepairCommand extends OfflineSubcommand {
     }
 
     /**
-     * What {@code offline repair} saved, and what it could not.
+     * Reports the data that {@code offline repair} could and could not salvage.
      *
-     * @param copy {@code null} while it is only a plan
-     * @param snapshotIndex 0 where the log was whole from its first entry on
-     * @param lastStampMillis leader's time of the last entry saved; 0 when none carries one
-     * @param keyCount of the state rebuilt from the copy; {@code null} while it is only a plan
-     * @param notSaved every damage of the original, with file and offset
+     * @param copy the new directory, or {@code null} in a dry run
+     * @param snapshotIndex the snapshot's index, or 0 if the log is used from its first entry
+     * @param lastStampMillis the leader's timestamp of the last salvaged entry, or 0 if no entry has one
+     * @param keyCount the key count of the state rebuilt from the copy, or {@code null} in a dry run
+     * @param notSaved all corruption in the original, with files and offsets
      */
     record RepairReport(
             String dataDir,
@@ -128,7 +131,10 @@ final class RepairCommand extends OfflineSubcommand {
             notSaved = List.copyOf(notSaved);
         }
 
-        /** @param hashReport of the state in the copy; {@code null}, like {@code copy}, as long as there is none */
+        /**
+         * @param hashReport the hash and totals of the copied state; like {@code copy}, {@code null} if there is no
+         *     copy yet
+         */
         static RepairReport of(
                 Path dataDir,
                 SalvagePlan salvage,
@@ -173,19 +179,19 @@ final class RepairCommand extends OfflineSubcommand {
     }
 
     /**
-     * The newest state that a damaged data directory can still prove: an intact snapshot, and the log after it up to
-     * the first fault.
+     * The newest verifiable state in a corrupt data directory: an intact snapshot and the log after it, up to the first
+     * corruption.
      *
-     * @param snapshot empty where the log is whole from its first entry on
+     * @param snapshot the snapshot, or empty if the log is used from its first entry
      */
     record SalvagePlan(UUID clusterId, Optional<PublishedSnapshot> snapshot, WalSalvage log) {
-        /** By epoch, then as Raft compares logs. If two reach the same entry, the one with less to replay. */
+        /** Orders by epoch and then as Raft compares logs. Ties go to the candidate with less to replay. */
         private static final Comparator<SalvagePlan> FURTHEST = Comparator.comparing(SalvagePlan::epoch)
                 .thenComparing(salvage -> salvage.log.lastTerm())
                 .thenComparing(salvage -> salvage.log.lastIndex())
                 .thenComparing(SalvagePlan::afterIndex);
 
-        /** @throws OfflineException if nothing can be saved here */
+        /** @throws OfflineException if nothing can be salvaged */
         static SalvagePlan of(Disk disk, DataDirectoryReport report) throws IOException {
             List<SalvagePlan> candidates = new ArrayList<>();
             for (SnapshotCandidate found : report.snapshots()) {
@@ -224,8 +230,8 @@ final class RepairCommand extends OfflineSubcommand {
     }
 
     /**
-     * Writes what can be saved into a new directory, which gets its name only when it is complete and forced to disk.
-     * The damaged directory is only read, and shares no files with the copy.
+     * Writes the salvaged data to a new directory, which is renamed into place once it is complete and fsynced. The
+     * corrupt directory is only read, and shares no files with the copy.
      */
     static final class SalvageWriter {
         private static final long SEGMENT_BYTES = 64L << 20;
@@ -234,7 +240,7 @@ final class RepairCommand extends OfflineSubcommand {
         private final Disk disk;
         private final StagedDirectory target;
 
-        /** @throws OfflineException if there is something under that name, or too little space for it */
+        /** @throws OfflineException if the target exists, or there is too little disk space */
         SalvageWriter(Disk disk, Path requested, long neededBytes) throws IOException {
             this.disk = disk;
             Path path = requested.toAbsolutePath().normalize();
@@ -253,7 +259,7 @@ final class RepairCommand extends OfflineSubcommand {
             }
         }
 
-        /** Durable under its name when this returns. */
+        /** Writes the copy, which is durable under its final name when this method returns. */
         void write(SalvagePlan salvage) throws IOException {
             target.create(part -> write(salvage, part));
         }

@@ -3,5 +3,5 @@ package io.raftkv.offline;
 import io.raftkv.snapshot.PublishedSnapshot;
 import java.util.Optional;
 
-/** What a state is rebuilt from: a snapshot, or nothing at index 0. */
+/** The starting point for rebuilding a state: a snapshot, or the empty state at index 0. */
 record ReplayBase(long index, Optional<PublishedSnapshot> snapshot) {}

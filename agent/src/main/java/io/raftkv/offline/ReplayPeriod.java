@@ -3,7 +3,7 @@ package io.raftkv.offline;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Which part of the log is told: entries from {@code since} on, up to and including {@code until}. */
+/** The time range of log entries to report, from {@code since} to {@code until} inclusive. */
 record ReplayPeriod(Optional<Instant> since, Optional<Instant> until) {
     boolean isBefore(long stampMillis) {
         return since.filter(from -> stampMillis < from.toEpochMilli()).isPresent();

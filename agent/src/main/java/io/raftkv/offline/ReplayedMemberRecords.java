@@ -28,13 +28,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The cluster's own records at the end of a log: the members with their names, and the tombstones. Copies nothing.
+ * The member records and tombstones at the end of a log, read without copying any files.
  *
- * @param state what the state says of itself there; its hash is not computed
- * @param problem why there are none; empty when they could be read
+ * @param state the state header at that point; its hash is not computed
+ * @param problem the reason that the records are unavailable, or an empty string
  */
 record ReplayedMemberRecords(MemberRecords contents, Optional<StateHeader> state, String problem) {
-    /** @throws IOException if a file cannot be read; what is damaged is a problem */
+    /** @throws IOException if a file cannot be read; corruption is reported in the result instead */
     static ReplayedMemberRecords of(Disk disk, DataDirectoryReport report) throws IOException {
         RecoverableRange recoverableRange = RecoverableRange.of(report);
         Optional<Long> end = recoverableRange.highest();
@@ -60,32 +60,34 @@ record ReplayedMemberRecords(MemberRecords contents, Optional<StateHeader> state
         return new ReplayedMemberRecords(new MemberRecords(Map.of(), Map.of()), Optional.empty(), problem);
     }
 
-    /** The name of the member at a Raft address; the address itself where no record tells. */
+    /** Returns the node ID for a Raft address, or the address itself if there is no member record. */
     String nameOf(String address) {
         return contents.byAddress(address)
                 .map(member -> member.value().nodeId())
                 .orElse(address);
     }
 
-    /** Where the member at a Raft address serves clients; {@code null} where no record tells. */
+    /** Returns the HTTP URL for a Raft address, or {@code null} if there is no member record. */
     String httpOf(String address) {
         return contents.byAddress(address).map(member -> member.value().http()).orElse(null);
     }
 
     /**
-     * A snapshot with a log replayed over it in memory, for callers that need members and counts but not the data. Of
-     * the clients' writes, it keeps only keys, revisions and ends, because only these decide whether a later command takes
-     * effect. So its state hash means nothing, and its size is that of the keys after the snapshot.
+     * An in-memory overlay for replaying a log on a snapshot, for callers that need members and counts but no values.
+     * For client writes it keeps only keys, revisions and expiry data, which determine whether later commands take
+     * effect. Its state hash is therefore meaningless, and its size depends only on the keys written after the
+     * snapshot.
      */
     static final class MetadataKeySpace implements KeySpace {
         private final Optional<KeySpaceView> snapshot;
-        /** A removed key has an empty value here. */
+        /** An empty value marks a deleted key. */
         private final NavigableMap<SpaceKey, Optional<StoredValue>> overlay = new TreeMap<>();
 
         private StateHeader header;
 
         /**
-         * @param snapshot what the log continues; empty for the beginning of everything. Stays the caller's to close
+         * @param snapshot the snapshot that the log continues, or empty to start from an empty state; the caller must
+         *     close it
          */
         MetadataKeySpace(Optional<KeySpaceView> snapshot) {
             this.snapshot = snapshot;

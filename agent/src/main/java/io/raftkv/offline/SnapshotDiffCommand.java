@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkv-agent offline snapshot-diff}. */
+/** Implements {@code raftkv-agent offline snapshot-diff}, which shows the keys that differ between two snapshots. */
 @Command(
         name = "snapshot-diff",
         description = {
@@ -84,11 +84,12 @@ final class SnapshotDiffCommand extends OfflineSubcommand {
     }
 
     /**
-     * What changed from snapshot A to snapshot B.
+     * The differences between snapshot A and snapshot B.
      *
-     * @param rewritten keys that were written with the value that they had
-     * @param membersAdded by id and address; a member whose address or suffrage changed is in both lists
-     * @param keys the first of the differences, no values
+     * @param rewritten the keys that were rewritten with the same value
+     * @param membersAdded the added members, by ID and address; a member whose address or suffrage changed is in both
+     *     lists
+     * @param keys the first differences, without values
      */
     record SnapshotComparison(
             SnapshotDiffCommand.SnapshotComparison.Side a,
@@ -124,7 +125,7 @@ final class SnapshotDiffCommand extends OfflineSubcommand {
             }
         }
 
-        /** Reads every key of both. */
+        /** Compares the snapshots by reading every key in both. */
         static SnapshotComparison of(
                 Path directoryA, SnapshotManifest manifestA, Path directoryB, SnapshotManifest manifestB, int keys) {
             List<String> membersA = members(manifestA);

@@ -12,8 +12,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /**
- * A data directory that is being created. It gets its name only when it is complete and forced to disk. A new run
- * replaces what a killed process left, but not what a living process is still creating.
+ * Creates a data directory atomically, by renaming it into place once it is complete and fsynced. A new run replaces a
+ * killed process's leftovers, but not a directory that a running process is still creating.
  */
 final class StagedDirectory {
     private static final String PART_SUFFIX = ".part";
@@ -31,7 +31,7 @@ final class StagedDirectory {
         void writeTo(Path directory) throws IOException;
     }
 
-    /** @throws OfflineException if something is there already, or it has no parent to be in */
+    /** @throws OfflineException if the target is occupied or its parent does not exist */
     static StagedDirectory of(Disk disk, Path target) throws IOException {
         Path path = target.toAbsolutePath().normalize();
         if (path.getParent() == null || !disk.isDirectory(path.getParent())) {
@@ -64,13 +64,13 @@ final class StagedDirectory {
     }
 
     /**
-     * Durable under its name when this returns, and open to nobody but this user.
+     * Creates the directory durably, with access restricted to the current user.
      *
      * @throws OfflineException if another process is already creating it
      */
     void create(ContentWriter content) throws IOException {
         Path part = path.resolveSibling(path.getFileName() + PART_SUFFIX);
-        // Next to the lock, not around it, because the lock file does not belong to the new directory.
+        // Stage in a subdirectory, so that the lock file does not end up in the new directory.
         Path staged = part.resolve(path.getFileName());
         try (DirectoryLock ignored = lock(part)) {
             requireOnlyLeftovers(part, staged);
@@ -87,10 +87,7 @@ final class StagedDirectory {
         }
     }
 
-    /**
-     * Only files that an earlier run left there may be deleted, and not, for example, the archive that is being
-     * unpacked.
-     */
+    /** Ensures that only an earlier run's leftovers get deleted, and not, for example, the archive being unpacked. */
     private void requireOnlyLeftovers(Path part, Path staged) throws IOException {
         for (Path entry : disk.list(part)) {
             if (!entry.equals(staged) && !entry.getFileName().toString().equals(DirectoryLock.FILE_NAME)) {

@@ -34,13 +34,13 @@ final class StateDiff {
         return diff;
     }
 
-    /** Hears of a key that is not the same on both sides. */
+    /** Receives each key that differs between the two states. */
     interface Visitor {
-        /** @param inA {@code null} where it is absent, like {@code inB} */
+        /** @param inA the value in A; like {@code inB}, {@code null} if the key is absent */
         void onDifference(Bytes key, StoredValue inA, StoredValue inB);
     }
 
-    /** @param kind as in {@link KeyDifference} */
+    /** @param kind one of the kinds listed in {@link KeyDifference} */
     DiffTotals totals(String kind) {
         return totalsByKind.getOrDefault(kind, DiffTotals.NONE);
     }
@@ -106,7 +106,7 @@ final class StateDiff {
         return a.value().equals(b.value()) ? "revision" : "value";
     }
 
-    /** The keys of a range in order, a page at a time. */
+    /** Iterates over a key range in order, reading one page at a time. */
     private static final class PagedCursor {
         private final KeySpaceReader reader;
         private final KeyNamespace keyNamespace;

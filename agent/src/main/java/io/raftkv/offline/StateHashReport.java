@@ -11,12 +11,11 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What {@code offline hash} finds: the state at one index, counted from its keys.
+ * The result of {@code offline hash}: the state's hash and totals at one index, recomputed from its keys.
  *
- * @param committed up to which index everything is certainly committed; beyond it, entries may be of an attempt
- *     that never reached a majority
- * @param replayedFrom the snapshot's index, 0 for the beginning of the log
- * @param sample keys chosen over the whole key space, {@code null} unless asked for
+ * @param committed the last index known to be committed; later entries may never have reached a quorum
+ * @param replayedFrom the snapshot's index, or 0 for the beginning of the log
+ * @param sample keys sampled from the whole key space, or {@code null} unless requested
  */
 record StateHashReport(
         String dataDir,
@@ -33,9 +32,9 @@ record StateHashReport(
         long replayedFrom,
         List<SamplingReader.SampledKey> sample) {
     /**
-     * @param sampleSize how many keys to name as well
-     * @param seed of their choice
-     * @throws OfflineException if the state at {@code index} cannot be rebuilt, or is damaged
+     * @param sampleSize the number of keys to sample
+     * @param seed the sampling seed
+     * @throws OfflineException if the state at {@code index} is corrupt or cannot be rebuilt
      */
     static StateHashReport at(
             Disk disk, DataDirectoryReport report, Long index, Path workDirectory, int sampleSize, long seed)

@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** A result for people: aligned fields, tables and plain lines. */
+/** Builds human-readable output from aligned fields, tables and plain lines. */
 final class TextOutputBuilder {
     private static final String FIELD = "%-13s %s";
 
     private final List<String> lines = new ArrayList<>();
 
-    /** A field, left out when there is no value. */
+    /** Adds a field, unless its value is {@code null}. */
     TextOutputBuilder field(String name, Object value) {
         if (value != null) {
             lines.add(String.format(FIELD, name, value));
@@ -25,7 +25,7 @@ final class TextOutputBuilder {
         return this;
     }
 
-    /** @param rows of as many cells as there are headings; with none, nothing is printed */
+    /** @param rows the rows, with one cell per heading; nothing is printed if there are none */
     TextOutputBuilder table(List<String> headings, List<List<String>> rows) {
         if (rows.isEmpty()) {
             return this;
@@ -49,7 +49,7 @@ final class TextOutputBuilder {
         return rows.stream().mapToInt(row -> row.get(column).length()).max().orElse(1);
     }
 
-    /** A time to the second; {@code null} for 0, which stands for none. */
+    /** Formats a timestamp, or returns {@code null} for 0, which means no timestamp. */
     static String time(long millis) {
         return millis == 0 ? null : Instant.ofEpochMilli(millis).toString();
     }

@@ -25,7 +25,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkv-agent offline unpack}. */
+/** Implements {@code raftkv-agent offline unpack}, which unpacks a backup into a new data directory. */
 @Command(
         name = "unpack",
         description = {
@@ -79,7 +79,7 @@ final class UnpackCommand extends OfflineSubcommand {
             description = "The archives, then the new data directory, which must be missing or empty.")
     private List<Path> paths;
 
-    /** Where to end; the last entry when nothing is said. */
+    /** The options that select the restore point, which defaults to the last entry. */
     static final class TargetOptions {
         @Option(names = "--to-index", paramLabel = "N", description = "Restore the state as of entry N.")
         private Long index;
@@ -164,16 +164,16 @@ final class UnpackCommand extends OfflineSubcommand {
     }
 
     /**
-     * What {@code offline unpack} will write, or wrote.
+     * The plan or result of {@code offline unpack}.
      *
      * @param action {@code planned} or {@code done}
-     * @param clusterId that the data belongs to from now on
-     * @param formerClusterId that it comes from
-     * @param index the last entry of it
-     * @param stampMillis leader's time there, milliseconds since 1970
-     * @param keyCount after that entry; {@code null} where no archive says it, like {@code stateHash}
-     * @param snapshotIndex what the state is built from; the log leads on from there
-     * @param sizeBytes at most
+     * @param clusterId the cluster ID of the unpacked data
+     * @param formerClusterId the cluster ID in the backup
+     * @param index the index of the last restored entry
+     * @param stampMillis the leader's timestamp at that entry, in Unix milliseconds
+     * @param keyCount the key count after that entry; like {@code stateHash}, {@code null} if no archive records it
+     * @param snapshotIndex the index of the snapshot from which the log is replayed
+     * @param sizeBytes an upper bound on the unpacked size
      */
     record UnpackReport(
             String action,

@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkv-agent offline wal-dump}. */
+/** Implements {@code raftkv-agent offline wal-dump}, which prints a stopped node's WAL entries. */
 @Command(
         name = "wal-dump",
         description = {
@@ -38,7 +38,7 @@ final class WalDumpCommand extends OfflineSubcommand {
     @Parameters(paramLabel = "DATA_DIR", description = "Data directory of a stopped node.")
     private Path directory;
 
-    /** The end of the dump. */
+    /** The integrity result that is printed at the end of the dump. */
     private record DumpSummary(String verdict, boolean usable, long firstIndex, long lastIndex) {}
 
     @Override

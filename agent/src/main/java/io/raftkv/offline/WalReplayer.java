@@ -18,7 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Applies the entries of a log to a state, in runs, as a running node does. */
+/** Applies WAL entries to a state in batches, as a running node does. */
 final class WalReplayer implements WalEntryVisitor {
     private static final int MAX_BATCH_ENTRIES = 256;
     private static final long MAX_BATCH_BYTES = 8L << 20;
@@ -36,9 +36,9 @@ final class WalReplayer implements WalEntryVisitor {
     }
 
     /**
-     * Applies everything after what the state has applied already.
+     * Applies the entries after the state's applied index.
      *
-     * @param upTo last entry to apply; the log must reach it from the state's applied index on
+     * @param upTo the last entry to apply; the log must be contiguous from the applied index to this entry
      */
     static StateHeader run(Disk disk, Path directory, long upTo, KvStateMachine machine) throws IOException {
         WalReplayer replay = new WalReplayer(machine);

@@ -3,7 +3,7 @@ package io.raftkv.offline;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;
 
-/** Where states are rebuilt. */
+/** The {@code --work-dir} option, which selects the directory in which states are rebuilt. */
 final class WorkDirOption {
     @Option(
             names = "--work-dir",

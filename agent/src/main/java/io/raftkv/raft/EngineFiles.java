@@ -5,29 +5,30 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * The files that the engine needs besides the log, prepared before it starts. An engine whose files are missing or
- * damaged might start as an empty leader and acknowledge writes. So the start rules decide and write these files, and
- * the engine only reads them. Must not be used while an engine runs on the same directory.
+ * Prepares the files that the Raft engine needs in addition to the log. An engine with missing or damaged files might
+ * start as an empty leader and acknowledge writes, so the startup rules write these files and the engine only reads
+ * them. Must not be used while an engine is running on the same directory.
  */
 public interface EngineFiles {
 
-    /** Checks the term and vote found on disk; never throws because of their content. */
+    /** Reads and validates the stored term and vote. Invalid content is reported in the result and never throws. */
     TermReadResult readTermAndVote() throws IOException;
 
-    /** Replaces term and vote, forced. Founding writes the highest term of snapshot and log, and no vote. */
+    /**
+     * Replaces and fsyncs the term and vote. A bootstrap writes the highest term in the snapshot and log, and no vote.
+     */
     void writeTermAndVote(TermAndVote termAndVote) throws IOException;
 
     /**
-     * Gives the engine exactly this snapshot to start from, as hard links, forced to disk. Deletes any snapshot that it
-     * had before.
+     * Hard-links and fsyncs the snapshot that the engine starts from, deleting any previous snapshot.
      *
      * @param directory a published, verified snapshot
-     * @param manifest its manifest as the group must know it, with the group's cluster id and epoch, and the members at
-     *     the snapshot. A founder passes its new epoch and itself as the only voter. Members that install the snapshot
-     *     get this manifest, not the one in {@code directory}
+     * @param manifest the manifest for the group, with the group's cluster ID and epoch and the members at the
+     *     snapshot. A bootstrap node passes its new epoch and itself as the only voter. Members that install the
+     *     snapshot receive this manifest instead of the manifest in {@code directory}
      */
     void placeSnapshot(Path directory, SnapshotManifest manifest) throws IOException;
 
-    /** The engine starts from its log alone, which must then start at index 1 or be empty. */
+    /** Makes the engine start from its log alone, which must start at index 1 or be empty. */
     void clearSnapshot() throws IOException;
 }

@@ -1,8 +1,8 @@
 package io.raftkv.raft;
 
 /**
- * Threads of this process wait for something that will never come. Only a new process helps. The stack trace is that of
- * the thread that the others wait for.
+ * Signals that engine threads are permanently blocked and the process must restart. The stack trace belongs to the
+ * thread that the others are waiting for.
  */
 public final class EngineHangsException extends RuntimeException {
     private static final long serialVersionUID = 1L;

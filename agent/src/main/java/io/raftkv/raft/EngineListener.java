@@ -4,27 +4,30 @@ import io.raftkv.snapshot.SnapshotManifest;
 import io.raftkv.statemachine.ApplyResult;
 
 /**
- * Events that the engine reports to the node. Called on engine threads, the first three on the apply thread: be
- * quick.
+ * Receives events from the Raft engine. Callbacks run on engine threads, the first three on the apply thread, and must
+ * return quickly.
  */
 public interface EngineListener {
-    /** Entries were committed to the key space. */
+    /** Called after entries are committed to the key space. */
     default void applied(ApplyResult run) {}
 
-    /** The whole state was replaced by a snapshot from the leader. */
+    /** Called after a snapshot from the leader has replaced the entire state. */
     default void stateReplaced(SnapshotManifest snapshot) {}
 
-    /** This node leads, and has applied every entry of earlier terms. */
+    /** Called when this node is the leader and has applied all entries from earlier terms. */
     default void leadershipGained(long term) {}
 
     default void leadershipLost(long term) {}
 
-    /** This node has begun to follow a leader. */
+    /** Called when this node starts following a leader. */
     default void leaderFound() {}
 
-    /** The log now ends at this index, and is forced. Whether these entries are committed is not known yet. */
+    /** Called after the log is fsynced up to its new last index. The entries may not be committed yet. */
     default void appended(long lastIndex) {}
 
-    /** Log, state machine or disk has failed. The process must end at once, without answering anybody. */
+    /**
+     * Called when the log, state machine or disk has failed. The process must exit immediately without sending further
+     * responses.
+     */
     void fatal(Throwable cause);
 }

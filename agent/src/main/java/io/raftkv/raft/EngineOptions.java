@@ -10,22 +10,24 @@ import java.util.UUID;
 import java.util.function.ToLongFunction;
 
 /**
- * Everything an engine needs to start. The files under {@code raftDirectory} were prepared with {@link EngineFiles}.
+ * The options for starting a Raft engine. The files under {@code raftDirectory} must have been prepared with
+ * {@link EngineFiles}.
  *
  * @param raftDirectory {@code <data dir>/raft}
- * @param foundingIndex last index of the log when this node founded the current epoch; 0 for a joiner and for an empty
- *     founding. Configurations up to this index are from an earlier life of the data. The engine reads each of them as
- *     "this node alone", so that old members do not count during a replay
- * @param self address under which the members know this node
- * @param bind where to listen; empty for a group of one that opens no port
- * @param initialMembership this node alone for a founder without snapshot and log, empty for a joiner; counts for
- *     nothing once there is a snapshot or an entry
- * @param electionTimeout a follower that hears nothing for this long, plus a random half of it, starts an election
- * @param entryBytesMax of the largest entry that this node proposes
- * @param snapshotBandwidthBytes per second, for sending snapshots; 0 for no limit
- * @param wal the log, opened; the engine owns it from here on and closes it
- * @param reached a committed entry that the log of a member has held, as far as this node knows, else 0. A member whose
- *     log has become shorter gives this node no vote
+ * @param foundingIndex the last log index when this node bootstrapped the current epoch; 0 for a joining node or a
+ *     bootstrap without data. Configurations up to this index predate the epoch. The engine treats each as containing
+ *     only this node, so that former members do not count during replay
+ * @param self this node's advertised address
+ * @param bind the listen address; empty for a single-node group that opens no port
+ * @param initialMembership only this node for a bootstrap without a snapshot or log, and empty for a joining node;
+ *     ignored once a snapshot or entry exists
+ * @param electionTimeout the time without leader contact, plus up to 50% jitter, after which a follower starts an
+ *     election
+ * @param entryBytesMax the size of the largest entry that this node proposes
+ * @param snapshotBandwidthBytes the limit for sending snapshots in bytes per second, or 0 for no limit
+ * @param wal the open log; the engine takes ownership and closes it
+ * @param reached returns a committed index that a member's log is known to have reached, or 0. A member whose log has
+ *     become shorter cannot vote for this node
  */
 public record EngineOptions(
         Disk disk,
@@ -45,10 +47,7 @@ public record EngineOptions(
         ToLongFunction<PeerAddress> reached,
         EngineListener listener) {
 
-    /**
-     * How long a follower waits before it starts an election, by default. With 500 ms, leaders changed too often on an
-     * overloaded machine.
-     */
+    /** The default election timeout. A value of 500 ms causes too many leader changes on an overloaded machine. */
     public static final Duration DEFAULT_ELECTION_TIMEOUT = Duration.ofMillis(1000);
 
     public EngineOptions {

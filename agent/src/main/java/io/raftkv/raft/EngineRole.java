@@ -9,7 +9,7 @@ public enum EngineRole {
     /** Not part of the configuration, or shut down. */
     INACTIVE;
 
-    /** Whether a member in this role is asked for its vote, and counts where a majority is needed. */
+    /** Returns whether a member in this role votes and counts toward quorum. */
     public boolean isVoter() {
         return this == LEADER || this == FOLLOWER || this == CANDIDATE;
     }

@@ -3,9 +3,10 @@ package io.raftkv.raft;
 import java.util.Optional;
 
 /**
- * The current state of the engine. Cheap and without waiting; the fields may be from slightly different moments.
+ * The Raft engine's current state. It is read cheaply and without blocking, so the fields may be from slightly
+ * different instants.
  *
- * @param leader the leader that this node knows of
+ * @param leader the leader known to this node
  */
 public record EngineStatus(
         EngineRole role,

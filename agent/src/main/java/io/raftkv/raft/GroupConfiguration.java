@@ -37,7 +37,7 @@ public record GroupConfiguration(
         return new GroupConfiguration(membership.voters(), membership.nonvoters(), List.of(), List.of());
     }
 
-    /** The members after the change. They count from the moment at which the entry is written. */
+    /** Returns the members after the change, which takes effect as soon as the entry is written. */
     public Membership membership() {
         return new Membership(voters, nonvoters);
     }
@@ -52,7 +52,11 @@ public record GroupConfiguration(
         return text.toString().getBytes(StandardCharsets.UTF_8);
     }
 
-    /** @throws IllegalArgumentException unless {@code payload} is what {@link #encode} writes */
+    /**
+     * Decodes a configuration entry.
+     *
+     * @throws IllegalArgumentException if {@code payload} is not in the format of {@link #encode}
+     */
     public static GroupConfiguration decode(byte[] payload) {
         String text;
         try {

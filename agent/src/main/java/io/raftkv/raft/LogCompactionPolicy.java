@@ -1,8 +1,9 @@
 package io.raftkv.raft;
 
 /**
- * When log entries may be deleted.
+ * Controls when log entries may be deleted.
  *
- * @param marginEntries kept before the newest published snapshot, for followers that lag a little
+ * @param marginEntries the number of entries retained before the latest published snapshot, for slightly lagging
+ *     followers
  */
 public record LogCompactionPolicy(boolean enabled, long marginEntries) {}

@@ -2,7 +2,7 @@ package io.raftkv.raft;
 
 import java.util.List;
 
-/** The committed configuration of the group. Nonvoters receive the log and count for nothing. */
+/** The Raft group's committed configuration. Nonvoters receive the log but do not count toward quorum. */
 public record Membership(List<PeerAddress> voters, List<PeerAddress> nonvoters) {
     public Membership {
         voters = List.copyOf(voters);

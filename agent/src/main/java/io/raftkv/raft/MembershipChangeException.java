@@ -1,6 +1,6 @@
 package io.raftkv.raft;
 
-/** A change of the configuration failed. Look at the configuration to see whether it took effect. */
+/** Signals that a membership change failed. Check the configuration to determine whether it took effect. */
 public final class MembershipChangeException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

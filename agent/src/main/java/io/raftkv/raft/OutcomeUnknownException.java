@@ -1,6 +1,6 @@
 package io.raftkv.raft;
 
-/** The proposal was made, but this node cannot say whether it was committed. Do not simply repeat it. */
+/** Signals that a proposal was submitted but may or may not have been committed. A blind retry is unsafe. */
 public final class OutcomeUnknownException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

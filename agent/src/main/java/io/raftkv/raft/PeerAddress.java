@@ -3,7 +3,7 @@ package io.raftkv.raft;
 import io.raftkv.util.Check;
 
 /**
- * Where a member listens for Raft, as written in the configuration: a name is an identity and is never resolved.
+ * A member's Raft address as written in the configuration. The host name serves as an identity and is never resolved.
  */
 public record PeerAddress(String host, int port) {
     public PeerAddress {
@@ -11,7 +11,11 @@ public record PeerAddress(String host, int port) {
         Check.argument(port > 0 && port < 65536, "port out of range: %s", port);
     }
 
-    /** @throws IllegalArgumentException unless {@code text} is {@code host:port}; IPv6 hosts stand in brackets */
+    /**
+     * Parses {@code host:port}, with an IPv6 host in brackets.
+     *
+     * @throws IllegalArgumentException if {@code text} has another form
+     */
     public static PeerAddress parse(String text) {
         int colon = text.lastIndexOf(':');
         Check.argument(colon > 0, "not host:port: %s", text);

@@ -1,10 +1,11 @@
 package io.raftkv.raft;
 
 /**
- * What a node has asked one other.
+ * Statistics for the requests that this node has sent to one peer.
  *
- * @param failures requests that could not be sent, or were not answered in time
- * @param heartbeats that were answered, and the time that this took altogether
+ * @param failures the number of requests that could not be sent or timed out
+ * @param heartbeats the number of acknowledged heartbeats
+ * @param heartbeatNanos the total round-trip time of those heartbeats
  */
 public record PeerTraffic(long sentBytes, long receivedBytes, long failures, long heartbeats, long heartbeatNanos) {
     public static final PeerTraffic NONE = new PeerTraffic(0, 0, 0, 0, 0);

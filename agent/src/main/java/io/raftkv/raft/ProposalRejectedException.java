@@ -1,6 +1,6 @@
 package io.raftkv.raft;
 
-/** The proposal was not made: it certainly has no effect. */
+/** Signals that a proposal was rejected and definitely had no effect. */
 public final class ProposalRejectedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

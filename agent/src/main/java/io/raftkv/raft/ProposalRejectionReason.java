@@ -1,6 +1,6 @@
 package io.raftkv.raft;
 
-/** Why. */
+/** The reason why a proposal was rejected. */
 public enum ProposalRejectionReason {
     NOT_LEADER,
     OVERLOADED,

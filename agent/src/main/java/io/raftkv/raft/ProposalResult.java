@@ -5,10 +5,10 @@ import io.raftkv.command.LogPosition;
 import java.util.List;
 
 /**
- * The effect of one entry.
+ * The result of applying a proposed entry.
  *
- * @param applyBegunNanos {@link System#nanoTime} when this node began to apply it
- * @param forceNanos how long this node's own write and force of it took, -1 when that is not known
+ * @param applyBegunNanos the {@link System#nanoTime} at which this node began to apply the entry
+ * @param forceNanos the duration of the local write and fsync, or -1 if unknown
  */
 public record ProposalResult(
         LogPosition position, List<CommandResult> results, long applyBegunNanos, long forceNanos) {}

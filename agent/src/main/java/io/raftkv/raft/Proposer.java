@@ -17,29 +17,28 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Group commit: commands that arrive while earlier ones are being written share one log entry.
+ * Implements group commit: commands that arrive while earlier commands are being written share one log entry.
  *
  * <p>A batch is sent when it is full, when its oldest command has waited for {@code batchWaitTime}, or when no other
- * batch is in progress, whichever comes first. So a single client does not wait, and many clients fill their batches by
- * themselves. A second batch that is as large as the first does not wait for it either: while the disk writes one half
- * of the commands, the processor is busy with the other.
+ * batch is in flight, whichever comes first. A single client therefore never waits, while many clients fill batches
+ * naturally. A second batch that is as large as the first is also sent immediately, so that disk and CPU work overlap.
  *
- * <p>Clients that were answered together send their next commands at about the same time. So after a large batch, the
- * next one waits for them, for a fraction of the last round. Otherwise the fastest of them would go alone, and the others
- * would wait for a whole round.
+ * <p>Clients that receive their responses together send their next commands at about the same time. After a large
+ * batch, the next batch therefore lingers for a fraction of the last round. Otherwise the fastest client's command
+ * would be sent alone, and the others would wait a full round.
  *
- * <p>Commands are sent in the order in which they came. Futures complete on the engine's threads.
+ * <p>Commands are proposed in arrival order. Futures complete on the engine's threads.
  */
 public final class Proposer implements AutoCloseable {
-    /** Entries in progress at the same time: enough to keep disk and network busy while earlier ones are applied. */
+    /** Maximum entries in flight: enough to keep the disk and network busy while earlier entries are applied. */
     static final int BATCHES_IN_FLIGHT_MAX = 8;
-    /** The same without batching, where every entry carries one command. */
+    /** Maximum entries in flight when batching is disabled and each entry carries one command. */
     static final int SINGLES_IN_FLIGHT_MAX = 256;
 
-    /** The fraction of the last round for which the next batch waits for the same clients. */
+    /** The next batch waits for returning clients for the last round's duration divided by this value. */
     private static final int LINGER_DIVISOR = 4;
 
-    /** Smaller batches do not go out beside another: a few clients are faster together. */
+    /** Minimum size for sending a second batch early. A few clients are faster in a single batch. */
     private static final int SECOND_BATCH_MIN = 4;
 
     private final RaftEngine engine;
@@ -65,7 +64,11 @@ public final class Proposer implements AutoCloseable {
     private long lastTakeNanos;
     private boolean closed;
 
-    /** Starts the proposer's thread. @param clockMillis milliseconds since 1970; may go back, stamps will not */
+    /**
+     * Creates a proposer and starts its thread.
+     *
+     * @param clockMillis epoch milliseconds; the clock may go backward, but entry timestamps never do
+     */
     public Proposer(
             RaftEngine engine,
             ProposerOptions options,
@@ -99,8 +102,8 @@ public final class Proposer implements AutoCloseable {
     }
 
     /**
-     * One without a thread: batches go out in {@link #proposeDue} only, on the thread that calls it, and time passes as
-     * {@code clockNanos} says.
+     * Creates a proposer without a thread. Batches are sent only by {@link #proposeDue}, on the calling thread, and
+     * time is read from {@code clockNanos}.
      *
      * @param onSubmit called after each submission
      */
@@ -121,18 +124,22 @@ public final class Proposer implements AutoCloseable {
             CompletableFuture<CommandResult> future,
             ProposalTimingListener timing) {}
 
-    /** When a batch was taken, when the one before it was, and when its entry was handed over. */
+    /** A batch of commands, with the times at which it and the previous batch were dequeued. */
     private record Batch(List<PendingCommand> commands, long beforeNanos, long takenNanos) {}
 
     /**
-     * Proposes one command. Its future fails as that of {@link RaftEngine#propose} does, and with
-     * {@link ProposalRejectionReason#OVERLOADED} when the queue is full.
+     * Proposes one command. The future fails like that of {@link RaftEngine#propose}, or with
+     * {@link ProposalRejectionReason#OVERLOADED} if the queue is full.
      */
     public CompletableFuture<CommandResult> submit(Command command) {
         return submit(command, ProposalTimingListener.NONE);
     }
 
-    /** As above. @param timing hears where the time went, if the command succeeds */
+    /**
+     * Proposes one command and reports its timing.
+     *
+     * @param timing receives the latency breakdown if the command succeeds
+     */
     public CompletableFuture<CommandResult> submit(Command command, ProposalTimingListener timing) {
         CompletableFuture<CommandResult> future = new CompletableFuture<>();
         PendingCommand pendingCommand =
@@ -161,7 +168,7 @@ public final class Proposer implements AutoCloseable {
         return future;
     }
 
-    /** While nothing is committed, the values of requests that have timed out would otherwise fill the heap. */
+    /** Drops timed-out requests, whose values would otherwise fill the heap while nothing commits. */
     private void dropExpired() {
         while (!queue.isEmpty() && queue.peek().future().isDone()) {
             queuedBytes -= queue.poll().bytes();
@@ -178,7 +185,7 @@ public final class Proposer implements AutoCloseable {
         }
     }
 
-    /** Commands that wait to be proposed. */
+    /** Returns the number of commands waiting to be proposed. */
     public int queued() {
         lock.lock();
         try {
@@ -188,7 +195,7 @@ public final class Proposer implements AutoCloseable {
         }
     }
 
-    /** Refuses the commands that still wait. The engine finishes those that were proposed. */
+    /** Rejects the queued commands. The engine completes commands that were already proposed. */
     @Override
     public void close() {
         List<PendingCommand> rejected;
@@ -211,7 +218,7 @@ public final class Proposer implements AutoCloseable {
         }
     }
 
-    /** @return whether a batch is due; false when this is closed */
+    /** Waits until a batch is due. Returns false if the proposer is closed. */
     private boolean awaitDue() {
         lock.lock();
         try {
@@ -224,7 +231,11 @@ public final class Proposer implements AutoCloseable {
         }
     }
 
-    /** Sends one batch, if one is due. One caller at a time. @return whether one was sent */
+    /**
+     * Sends one batch if it is due. Must not be called concurrently.
+     *
+     * @return whether a batch was sent
+     */
     public boolean proposeDue() {
         Batch batch;
         long stampMillis;
@@ -274,7 +285,7 @@ public final class Proposer implements AutoCloseable {
                 changed.awaitNanos(remainingNanos());
             }
         } catch (InterruptedException e) {
-            // Nobody interrupts this thread; close() ends it.
+            // This thread is never interrupted; close() stops it.
             throw new IllegalStateException(e);
         }
     }
@@ -338,7 +349,7 @@ public final class Proposer implements AutoCloseable {
         }
         for (int i = 0; i < batch.size(); i++) {
             PendingCommand pendingCommand = batch.get(i);
-            // A caller that gave up on it may already be reading its times.
+            // A caller that has timed out may already be reading the timings.
             if (!pendingCommand.future().isDone()) {
                 reportTiming(pendingCommand, taken, proposalResult);
                 pendingCommand.future().complete(results.get(i));

@@ -1,9 +1,13 @@
 package io.raftkv.raft;
 
-/** Hears of every batch, for metrics. Called on the proposer's thread: be quick, never throw. */
+/** Observes each proposed batch for metrics. Runs on the proposer thread, and must return quickly without throwing. */
 public interface ProposerListener {
     ProposerListener NONE = new ProposerListener() {};
 
-    /** @param oldestWaitNanos how long the first command of the batch waited */
+    /**
+     * Called when a batch is proposed.
+     *
+     * @param oldestWaitNanos the time that the batch's first command waited
+     */
     default void proposed(int commands, long bytes, long oldestWaitNanos) {}
 }

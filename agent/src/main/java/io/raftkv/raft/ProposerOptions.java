@@ -4,13 +4,13 @@ import io.raftkv.util.Check;
 import java.time.Duration;
 
 /**
- * How commands are grouped.
+ * The group commit settings.
  *
- * @param batchEnabled whether commands share entries at all
- * @param batchSize most commands in one entry
- * @param batchBytes most bytes in one entry, as estimated before encoding; one larger command travels alone
- * @param batchWaitTime longest time that a command waits for others while earlier batches are being written
- * @param queueCapacity commands that may wait; one more is refused as overload
+ * @param batchEnabled whether commands may share an entry
+ * @param batchSize the maximum number of commands per entry
+ * @param batchBytes the maximum entry size, estimated before encoding; a larger command is sent alone
+ * @param batchWaitTime the maximum time that a command waits for others while earlier batches are being written
+ * @param queueCapacity the maximum number of queued commands; further commands are rejected as overload
  */
 public record ProposerOptions(
         boolean batchEnabled, int batchSize, long batchBytes, Duration batchWaitTime, int queueCapacity) {

@@ -7,10 +7,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A running member of one Raft group. Every future completes on an engine thread: do not block there.
+ * A running member of a Raft group. All futures complete on engine threads, so callbacks must not block.
  *
- * <p>Futures of {@link #propose} and of the membership calls fail with {@code ProposalRejectedException} if the call
- * certainly had no effect, and with {@code OutcomeUnknownException} if this node cannot tell.
+ * <p>The futures of {@link #propose} and the membership methods fail with {@code ProposalRejectedException} if the call
+ * definitely had no effect, and with {@code OutcomeUnknownException} if the outcome is unknown.
  */
 public interface RaftEngine extends AutoCloseable {
 
@@ -19,18 +19,18 @@ public interface RaftEngine extends AutoCloseable {
 
     /**
      * Confirms leadership with a quorum (Raft thesis, section 6.4) and waits until this node has applied everything
-     * that was committed before the call. Works on followers and nonvoters too; concurrent calls share rounds.
+     * committed before the call. Also works on followers and nonvoters. Concurrent calls share rounds.
      *
-     * <p>Fails with {@link java.util.concurrent.TimeoutException} if nobody can tell yet: the engine's own time limit
-     * was over before enough members had answered, or the leader is new or handing over. The call may be repeated.
+     * <p>Fails with {@link java.util.concurrent.TimeoutException} if the engine times out before a quorum responds, or
+     * if the leader is new or is transferring leadership. The call may be retried.
      *
-     * @return the applied index at which a local read is now linearizable
+     * @return the applied index at which a local read is linearizable
      */
     CompletableFuture<Long> readIndex();
 
     /**
-     * As {@link #readIndex}, but in a round of its own that begins now, also while others are under way. A round makes the
-     * leader tell the voters what is committed. The caller bounds how many it has.
+     * Like {@link #readIndex}, but starts a separate round immediately, even if others are in flight. A round makes the
+     * leader send its commit index to the voters. The caller must limit its concurrent calls.
      */
     default CompletableFuture<Long> readIndexUncoalesced() {
         return readIndex();
@@ -38,20 +38,20 @@ public interface RaftEngine extends AutoCloseable {
 
     EngineStatus status();
 
-    /** The same as by its status, for every write to ask. */
+    /** Returns whether this node is the leader. Called for every write. */
     default boolean isLeader() {
         return status().role() == EngineRole.LEADER;
     }
 
-    /** Whether this node leads now, and in this term. Never waits. */
+    /** Returns whether this node is currently the leader in the given term. Never blocks. */
     default boolean isLeaderInTerm(long term) {
         return isLeader() && status().term() == term;
     }
 
-    /** Per peer, without this node; empty unless this node leads. */
+    /** Returns each peer's replication progress, excluding this node. Empty unless this node is the leader. */
     Map<PeerAddress, PeerProgress> progress();
 
-    /** What was exchanged with others since this node started, in whatever role; members of before are among them. */
+    /** Returns the traffic per peer since this node started, in any role. Includes former members. */
     default Map<PeerAddress, PeerTraffic> traffic() {
         return Map.of();
     }
@@ -64,31 +64,31 @@ public interface RaftEngine extends AutoCloseable {
     CompletableFuture<Void> remove(PeerAddress peer);
 
     /**
-     * Starts a leadership transfer. From the call on, proposals are rejected as by a node that does not lead. The caller
-     * waits until earlier ones have their results, for at most an election timeout. Completes when the transfer has
-     * started, not when the target leads.
+     * Starts a leadership transfer. Later proposals are rejected as on a follower. Blocks for up to one election
+     * timeout until earlier proposals complete. The future completes when the transfer has started, not when the target
+     * becomes the leader.
      */
     CompletableFuture<Void> transferLeadership(PeerAddress to);
 
     /**
-     * Makes and publishes a snapshot of what is applied now. Completes when it is durable under its final name. If
-     * nothing was applied since the newest published snapshot, completes with that one.
+     * Creates and publishes a snapshot of the applied state. Completes when the snapshot is durable under its final
+     * name. Returns the latest published snapshot if nothing has been applied since.
      */
     CompletableFuture<SnapshotManifest> snapshot();
 
     /**
-     * Like {@link #snapshot}, but leaves the log alone while a member is receiving an earlier snapshot from this leader.
-     * That member needs the log after it, and would have to begin again. For snapshots that somebody asks for, however
-     * often; the log is shortened by others.
+     * Like {@link #snapshot}, but does not compact the log while a member is receiving an earlier snapshot from this
+     * leader. That member needs the subsequent log and would have to start over. Intended for on-demand snapshots,
+     * which may be frequent; other snapshots compact the log.
      */
     default CompletableFuture<SnapshotManifest> snapshotPreservingTransfers() {
         return snapshot();
     }
 
     /**
-     * Deletes the log before the snapshot that members get from this node. Without this call it stays until the next
-     * snapshot, for members that were away for a moment; they need the whole snapshot then. A member that is receiving
-     * the snapshot is not disturbed. May be called at any time.
+     * Deletes the log before the snapshot that this node sends to members. Otherwise that log is retained until the
+     * next snapshot, so that briefly absent members can catch up without a full snapshot. Safe to call at any time, and
+     * does not disrupt a snapshot transfer.
      */
     default void compactLog() {}
 

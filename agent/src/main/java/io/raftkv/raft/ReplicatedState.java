@@ -12,30 +12,37 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The state that the engine drives, and its snapshots. {@link #publish} runs on the snapshot thread; every other
- * changing call comes from the one apply thread. Any exception from here stops the node, except one from publishing.
+ * The state machine that the Raft engine drives, including its snapshots. {@link #publish} runs on the snapshot thread,
+ * and all other mutating calls run on the single apply thread. Any exception stops the node, unless it comes from
+ * publishing.
  */
 public interface ReplicatedState {
     StateHeader header();
 
-    /** Applies a run of entries in one commit. Entries at or below the applied index are skipped. */
+    /** Applies consecutive entries in one commit. Entries at or below the applied index are skipped. */
     ApplyResult apply(List<CommittedEntry> entries);
 
-    /** Moves the applied position over entries that carry no commands. Does nothing when it is there already. */
+    /**
+     * Advances the applied position past entries without commands. Does nothing if the position has already been
+     * reached.
+     */
     void skip(LogPosition position);
 
     /** Stores the current configuration in the state itself, so that every checkpoint contains it. */
     void recordMembership(Membership membership);
 
-    /** Makes a checkpoint and publishes it; its index is read from it and is at least the applied index now. */
+    /**
+     * Creates and publishes a checkpoint. The snapshot's index is read from the checkpoint and is at least the current
+     * applied index.
+     */
     PublishedSnapshot publish() throws IOException;
 
-    /** The newest published snapshot. */
+    /** Returns the latest published snapshot. */
     Optional<PublishedSnapshot> newestSnapshot();
 
     /**
-     * Verifies a snapshot from the leader against its manifest, publishes it here, and replaces the whole state with
-     * it. Replaces nothing if the state is already that far or further.
+     * Verifies a snapshot from the leader against its manifest, publishes it locally and replaces the entire state with
+     * it. Keeps the state if it is already at or beyond the snapshot.
      */
     SnapshotManifest install(Path directory) throws IOException;
 }

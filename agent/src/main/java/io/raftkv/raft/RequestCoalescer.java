@@ -11,11 +11,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Lets many callers share one expensive operation, but never gives a caller the result of a round that started before
- * its call. Callers that come during a round wait for the next one. That starts when the current round ends or, if this
- * is allowed, when it has taken too long. Safe for any thread.
+ * Coalesces concurrent requests into rounds of one expensive operation. A caller never receives the result of a round
+ * that started before its call, so callers that arrive during a round wait for the next. The next round starts when the
+ * current round ends or, if overlap is allowed, takes too long. Thread-safe.
  *
- * @param <T> what a round yields
+ * @param <T> the result of a round
  */
 public final class RequestCoalescer<T> {
     private final Supplier<CompletableFuture<T>> operation;
@@ -29,17 +29,19 @@ public final class RequestCoalescer<T> {
     private List<CompletableFuture<T>> waiters = new ArrayList<>();
 
     /**
-     * One round at a time, however long it takes.
+     * Creates a coalescer whose rounds never overlap.
      *
-     * @param waitingMax callers that may wait for one round; one more is refused as overload
+     * @param waitingMax the maximum number of callers waiting for a round; further callers are rejected as overload
      */
     public RequestCoalescer(Supplier<CompletableFuture<T>> operation, int waitingMax) {
         this(operation, waitingMax, Duration.ofNanos(Long.MAX_VALUE), 1);
     }
 
     /**
-     * @param overlapDelay how long callers wait for an earlier round before another one starts next to it
-     * @param roundsMax how many rounds may run at the same time
+     * Creates a coalescer whose rounds may overlap.
+     *
+     * @param overlapDelay the time to wait for a running round before starting another concurrently
+     * @param roundsMax the maximum number of concurrent rounds
      */
     public RequestCoalescer(
             Supplier<CompletableFuture<T>> operation, int waitingMax, Duration overlapDelay, int roundsMax) {
@@ -51,7 +53,7 @@ public final class RequestCoalescer<T> {
         this.roundsMax = roundsMax;
     }
 
-    /** Asks for the result of a round that starts after this call. */
+    /** Returns the result of a round that starts after this call. */
     public CompletableFuture<T> join() {
         CompletableFuture<T> caller = new CompletableFuture<>();
         synchronized (this) {
@@ -93,7 +95,7 @@ public final class RequestCoalescer<T> {
                 lastStartNanos = System.nanoTime();
             }
         }
-        // Starts the next round first, because callers of this one may keep this thread busy.
+        // Start the next round first, because this round's callbacks may keep the thread busy.
         if (!next.isEmpty()) {
             startRound(next);
         }
@@ -107,7 +109,7 @@ public final class RequestCoalescer<T> {
         }
     }
 
-    /** Schedules a check for when the patience is over. There is never more than one scheduled check. */
+    /** Schedules a check for the end of the overlap delay. At most one check is pending. */
     private synchronized void scheduleCheck() {
         if (!checkScheduled && roundsMax > 1) {
             checkScheduled = true;

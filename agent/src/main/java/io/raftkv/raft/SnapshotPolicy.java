@@ -4,12 +4,12 @@ import io.raftkv.util.Check;
 import java.time.Duration;
 
 /**
- * Decides when a node makes a snapshot by itself: after enough operations, but never so often that snapshots take more
- * than a tenth of the time. Pure decision.
+ * Decides when a node takes an automatic snapshot: after enough operations, but never so often that snapshots take more
+ * than a tenth of the time. Has no side effects.
  *
- * @param everyOperations mutations since the newest snapshot that make a new one worthwhile
- * @param minInterval least time between the ends of two automatic snapshots
- * @param offset added to every interval, different on each node, so that replicas do not stall together
+ * @param everyOperations the number of mutations since the latest snapshot that triggers another
+ * @param minInterval the minimum time between the ends of two automatic snapshots
+ * @param offset per-node jitter added to each interval, so that replicas do not stall together
  */
 public record SnapshotPolicy(long everyOperations, Duration minInterval, Duration offset) {
     private static final int DURATION_FACTOR = 10;
@@ -20,15 +20,17 @@ public record SnapshotPolicy(long everyOperations, Duration minInterval, Duratio
         Check.argument(!offset.isNegative(), "offset is negative: %s", offset);
     }
 
-    /** The same, for when a snapshot is worthwhile however few operations there were. */
+    /** Returns a copy of this policy with a threshold of one operation. */
     public SnapshotPolicy afterAnyOperation() {
         return new SnapshotPolicy(1, minInterval, offset);
     }
 
     /**
-     * @param operationsSinceSnapshot mutations applied since the newest published one
-     * @param sinceLast since the last one ended, or since the node started
-     * @param lastDuration how long the last one took, zero before the first
+     * Returns whether a snapshot is due.
+     *
+     * @param operationsSinceSnapshot mutations applied since the latest published snapshot
+     * @param sinceLast time since the last snapshot ended, or since the node started
+     * @param lastDuration the last snapshot's duration, or zero if there was none
      */
     public boolean isDue(long operationsSinceSnapshot, Duration sinceLast, Duration lastDuration) {
         if (operationsSinceSnapshot < everyOperations) {

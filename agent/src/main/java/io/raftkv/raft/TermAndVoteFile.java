@@ -11,9 +11,9 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /**
- * {@code raft/term-and-vote}: four lines of text that an operator can read; the last one is a checksum of the others.
- * It is replaced as a whole: write a temporary file, force it, rename it, force the directory. So a crash leaves either
- * the old pair or the new one, and anything else is damage.
+ * Stores the current term and vote in {@code raft/term-and-vote}, as four human-readable lines of which the last is a
+ * checksum. The file is replaced atomically: write a temporary file, fsync it, rename it and fsync the directory. A
+ * crash therefore leaves either the old or the new values, and anything else is corruption.
  *
  * <pre>
  * raftkv term and vote, format 1
@@ -22,7 +22,7 @@ import java.util.zip.CRC32C;
  * crc32c 0f1e2d3c
  * </pre>
  *
- * <p>The vote line ends with {@code -} when no vote was cast in this term.
+ * <p>The vote line ends with {@code -} if no vote was cast in this term.
  */
 public final class TermAndVoteFile {
     public static final String FILE_NAME = "term-and-vote";
@@ -37,7 +37,7 @@ public final class TermAndVoteFile {
         this.file = new AtomicFile(disk, raftDirectory.resolve(FILE_NAME));
     }
 
-    /** Checks the file. A temporary file that a crash left behind is ignored. */
+    /** Reads and validates the file, ignoring any temporary file left by a crash. */
     public TermReadResult read() throws IOException {
         Optional<byte[]> content = file.read();
         if (content.isEmpty()) {
@@ -61,7 +61,9 @@ public final class TermAndVoteFile {
         }
     }
 
-    /** Replaces the file; when this returns, the pair survives a power cut. A failure is final. */
+    /**
+     * Replaces the file durably, so that the values survive a power loss once this returns. A failure is unrecoverable.
+     */
     public void write(TermAndVote value) throws IOException {
         String body = TITLE + "\nterm " + value.term() + "\nvote "
                 + value.vote().map(PeerAddress::toString).orElse("-") + "\n";

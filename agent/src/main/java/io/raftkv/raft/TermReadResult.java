@@ -6,6 +6,10 @@ public sealed interface TermReadResult {
 
     record Whole(TermAndVote value) implements TermReadResult {}
 
-    /** @param reason for people, naming the file */
+    /**
+     * The stored term and vote are corrupt.
+     *
+     * @param reason a human-readable message that names the file
+     */
     record Damaged(String reason) implements TermReadResult {}
 }

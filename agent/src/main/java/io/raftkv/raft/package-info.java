@@ -1,10 +1,13 @@
 /**
- * Our port to a Raft engine, in hashicorp's words: voter, nonvoter, propose, barrier, transfer, snapshot.
+ * Defines the interface to the Raft engine, in HashiCorp's terms: voter, nonvoter, propose, barrier, transfer,
+ * snapshot.
  *
- * <p>{@link io.raftkv.raft.RaftEngine} is all that the rest of the agent knows of consensus; {@code raft.jraft} is the
- * only package that imports an engine (SOFAJRaft), and another could take its place. {@link io.raftkv.raft.Proposer}
- * turns single commands into group commits. Threads: the engine calls the state machine from its one apply thread and
- * completes futures from its own threads, which must not be blocked. Neighbours: {@code wal}, {@code store},
- * {@code snapshot}, {@code command}, {@code disk}, {@code pem}; {@code node} and {@code offline} use it.
+ * <p>The rest of the agent uses consensus only through {@link io.raftkv.raft.RaftEngine}. Only {@code raft.jraft}
+ * imports an engine (SOFAJRaft), so the engine is replaceable. {@link io.raftkv.raft.Proposer} combines commands into
+ * group commits.
+ *
+ * <p>The engine calls the state machine from a single apply thread and completes futures on its own threads, which must
+ * not be blocked. This package depends on {@code wal}, {@code store}, {@code snapshot}, {@code command}, {@code disk}
+ * and {@code pem}, and is used by {@code node} and {@code offline}.
  */
 package io.raftkv.raft;

@@ -17,12 +17,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Restarts one node once the others can do without it. The turn is the cluster's lease on changes, held until the node serves
- * again: so two nodes never count on each other, and none restarts in the middle of an operator's procedure.
+ * Restarts a node once the cluster can keep quorum without it. The restart holds the operation lease until the node is
+ * serving again, so nodes never restart concurrently or during an operator's procedure.
  */
 public final class CoordinatedRestart {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
-    /** If this process is killed, the others wait no longer than this. */
+    /** Bounds the time that other nodes wait if this process is killed. */
     private static final Duration LEASE_TTL = Duration.ofMinutes(1);
 
     private static final Duration RENEW_INTERVAL = Duration.ofSeconds(10);
@@ -36,8 +36,10 @@ public final class CoordinatedRestart {
     private final Consumer<String> output;
 
     /**
-     * @param url of the node's own agent
-     * @param timeout for the turn, and once more for the node to serve again
+     * Creates a restart.
+     *
+     * @param url the URL of the node's own agent
+     * @param timeout the timeout for acquiring the lease, and again for the node to become ready
      */
     public CoordinatedRestart(
             String node, String url, RestartClient restartClient, Duration timeout, Consumer<String> output) {
@@ -48,7 +50,11 @@ public final class CoordinatedRestart {
         this.output = output;
     }
 
-    /** @param restart a command that ends the agent and starts it again */
+    /**
+     * Waits until a restart is safe, then performs it.
+     *
+     * @param restart the command that restarts the agent
+     */
     public AgentExitCode run(ProcessBuilder restart) throws IOException, InterruptedException {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         boolean waitReported = false;
@@ -79,7 +85,7 @@ public final class CoordinatedRestart {
         }
     }
 
-    /** For a node that nobody counts on, or that has nobody else. */
+    /** Restarts without coordination, for a node that does not vote or is the only voter. */
     public static AgentExitCode restartImmediately(ProcessBuilder restart) throws IOException, InterruptedException {
         return restart.start().waitFor() == 0 ? AgentExitCode.OK : AgentExitCode.FAILURE;
     }
@@ -90,14 +96,19 @@ public final class CoordinatedRestart {
                 .findFirst();
     }
 
-    /** Version 1.0.0 does not tell, so it does unless it still waits to start. */
+    /**
+     * Returns whether the node votes. Version 1.0.0 does not report this, and counts as a voter unless it is still
+     * waiting to start.
+     */
     private static boolean isVoter(HealthResponse health) {
         return health.votes() == null ? Set.of("healthy", "degraded").contains(health.status()) : health.votes();
     }
 
     /**
-     * @return empty for the only voter: its clients have to wait whenever it restarts
-     * @throws IOException saying why not now
+     * Acquires the lease if the other voters are healthy.
+     *
+     * @return empty for the only voter, whose restart always interrupts clients
+     * @throws IOException with the reason why the node cannot restart yet
      */
     private Optional<HeldLease> acquireLease() throws IOException, InterruptedException {
         List<NodeView> others = otherVoters(url);
@@ -109,7 +120,7 @@ public final class CoordinatedRestart {
         LeaseRequest request = new LeaseRequest(holder, "restart of " + node, LEASE_TTL.toMillis(), null);
         HeldLease heldLease = new HeldLease(restartClient.acquireLease(url, request), others);
         try {
-            requireQuorumWithoutNode(); // who had the turn a moment ago may not have come back
+            requireQuorumWithoutNode(); // the previous lease holder may not have come back
         } catch (IOException e) {
             heldLease.release();
             throw e;
@@ -124,7 +135,10 @@ public final class CoordinatedRestart {
                 .toList();
     }
 
-    /** Of two voters, neither can do without the other: there it is enough that the other one is well. */
+    /**
+     * Checks that the other voters form a quorum. With two voters this is impossible, so the other voter only has to be
+     * healthy.
+     */
     private void requireQuorumWithoutNode() throws IOException, InterruptedException {
         LeaderResponse leader = restartClient.leader(url);
         if (leader.leaderHttp() == null) {
@@ -170,7 +184,10 @@ public final class CoordinatedRestart {
         }
     }
 
-    /** The lease, kept through the other voters while this node is away. If none of them answers, it expires. */
+    /**
+     * The operation lease, renewed through the other voters while this node is down. It expires if none of them
+     * responds.
+     */
     private final class HeldLease {
         private final long lease;
         private final List<NodeView> others;

@@ -23,8 +23,9 @@ import org.eclipse.jetty.client.WWWAuthenticationProtocolHandler;
 import org.eclipse.jetty.http.HttpHeader;
 
 /**
- * The few questions that a restart has for the agents of its cluster. They still run the version before, so it asks only what
- * version 1.0.0 answers. An {@link IOException} says in words who did not answer, or what it refused.
+ * The HTTP client that a coordinated restart uses to query the cluster's agents. They still run the previous version,
+ * so it uses only endpoints that exist in version 1.0.0. An {@link IOException} names the agent that did not respond,
+ * or gives the reason for a rejection.
  */
 public final class RestartClient {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -33,14 +34,19 @@ public final class RestartClient {
     private final HttpClient client;
     private final Supplier<Optional<String>> token;
 
-    /** @param token of an administrator, if the cluster asks for one */
+    /**
+     * Creates a client.
+     *
+     * @param token supplies an admin token if the cluster requires one
+     */
     public RestartClient(HttpClient client, Supplier<Optional<String>> token) {
         this.client = client;
         this.token = token;
-        client.getProtocolHandlers().remove(WWWAuthenticationProtocolHandler.NAME); // it hides the words of a 401
+        // This handler hides the body of a 401.
+        client.getProtocolHandlers().remove(WWWAuthenticationProtocolHandler.NAME);
     }
 
-    /** Whatever the status: an agent that is not well says why. */
+    /** Returns the agent's health regardless of HTTP status, because an unhealthy agent's response has the reason. */
     HealthResponse health(String agent) throws IOException, InterruptedException {
         return Json.mapper().readValue(send(request("GET", agent + "/health")).getContent(), HealthResponse.class);
     }
@@ -61,7 +67,7 @@ public final class RestartClient {
         return call(request("GET", agent + "/cluster/nodes"), NodesResponse.class);
     }
 
-    /** @return its number */
+    /** Acquires the operation lease and returns its ID. */
     long acquireLease(String agent, LeaseRequest lease) throws IOException, InterruptedException {
         Request request = adminRequest("POST", agent + LEASE)
                 .body(new BytesRequestContent("application/json", Json.mapper().writeValueAsBytes(lease)));

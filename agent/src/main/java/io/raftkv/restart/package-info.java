@@ -1,5 +1,5 @@
 /**
- * A restart that waits until the cluster can do without the node. The packages use it, because a tool or a nightly update
- * installs them on all machines in the same minute.
+ * Coordinates a node's restart so that the cluster keeps quorum. The OS packages use it, because automation or a
+ * nightly update may upgrade all hosts at the same time.
  */
 package io.raftkv.restart;

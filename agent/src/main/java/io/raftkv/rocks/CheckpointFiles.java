@@ -9,10 +9,10 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The files of a checkpoint from which a state is built, by name. The directory may contain other files, and RocksDB
- * would replay a stray log file of its own.
+ * The checkpoint files from which a state is built. They are listed explicitly because the directory may contain other
+ * files, and RocksDB would replay a stray log file.
  *
- * @param fileNames plain names inside {@code directory}
+ * @param fileNames plain file names in {@code directory}
  */
 public record CheckpointFiles(Path directory, List<String> fileNames) {
     private static final String IMMUTABLE_SUFFIX = ".sst";
@@ -25,7 +25,7 @@ public record CheckpointFiles(Path directory, List<String> fileNames) {
         }
     }
 
-    /** Puts all files into {@code target}, an empty directory. */
+    /** Links or copies all files into the empty directory {@code target}. */
     public void transfer(Disk disk, Path target) throws IOException {
         for (String name : fileNames) {
             transfer(disk, directory, target, name);
@@ -33,8 +33,8 @@ public record CheckpointFiles(Path directory, List<String> fileNames) {
     }
 
     /**
-     * Also puts one file of a checkpoint into another directory: as a link if RocksDB never changes the file again,
-     * otherwise as a copy. Through a link, appending to its manifest would change the published snapshot.
+     * Hard-links an immutable checkpoint file into another directory, or copies a mutable file. If RocksDB's manifest
+     * were linked, appending to it would modify the published snapshot.
      */
     public static void transfer(Disk disk, Path from, Path to, String name) throws IOException {
         if (name.endsWith(IMMUTABLE_SUFFIX)) {

@@ -7,27 +7,27 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * A key space that can be copied into files at any moment, and that can continue with such a copy. This is what
- * snapshots need. {@link DisposableState} is the real one; tests use one that needs no native code and lives on a
+ * A key space that supports snapshots: it can be checkpointed at any time and replaced with a checkpoint.
+ * {@link DisposableState} is the production implementation. Tests use an implementation without native code, on a
  * simulated disk.
  */
 public interface CheckpointableKeySpace extends KeySpace {
     /**
-     * Makes a consistent copy of the current state. Commits continue during the copy, so it may be newer than what
-     * {@link #header} said before the call. Only its own header is right.
+     * Creates a consistent copy of the state, without an fsync. Commits continue meanwhile, so the copy may be newer
+     * than an earlier {@link #header}; rely only on the copy's own header.
      *
-     * @param target must not exist, its parent must, on the same file system; nothing in it is forced yet
-     * @throws KeySpaceException if the storage failed, or if the disk has too little space and nothing was begun
+     * @param target a path that does not exist, in an existing directory on the same file system
+     * @throws KeySpaceException if the storage fails, or if there is too little disk space to start
      */
     void checkpoint(Path target) throws IOException;
 
     /**
-     * Opens a checkpoint to look at it; writes nothing into its directory.
+     * Opens a checkpoint without writing to its directory.
      *
-     * @throws KeySpaceException if there is no whole key space in it
+     * @throws KeySpaceException if the directory does not contain a complete key space
      */
     KeySpaceView openCheckpoint(Path directory);
 
-    /** Continues with a snapshot instead of the current state. Readers of the old state finish there. */
+    /** Replaces the state with a snapshot. Active readers finish on the old state. */
     void replace(CheckpointFiles snapshot) throws IOException;
 }

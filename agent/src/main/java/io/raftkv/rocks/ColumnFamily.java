@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 
 /** The column families of a state, in the order in which the database opens them. */
 enum ColumnFamily {
-    /** RocksDB insists on it; ours is empty. */
+    /** Required by RocksDB, and always empty. */
     DEFAULT("default"),
     DATA("data"),
     SYSTEM("system"),

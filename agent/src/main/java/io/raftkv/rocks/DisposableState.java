@@ -20,17 +20,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The directory {@code state/}: a key space that is deleted at every start and rebuilt from a snapshot, and that
- * another snapshot can replace while it is being read. Why it may be deleted: agent/docs/adr/0003.
+ * The key space in {@code state/}, which is deleted and rebuilt from a snapshot at each start (see
+ * agent/docs/adr/0003). Another snapshot can replace it while it is being read.
  *
- * <p>Each life of the state is a generation with its own directory. A reader that started in an old generation finishes
- * there. Its files are deleted when the last reader has left, so nobody ever sees a closed database. Nothing in here is
- * forced to disk. {@link #commit} and {@link #replace} belong to the apply thread.
+ * <p>Each replacement starts a new generation in its own directory. A reader finishes in the generation in which it
+ * started, and the files are deleted after the last reader, so no reader sees a closed database. Nothing is fsynced.
+ * Only the apply thread may call {@link #commit} and {@link #replace}.
  */
 public final class DisposableState implements CheckpointableKeySpace {
     private static final Logger log = LoggerFactory.getLogger(DisposableState.class);
 
-    /** For the manifest of RocksDB and for ours, and for the log, which grows meanwhile. */
+    /** Allows for the RocksDB manifest, the snapshot manifest and concurrent WAL growth. */
     private static final long FLUSH_MARGIN_BYTES = 2 << 20;
 
     /** A scan skips this many in a few milliseconds. */
@@ -59,9 +59,9 @@ public final class DisposableState implements CheckpointableKeySpace {
     }
 
     /**
-     * Deletes the content of {@code directory} and starts with a snapshot, whose files are never changed.
+     * Deletes the content of {@code directory} and starts from a snapshot, whose files are never modified.
      *
-     * @throws KeySpaceException if the snapshot holds no whole key space
+     * @throws KeySpaceException if the snapshot does not contain a complete key space
      */
     public static DisposableState of(Disk disk, Path directory, RocksOptions options, CheckpointFiles snapshot)
             throws IOException {
@@ -142,9 +142,7 @@ public final class DisposableState implements CheckpointableKeySpace {
         }
     }
 
-    /**
-     * Readers that are still active finish first, then the files are closed. The directory stays until the next start.
-     */
+    /** Closes the database once active readers have finished. The directory remains until the next start. */
     @Override
     public void close() {
         if (!closed) {
@@ -228,7 +226,10 @@ public final class DisposableState implements CheckpointableKeySpace {
         }
     }
 
-    /** RocksDB accepts no more writes once a flush has found the disk full, and that would end the node. */
+    /**
+     * Checks that a flush fits on disk. After a flush runs out of space, RocksDB rejects all writes and the node would
+     * exit.
+     */
     private void requireDiskSpace(long unflushedBytes) throws IOException {
         long needed = unflushedBytes + FLUSH_MARGIN_BYTES;
         long free = disk.usableBytes(directory);
@@ -244,7 +245,7 @@ public final class DisposableState implements CheckpointableKeySpace {
     private StateGeneration retainCurrent() {
         StateGeneration candidate = current;
         while (!candidate.retain()) {
-            // It was replaced or closed between reading the field and counting ourselves in.
+            // The generation was replaced or closed before it could be retained.
             Check.state(!closed, "the state is closed");
             candidate = current;
         }

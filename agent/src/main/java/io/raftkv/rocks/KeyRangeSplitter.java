@@ -8,17 +8,15 @@ import java.util.Comparator;
 import java.util.List;
 import org.rocksdb.LiveFileMetaData;
 
-/**
- * Divides all keys into ranges of about the same number of bytes, so that several threads can read them side by side.
- */
+/** Splits the key space into ranges of similar byte size for parallel scans. */
 final class KeyRangeSplitter {
     private KeyRangeSplitter() {}
 
     /**
-     * Uses the places where the files of the largest family start, which needs no reading. Files overlap, so the parts
+     * Splits at the first keys of the data column family's files, which requires no reads. Files overlap, so the ranges
      * are only roughly equal.
      *
-     * @return at most {@code count} ranges that follow each other and cover everything
+     * @return at most {@code count} contiguous ranges that cover all keys
      */
     static List<KeyRange> split(List<LiveFileMetaData> files, int count) {
         List<LiveFileMetaData> sortedFiles = files.stream()

@@ -28,7 +28,9 @@ final class RocksDatabase implements AutoCloseable {
     private static final int BLOCK_BYTES = 8 << 10;
     private static final double BLOOM_BITS_PER_KEY = 10;
     private static final int DEFAULT_SHARDS = -1;
-    /** This share of the cache is for indexes and filters first: each read needs them, and data would push them out. */
+    /**
+     * The cache's high-priority share. Every read needs indexes and filters, which data blocks would otherwise evict.
+     */
     private static final double INDEXES_AND_FILTERS_SHARE = 0.5;
 
     /** A compaction needs free space for its output, so it should fit into the default {@code storage.reserve}. */
@@ -101,7 +103,7 @@ final class RocksDatabase implements AutoCloseable {
                 .setBlockCache(cache)
                 .setBlockSize(BLOCK_BYTES)
                 .setFilterPolicy(bloom)
-                // In the cache, so that the memory limit includes them, however many keys there are.
+                // Cache them, so that the memory limit covers them regardless of the number of keys.
                 .setCacheIndexAndFilterBlocks(true)
                 .setPinL0FilterAndIndexBlocksInCache(true);
         long memtableBytes =
@@ -128,14 +130,14 @@ final class RocksDatabase implements AutoCloseable {
         return new DBOptions()
                 .setCreateIfMissing(true)
                 .setCreateMissingColumnFamilies(true)
-                // RocksDB's own log is off. If families were flushed one by one, a checkpoint could contain a header
-                // that is newer than its keys, which this design must rule out.
+                // RocksDB's WAL is disabled. If column families were flushed separately, a checkpoint could contain a
+                // header that is newer than its keys.
                 .setAtomicFlush(true)
                 .setAvoidFlushDuringShutdown(true)
                 .setDbWriteBufferSize(options.memtableBytes())
                 .setMaxBackgroundJobs(options.backgroundJobs())
-                // Else each opening starts up to fifteen threads. That costs more than reading the footers, which the
-                // copy or the digest of the snapshot has just brought into the page cache.
+                // By default, each open starts up to 15 threads. That costs more than reading the footers, which are in
+                // the page cache after the snapshot was copied or hashed.
                 .setMaxFileOpeningThreads(1)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setKeepLogFileNum(1)

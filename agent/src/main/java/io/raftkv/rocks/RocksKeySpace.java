@@ -19,8 +19,8 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * A key space in one RocksDB directory. If it is closed while readers are active, the process crashes: see
- * DisposableState.
+ * A key space stored in one RocksDB directory. Closing it while readers are active crashes the process;
+ * {@link DisposableState} prevents this.
  */
 public final class RocksKeySpace implements KeySpace {
     // Reading a checkpoint needs hardly any memory.
@@ -41,18 +41,18 @@ public final class RocksKeySpace implements KeySpace {
     }
 
     /**
-     * Opens the key space in a directory, which RocksDB owns from now on; creates it when the directory is empty.
+     * Opens the key space, creating it if the directory is empty. RocksDB takes ownership of the directory.
      *
-     * @throws KeySpaceException if the files are damaged or another process uses them
+     * @throws KeySpaceException if the files are damaged or locked by another process
      */
     public static RocksKeySpace open(Path directory, RocksOptions options) {
         return new RocksKeySpace(RocksDatabase.open(directory, options, false));
     }
 
     /**
-     * Opens a checkpoint to look at it; writes nothing into its directory.
+     * Opens a checkpoint without writing to its directory.
      *
-     * @throws KeySpaceException if there is no whole key space in it
+     * @throws KeySpaceException if the directory does not contain a complete key space
      */
     public static KeySpaceView openReadOnly(Path directory) {
         RocksDatabase database = RocksDatabase.open(directory, READ_ONLY_OPTIONS, true);
@@ -133,7 +133,7 @@ public final class RocksKeySpace implements KeySpace {
         return compaction;
     }
 
-    /** Size of the recent writes that are only in memory: a checkpoint first writes them to files. */
+    /** Returns the size of the memtables, which a checkpoint must flush first. */
     long unflushedBytes() {
         try {
             return database.rocks().getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables");
@@ -143,10 +143,10 @@ public final class RocksKeySpace implements KeySpace {
     }
 
     /**
-     * Makes a consistent copy of the current state, with hard links where possible. Commits continue during the copy,
-     * so it may be newer than what {@link #header} said before the call. Only its own header is right.
+     * Creates a consistent copy of the state, using hard links where possible and without an fsync. Commits continue
+     * meanwhile, so the copy may be newer than an earlier {@link #header}; rely only on the copy's own header.
      *
-     * @param target must not exist, its parent must, on the same file system; nothing in it is forced yet
+     * @param target a path that does not exist, in an existing directory on the same file system
      */
     public void checkpoint(Path target) {
         try (Checkpoint checkpoint = Checkpoint.create(database.rocks())) {

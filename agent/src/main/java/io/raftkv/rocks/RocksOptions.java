@@ -3,12 +3,12 @@ package io.raftkv.rocks;
 import io.raftkv.util.Check;
 
 /**
- * The resources that a key space may use.
+ * The resource limits for a RocksDB key space.
  *
- * @param blockCacheBytes decompressed blocks, indexes and filters of the files on disk
- * @param memtableBytes recent writes of all column families together, not yet in files
- * @param backgroundJobs threads that flush and compact
- * @param scansCached whether scans leave what they read in the cache, for the next reader
+ * @param blockCacheBytes the cache size for decompressed blocks, indexes and filters
+ * @param memtableBytes the total memtable size for all column families
+ * @param backgroundJobs the number of flush and compaction threads
+ * @param scansCached whether scans populate the block cache
  */
 public record RocksOptions(long blockCacheBytes, long memtableBytes, int backgroundJobs, boolean scansCached) {
     private static final long MIN_BYTES = 1 << 20;
@@ -19,13 +19,13 @@ public record RocksOptions(long blockCacheBytes, long memtableBytes, int backgro
         Check.argument(backgroundJobs >= 2, "a flush must not wait for a compaction, so at least 2 jobs");
     }
 
-    /** Two thirds of {@code budgetBytes} for reads, one third for writes. */
+    /** Assigns two thirds of {@code budgetBytes} to the block cache and one third to memtables. */
     public static RocksOptions ofBudget(long budgetBytes) {
         long memtableBytes = Math.max(MIN_BYTES, budgetBytes / 3);
         return new RocksOptions(Math.max(MIN_BYTES, budgetBytes - memtableBytes), memtableBytes, 2, true);
     }
 
-    /** For callers that read everything once. */
+    /** Returns a copy suited to callers that read everything once. */
     public RocksOptions withoutCachedScans() {
         return new RocksOptions(blockCacheBytes, memtableBytes, backgroundJobs, false);
     }

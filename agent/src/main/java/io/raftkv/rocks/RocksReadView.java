@@ -15,7 +15,7 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 
-/** Reads of one database, at one moment or at its newest state. */
+/** Reads a RocksDB database, either at a snapshot or at its latest state. */
 final class RocksReadView implements KeySpaceView {
     private final RocksDatabase database;
     private final Snapshot snapshot;
@@ -23,7 +23,11 @@ final class RocksReadView implements KeySpaceView {
     private final ReadOptions pointOptions;
     private final StateHeader header;
 
-    /** @param snapshot {@code null} for the newest state */
+    /**
+     * Creates a view.
+     *
+     * @param snapshot {@code null} for the latest state
+     */
     RocksReadView(RocksDatabase database, Snapshot snapshot, Runnable afterClose) {
         this.database = database;
         this.snapshot = snapshot;
@@ -38,7 +42,7 @@ final class RocksReadView implements KeySpaceView {
         return bytes == null ? null : StoredValue.decode(bytes);
     }
 
-    /** As it was when this was made. */
+    /** Returns the header as of this view's creation. */
     @Override
     public StateHeader header() {
         return header;
@@ -52,8 +56,7 @@ final class RocksReadView implements KeySpaceView {
 
     @Override
     public void scan(KeyNamespace keyNamespace, KeyRange range, boolean reverse, ScanVisitor visitor) {
-        // Limits inside RocksDB. Otherwise it would have to skip all deleted keys beyond the range before it can say
-        // "no more".
+        // Set iterator bounds, or RocksDB would skip over all tombstones beyond the range before reporting its end.
         try (ReadOptions options = options();
                 Slice upper = range.end() == null ? null : new Slice(range.end().unsafeArray());
                 Slice lower = new Slice(range.start().unsafeArray())) {
@@ -71,7 +74,7 @@ final class RocksReadView implements KeySpaceView {
         }
     }
 
-    /** Of what lies in files at this moment, whatever the instant that is read. */
+    /** Splits the key space according to the current table files, regardless of this view's snapshot. */
     @Override
     public List<KeyRange> splitRanges(int count) {
         return KeyRangeSplitter.split(database.rocks().getLiveFilesMetaData(), count);
@@ -93,7 +96,7 @@ final class RocksReadView implements KeySpaceView {
                 iterator.next();
             }
         }
-        // An iterator that reaches a damaged block only says "not valid", which also means the end.
+        // isValid() does not distinguish a corrupt block from the end of the range.
         iterator.status();
     }
 

@@ -7,7 +7,7 @@ import io.raftkv.statemachine.KeySpaceException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** The bytes inside a state: {@code agent/docs/formats/state.md}, version 1. */
+/** Encodes the state's header and metadata keys, as specified in {@code agent/docs/formats/state.md}, version 1. */
 final class StateEncoding {
     static final int VERSION = 1;
 
@@ -41,8 +41,10 @@ final class StateEncoding {
     }
 
     /**
-     * @param bytes {@code null} for a state that nothing was committed to yet
-     * @throws KeySpaceException if another version wrote it
+     * Decodes the header.
+     *
+     * @param bytes {@code null} for a state without any commit
+     * @throws KeySpaceException if the header has another format version
      */
     static StateHeader decodeHeader(byte[] bytes) {
         if (bytes == null) {

@@ -2,11 +2,11 @@ package io.raftkv.rocks;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** One life of the state. Counts its users; the last one closes it. */
+/** A reference-counted instance of the state database, which is closed when the last reference is released. */
 final class StateGeneration {
     private final RocksKeySpace keySpace;
     private final Runnable afterClose;
-    // The owner's own reference is the first; 0 is final.
+    // Starts with the owner's reference, and never rises again from 0.
     private final AtomicInteger references = new AtomicInteger(1);
 
     StateGeneration(RocksKeySpace keySpace, Runnable afterClose) {
@@ -18,7 +18,7 @@ final class StateGeneration {
         return keySpace;
     }
 
-    /** Whether this generation is now in use by the caller, who must {@link #release} it; false when it is closed. */
+    /** Acquires a reference, which the caller must {@link #release}. Returns false if the generation is closed. */
     boolean retain() {
         return references.getAndUpdate(count -> count > 0 ? count + 1 : count) > 0;
     }

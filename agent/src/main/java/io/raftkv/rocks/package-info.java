@@ -1,8 +1,8 @@
 /**
- * The key space on RocksDB.
+ * Implements the key space on RocksDB.
  *
- * <p>RocksDB's own log is off: the WAL makes writes durable, and the whole directory is disposable, rebuilt at start
- * from a snapshot and the log after it. Changes and header go in one write batch. Neighbours: {@code store} (whose
- * interfaces it implements), {@code disk}; {@code snapshot} asks it for checkpoints.
+ * <p>RocksDB's own log is disabled, because the RaftKV WAL makes writes durable. The directory is disposable and is
+ * rebuilt at startup from a snapshot and the subsequent log. Changes and the header share one write batch. This package
+ * implements the interfaces in {@code store}, depends on {@code disk} and provides checkpoints to {@code snapshot}.
  */
 package io.raftkv.rocks;

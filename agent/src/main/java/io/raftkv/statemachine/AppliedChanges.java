@@ -4,15 +4,19 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The single changes that some entries made to the data space, in order, also those that a later one undid. Nothing was
- * read for them that applying did not need anyway.
+ * The ordered changes that a sequence of entries made to the data space, including changes that were later overwritten.
+ * Collecting them requires no extra reads.
  *
- * @param after the revision since which these are all changes: that of the state before, or that with which one of the
- *     entries opened an epoch
+ * @param after the revision after which the list is complete: the previous state's revision, or the revision at which
+ *     one of the entries opened an epoch
  */
 public record AppliedChanges(long after, List<AppliedKeyChange> steps) {
 
-    /** @param revision of the state between the two */
+    /**
+     * Appends the next changes, or returns only those if they are not contiguous.
+     *
+     * @param revision the state's revision between the two lists
+     */
     public AppliedChanges concat(AppliedChanges next, long revision) {
         if (next.after != revision) {
             return next;

@@ -3,8 +3,10 @@ package io.raftkv.statemachine;
 import io.raftkv.command.Bytes;
 
 /**
- * @param previous the revision that the key had; 0 if it was absent
- * @param first whether its command changed nothing before it
+ * One applied change to a key.
+ *
+ * @param previous the key's previous revision, or 0 if the key was absent
+ * @param first whether this is the command's first change
  * @param value {@code null} if the key was deleted
  * @param cause {@code null} if a client made the change
  */

@@ -19,9 +19,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** From one state to the next: collects the effect of a run of entries on top of a key space that stays as it is. */
+/** Applies a batch of entries in memory, accumulating their changes without modifying the underlying key space. */
 final class ApplyBatch implements Command.Visitor<CommandResult> {
-    /** Far more than one epoch raises the counter by. */
+    /** Far exceeds the revision increase for one epoch. */
     private static final long REVISIONS_LEFT_MIN = 1L << 33;
 
     private final KeySpaceReader before;
@@ -38,12 +38,16 @@ final class ApplyBatch implements Command.Visitor<CommandResult> {
     private long keyCount;
     private long dataBytes;
     private StateHash hash;
-    /** The counter before the command that is being applied. */
+    /** The revision before the current command. */
     private long commandStartRevision;
-    /** The service clock; known from the first entry on that has a timed command. */
+    /** The service clock, which is set from the first entry with a timed command onward. */
     private long clockMillis;
 
-    /** @param recent what it knows is true of {@code before}, and will be of the state afterwards */
+    /**
+     * Creates a batch.
+     *
+     * @param recent a cache that is consistent with {@code before}, and is updated to match the resulting state
+     */
     ApplyBatch(
             KeySpaceReader before,
             StateHeader header,
@@ -66,7 +70,7 @@ final class ApplyBatch implements Command.Visitor<CommandResult> {
 
     List<CommandResult> apply(CommittedEntry entry) {
         position = entry.position();
-        // A leader whose clock lies behind its predecessor's must not take time back.
+        // Timestamps must not decrease if a new leader's clock is behind its predecessor's.
         stampMillis = Math.max(stampMillis, entry.group().stampMillis());
         if (entry.group().clock() != null) {
             advanceClock(entry.group().clock());
@@ -97,7 +101,7 @@ final class ApplyBatch implements Command.Visitor<CommandResult> {
 
     @Override
     public CommandResult write(Command.Write write) {
-        // Before the conditions: who waits for a lock must learn that it will never get it.
+        // Check sessions before conditions, so that a lock waiter learns that it can never acquire the lock.
         for (Mutation mutation : write.mutations()) {
             if (mutation instanceof Mutation.Put put
                     && put.lifetime() instanceof ExpiryPolicy.Session session
@@ -143,7 +147,7 @@ final class ApplyBatch implements Command.Visitor<CommandResult> {
         if (session == null || (end.expiredInTerm() != 0 && end.expiredInTerm() != position.term())) {
             return new CommandResult.SessionGone(end.id());
         }
-        // From where the last step stopped: the store is slow to skip entries that were deleted.
+        // Resume where the last step stopped, because skipping tombstones is slow.
         KeyRange remaining =
                 KeyExpiry.withSession(end.id()).indexRange().intersect(new KeyRange(session.endedAt(), null));
         int deleted = 0;
@@ -161,7 +165,7 @@ final class ApplyBatch implements Command.Visitor<CommandResult> {
     @Override
     public CommandResult expire(Command.Expire expire) {
         if (expire.keys().isEmpty()) {
-            revision = revisionPlus(1); // snapshots are made by this counter, and a log of ticks needs them too
+            revision = revisionPlus(1); // revisions trigger snapshots, which a log of clock ticks also needs
         }
         int deleted = 0;
         for (Condition.RevisionIs due : expire.keys()) {
@@ -198,7 +202,10 @@ final class ApplyBatch implements Command.Visitor<CommandResult> {
         mutate(KeyNamespace.SYSTEM, new Mutation.Put(SessionRecord.key(id), session.encode()), null);
     }
 
-    /** At least the first {@code count} that there are now: the store lacks what this run has changed so far. */
+    /**
+     * Returns at least the first {@code count} index entries that exist, merging the store with this batch's pending
+     * changes.
+     */
     private SortedSet<Bytes> firstEntries(KeyRange index, int count) {
         SortedSet<Bytes> entries = new TreeSet<>();
         before.scan(KeyNamespace.SYSTEM, index, false, (entry, value) -> {
@@ -222,7 +229,11 @@ final class ApplyBatch implements Command.Visitor<CommandResult> {
         return current != null;
     }
 
-    /** @param cause {@code null} if a client asked for it */
+    /**
+     * Applies one mutation.
+     *
+     * @param cause {@code null} if a client requested it
+     */
     private MutationResult mutate(KeyNamespace keyNamespace, Mutation mutation, ExpiryCause cause) {
         return change(keyNamespace, mutation, metadata(keyNamespace, mutation.key()), cause);
     }
@@ -278,7 +289,7 @@ final class ApplyBatch implements Command.Visitor<CommandResult> {
         return expiryPolicy instanceof ExpiryPolicy.Session session ? KeyExpiry.withSession(session.id()) : null;
     }
 
-    /** Changes a record that follows from other changes: it is part of the hash, but takes no revision of its own. */
+    /** Updates a derived record, which is part of the hash but does not consume a revision. */
     private void updateDerivedRecord(Bytes key, StoredValue current, StoredValue next) {
         if (current != null) {
             hash = hash.minus(hasher.of(KeyNamespace.SYSTEM, key, current));
@@ -298,7 +309,7 @@ final class ApplyBatch implements Command.Visitor<CommandResult> {
         }
     }
 
-    /** Of the present value, {@code null} when there is none. */
+    /** Returns the current value's metadata, or {@code null} if the key is absent. */
     private ValueMetadata metadata(KeyNamespace keyNamespace, Bytes key) {
         ValueMetadata cached = recent.get(keyNamespace, key);
         if (cached != null) {

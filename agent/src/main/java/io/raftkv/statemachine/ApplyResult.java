@@ -5,10 +5,10 @@ import io.raftkv.command.StateHeader;
 import java.util.List;
 
 /**
- * The effect of several entries.
+ * The result of applying a batch of entries.
  *
- * @param results per entry its results, one per command; empty for an entry that was skipped
- * @param changes the net effect of all of them
+ * @param results for each entry, one result per command; empty for a skipped entry
+ * @param changes the net effect of all entries
  */
 public record ApplyResult(
         List<List<CommandResult>> results, ChangeSet changes, AppliedChanges trail, StateHeader header) {}

@@ -10,10 +10,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
-/** The net effect of some entries on the key space: per key its new value, or {@code null} when it was removed. */
+/**
+ * The net effect of a sequence of entries on the key space: each changed key's new value, or {@code null} for a
+ * removal.
+ */
 public final class ChangeSet {
 
-    // Sorted: iteration order must not depend on hash codes anywhere near the state machine.
+    // Sorted, because the state machine's iteration order must never depend on hash codes.
     private final SortedMap<SpaceKey, StoredValue> byKey = new TreeMap<>();
     private final SortedMap<String, Bytes> local = new TreeMap<>();
 
@@ -21,7 +24,7 @@ public final class ChangeSet {
         return byKey.containsKey(new SpaceKey(keyNamespace, key));
     }
 
-    /** The pending value, {@code null} when removed; ask {@link #contains} first. */
+    /** Returns the pending value, or {@code null} for a removal. Check {@link #contains} first. */
     public StoredValue get(KeyNamespace keyNamespace, Bytes key) {
         return byKey.get(new SpaceKey(keyNamespace, key));
     }
@@ -35,11 +38,11 @@ public final class ChangeSet {
     }
 
     /**
-     * Sets a local value: committed, checkpointed and restored with the keys, but no key, in no space and not part of
-     * the state hash. For what this replica must remember about exactly this applied index, such as the configuration
-     * of the group in force there.
+     * Sets a local value, which is committed, checkpointed and restored with the keys but belongs to no space and is
+     * excluded from the state hash. Local values hold replica metadata for this exact applied index, such as the active
+     * Raft configuration.
      *
-     * @param name of lower-case letters, digits, dots and dashes
+     * @param name consists of lowercase letters, digits, dots and dashes
      */
     public void putLocal(String name, Bytes value) {
         Check.argument(name.matches("[a-z0-9.-]+"), "not a name of a local value: %s", name);
@@ -50,18 +53,18 @@ public final class ChangeSet {
         byKey.forEach(visitor);
     }
 
-    /** As {@link #forEach}, for a range that has an end. */
+    /** Visits the changes in a range, which must have an upper bound. */
     void forEach(KeyNamespace keyNamespace, KeyRange range, BiConsumer<SpaceKey, StoredValue> visitor) {
         byKey.subMap(new SpaceKey(keyNamespace, range.start()), new SpaceKey(keyNamespace, range.end()))
                 .forEach(visitor);
     }
 
-    /** The changed keys in order, {@code null} standing for a removal. */
+    /** Returns the changes in key order. A {@code null} value is a removal. */
     public Set<Map.Entry<SpaceKey, StoredValue>> entries() {
         return Collections.unmodifiableSet(byKey.entrySet());
     }
 
-    /** The local values that are set. */
+    /** Returns the pending local values. */
     public Set<Map.Entry<String, Bytes>> localEntries() {
         return Collections.unmodifiableSet(local.entrySet());
     }

@@ -5,8 +5,8 @@ import io.raftkv.command.KeyNamespace;
 import java.nio.ByteBuffer;
 
 /**
- * The highest reading of the service clock that the log has brought, as the system space holds it. The first entry of
- * version 2 creates the record. So it also says that this state, and the log from here on, need a program of that version.
+ * The system space record that holds the highest service clock reading in the log. The first version 2 entry creates
+ * the record, so its presence also means that the state and the subsequent log require support for format version 2.
  */
 public final class ClockRecord {
     public static final Bytes KEY = Bytes.utf8("clock");
@@ -17,14 +17,18 @@ public final class ClockRecord {
         return state.get(KeyNamespace.SYSTEM, KEY) != null;
     }
 
-    /** @param stored {@code null} before there is a record */
+    /**
+     * Decodes the clock reading.
+     *
+     * @param stored {@code null} if the record does not exist yet
+     */
     public static long millis(StoredValue stored) {
         return stored == null
                 ? 0
                 : ByteBuffer.wrap(stored.value().unsafeArray()).getLong();
     }
 
-    /** It has no revision: nobody can name it in a condition. */
+    /** Encodes a clock reading. The record has no revision, because no condition can refer to it. */
     public static StoredValue of(long millis) {
         return new StoredValue(
                 0, Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(millis).array()));

@@ -1,9 +1,9 @@
 package io.raftkv.statemachine;
 
-/** Why a key was removed that no client deleted. */
+/** The reason why a key was removed without a client's delete. */
 public enum ExpiryCause {
-    /** Its time to live was over. */
+    /** The key's TTL ran out. */
     EXPIRED,
-    /** Its session ended. */
+    /** The key's session ended. */
     SESSION
 }

@@ -4,7 +4,7 @@ import io.raftkv.command.Bytes;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** The two kinds, and their indexes. */
+/** The kinds of key expiry, each with its own index. */
 public enum ExpiryKind {
     DEADLINE(1, "due/"),
     SESSION(2, "of/");
@@ -17,17 +17,17 @@ public enum ExpiryKind {
         this.prefix = prefix;
     }
 
-    /** The whole index. */
+    /** Returns the key range of the entire index. */
     public KeyRange index() {
         return KeyRange.prefix(Bytes.utf8(prefix));
     }
 
-    /** The end that an entry of this index stands for. */
+    /** Decodes the expiry from an index entry. */
     public KeyExpiry expiryOf(Bytes indexKey) {
         return new KeyExpiry(this, ByteBuffer.wrap(indexKey.unsafeArray()).getLong(prefix.length()));
     }
 
-    /** The key that an entry of this index stands for. */
+    /** Decodes the data key from an index entry. */
     public Bytes keyOf(Bytes indexKey) {
         return Bytes.wrap(Arrays.copyOfRange(indexKey.unsafeArray(), prefix.length() + Long.BYTES, indexKey.length()));
     }

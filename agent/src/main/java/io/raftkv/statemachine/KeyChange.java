@@ -5,13 +5,13 @@ import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.LogPosition;
 
 /**
- * What one mutation did to one key.
+ * One mutation's effect on one key.
  *
- * @param position of its entry
- * @param stampMillis time of the state there
- * @param revision counter after it: that of the new value, if there is one
- * @param before {@code null} when the key was absent
- * @param after {@code null} when it was removed
+ * @param position the entry's log position
+ * @param stampMillis the state's timestamp at that position
+ * @param revision the revision after the mutation, which is also that of the new value, if any
+ * @param before {@code null} if the key was absent
+ * @param after {@code null} if the key was removed
  * @param cause {@code null} if a client made the change
  */
 public record KeyChange(

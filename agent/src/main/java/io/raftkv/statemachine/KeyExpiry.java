@@ -5,10 +5,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * How a key ends if nobody deletes it. Each such key has an entry in an index of the system space, which is in the order
- * of the deadlines, or of the sessions. So nobody has to look at all keys to find those that end.
+ * Specifies when a key expires: at a deadline or with a session. Each expiring key has an index entry in the system
+ * space, ordered by deadline or session, so expired keys are found without a full scan.
  *
- * @param number the deadline on the service clock, or the id of the session
+ * @param number the deadline on the service clock, or the session ID
  */
 public record KeyExpiry(ExpiryKind kind, long number) {
 
@@ -20,7 +20,7 @@ public record KeyExpiry(ExpiryKind kind, long number) {
         return new KeyExpiry(ExpiryKind.SESSION, session);
     }
 
-    /** The entry in the index of a key with this end. */
+    /** Returns the index entry for a key with this expiry. */
     public Bytes indexKey(Bytes key) {
         return Bytes.wrap(ByteBuffer.allocate(kind.prefix.length() + Long.BYTES + key.length())
                 .put(kind.prefix.getBytes(StandardCharsets.US_ASCII))
@@ -29,7 +29,7 @@ public record KeyExpiry(ExpiryKind kind, long number) {
                 .array());
     }
 
-    /** The entries of all keys with this end. */
+    /** Returns the index range of all keys with this expiry. */
     public KeyRange indexRange() {
         return KeyRange.prefix(indexKey(Bytes.EMPTY));
     }

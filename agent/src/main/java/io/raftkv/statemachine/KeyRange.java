@@ -15,7 +15,7 @@ public record KeyRange(Bytes start, Bytes end) {
         return new KeyRange(prefix, prefix.isEmpty() ? null : prefix.endOfPrefix());
     }
 
-    /** Only this key. */
+    /** Returns the range that contains only this key. */
     public static KeyRange only(Bytes key) {
         return new KeyRange(key, key.successor());
     }
@@ -24,7 +24,6 @@ public record KeyRange(Bytes start, Bytes end) {
         return start.compareTo(key) <= 0 && (end == null || key.compareTo(end) < 0);
     }
 
-    /** The keys in both ranges. */
     public KeyRange intersect(KeyRange other) {
         Bytes from = start.compareTo(other.start) >= 0 ? start : other.start;
         if (end == null || other.end == null) {

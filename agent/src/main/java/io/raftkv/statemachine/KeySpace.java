@@ -2,15 +2,15 @@ package io.raftkv.statemachine;
 
 import io.raftkv.command.StateHeader;
 
-/** Where the state lives. One writer (the apply thread), any number of readers. */
+/** Stores the state machine's keys and values. Supports one writer, the apply thread, and any number of readers. */
 public interface KeySpace extends KeySpaceReader, AutoCloseable {
     /**
-     * Commits changes and header atomically: a reader, a view or a checkpoint sees all of them or none. Not forced to
-     * disk: the log is what makes them durable.
+     * Commits the changes and header atomically with respect to readers, views and checkpoints. Does not fsync, because
+     * the WAL provides durability.
      */
     void commit(ChangeSet changeSet, StateHeader header);
 
-    /** A consistent view of this instant. */
+    /** Returns a consistent view of the current state. */
     KeySpaceView view();
 
     @Override

@@ -1,6 +1,8 @@
 package io.raftkv.statemachine;
 
-/** The storage under the key space failed. The node stops: a state machine that skipped an entry is worse than none. */
+/**
+ * Signals that the key space's storage has failed. The node stops, because the state machine must never skip an entry.
+ */
 public final class KeySpaceException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -10,7 +12,11 @@ public final class KeySpaceException extends RuntimeException {
         this(message, cause, false);
     }
 
-    /** @param outOfSpace whether nothing is wrong but that the disk is full */
+    /**
+     * Creates an exception.
+     *
+     * @param outOfSpace whether the only cause is a full disk
+     */
     public KeySpaceException(String message, Throwable cause, boolean outOfSpace) {
         super(message, cause);
         this.outOfSpace = outOfSpace;

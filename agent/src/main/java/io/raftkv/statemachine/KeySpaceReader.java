@@ -5,27 +5,31 @@ import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.StateHeader;
 import java.util.List;
 
-/** Reads of one state. A key space itself reads the newest; a {@link KeySpaceView} reads one instant. Safe for any thread. */
+/**
+ * Provides read access to a state. A key space reads the latest state, and a {@link KeySpaceView} reads a fixed point
+ * in time. Thread-safe.
+ */
 public interface KeySpaceReader {
     /**
-     * @return the value, or {@code null} when the key is absent
-     * @throws KeySpaceException if the storage under it failed
+     * Returns a key's value, or {@code null} if the key is absent.
+     *
+     * @throws KeySpaceException if the storage fails
      */
     StoredValue get(KeyNamespace keyNamespace, Bytes key);
 
-    /** The header of the state that this reader sees. */
+    /** Returns the header of the state that this reader sees. */
     StateHeader header();
 
-    /** A local value as {@link ChangeSet#putLocal} set it last, {@code null} when it never was. */
+    /** Returns the value last set with {@link ChangeSet#putLocal}, or {@code null} if it was never set. */
     Bytes local(String name);
 
-    /** Visits keys of a range in order (descending when {@code reverse}) until the visitor says stop. */
+    /** Visits a range's keys in order, descending if {@code reverse} is set, until the visitor returns false. */
     void scan(KeyNamespace keyNamespace, KeyRange range, boolean reverse, ScanVisitor visitor);
 
     /**
-     * Ranges of about the same size that cover all keys, for several threads to read side by side.
+     * Splits all keys into ranges of similar size for parallel scans.
      *
-     * @param count how many at most
+     * @param count the maximum number of ranges
      */
     default List<KeyRange> splitRanges(int count) {
         return List.of(KeyRange.ALL);

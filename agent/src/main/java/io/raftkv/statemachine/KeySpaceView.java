@@ -1,6 +1,9 @@
 package io.raftkv.statemachine;
 
-/** One instant of the state, unaffected by later commits; close it soon, it holds back space reclamation. */
+/**
+ * A point-in-time view of the state, unaffected by later commits. Close it promptly, because it delays space
+ * reclamation.
+ */
 public interface KeySpaceView extends KeySpaceReader, AutoCloseable {
     @Override
     void close();

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 
 /** Applies committed entries to a key space, in order, on one thread. */
 public final class KvStateMachine {
-    /** An agent that serves has no use for the values that were replaced, so none are read for it. */
+    /** The listener for a serving agent, which does not need replaced values and so avoids reading them. */
     static final Consumer<KeyChange> NO_LISTENER = change -> {};
 
     private final KeySpace keySpace;
@@ -21,14 +21,18 @@ public final class KvStateMachine {
     private final StateHasher hasher = new StateHasher();
     private final ValueMetadataCache recent =
             new ValueMetadataCache(Runtime.getRuntime().maxMemory());
-    /** The state that {@link #recent} knows; {@code null} while it changes. */
+    /** Hash of the state that {@link #recent} reflects, or {@code null} during an apply. */
     private StateHash cachedStateHash;
 
     public KvStateMachine(KeySpace keySpace) {
         this(keySpace, NO_LISTENER);
     }
 
-    /** @param listener hears every change to a key in order, also one that the next command undoes */
+    /**
+     * Creates a state machine.
+     *
+     * @param listener receives every key change in order, even if the next command overwrites it
+     */
     public KvStateMachine(KeySpace keySpace, Consumer<KeyChange> listener) {
         this.keySpace = keySpace;
         this.listener = listener;
@@ -44,13 +48,13 @@ public final class KvStateMachine {
     }
 
     /**
-     * Applies entries in order and commits their effect at once: the state afterwards is that of applying them one by
-     * one, at the price of one commit. Indexes rise but may leave gaps, where entries without commands stand.
+     * Applies entries in order in a single commit, with the same result as applying them individually. Indexes must
+     * increase, but may have gaps for entries without commands.
      */
     public ApplyResult apply(List<CommittedEntry> entries) {
         StateHeader before = keySpace.header();
         if (!before.hash().equals(cachedStateHash)) {
-            recent.clear(); // a snapshot took the place of the state
+            recent.clear(); // a snapshot replaced the state
         }
         cachedStateHash = null;
         ApplyBatch applyBatch = new ApplyBatch(keySpace, before, recent, hasher, listener);
@@ -66,7 +70,7 @@ public final class KvStateMachine {
         return new ApplyResult(results, applyBatch.changes(), applyBatch.trail(), after);
     }
 
-    /** Moves the applied position over an entry that carries no command. */
+    /** Advances the applied position past an entry without commands. */
     public StateHeader skip(LogPosition position) {
         StateHeader header = keySpace.header();
         if (isApplied(position, header.applied())) {
@@ -78,9 +82,9 @@ public final class KvStateMachine {
     }
 
     /**
-     * Sets a local value in a commit of its own, see {@link ChangeSet#putLocal}.
+     * Sets a local value in a separate commit. See {@link ChangeSet#putLocal}.
      *
-     * @param name of lower-case letters, digits, dots and dashes
+     * @param name consists of lowercase letters, digits, dots and dashes
      */
     public void putLocal(String name, Bytes value) {
         ChangeSet changeSet = new ChangeSet();

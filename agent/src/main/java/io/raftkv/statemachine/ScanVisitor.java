@@ -5,6 +5,6 @@ import io.raftkv.command.Bytes;
 /** Receives the keys of a scan. */
 @FunctionalInterface
 public interface ScanVisitor {
-    /** @return whether to go on */
+    /** Visits one key and returns whether to continue. */
     boolean visit(Bytes key, StoredValue value);
 }

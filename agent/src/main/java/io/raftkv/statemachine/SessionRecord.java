@@ -5,11 +5,12 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
 /**
- * A session, as the system space holds it. When it was renewed is not in here: only the leader knows that.
+ * A session as stored in the system space. Renewal times are not stored, because only the leader tracks them.
  *
- * @param name for people
- * @param by who opened it; empty for somebody without credentials
- * @param endedAt empty while it lives. Else it has ended, but still has keys, from this entry of their index on
+ * @param name a display name
+ * @param by the identity that opened the session; empty for an unauthenticated client
+ * @param endedAt empty while the session is active. For an ended session that still has keys, the index entry at which
+ *     their deletion resumes
  */
 public record SessionRecord(long ttlMillis, Bytes name, Bytes by, Bytes endedAt) {
     private static final String PREFIX = "session/";

@@ -4,7 +4,7 @@ import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyNamespace;
 import java.util.Comparator;
 
-/** A key in its space. */
+/** A key qualified by its space. */
 public record SpaceKey(KeyNamespace space, Bytes key) implements Comparable<SpaceKey> {
     private static final Comparator<SpaceKey> ORDER =
             Comparator.comparing(SpaceKey::space).thenComparing(SpaceKey::key);

@@ -8,11 +8,11 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 
 /**
- * Hashes single keys for the {@link StateHash}: the first 128 bits of SHA-256 over space (1 byte), key length (4
- * bytes), key, and the value as it is stored, integers big-endian. For one thread.
+ * Hashes individual keys for the {@link StateHash}: the first 128 bits of SHA-256 over the space (1 byte), key length
+ * (4 bytes), key and stored value, with big-endian integers. Not thread-safe.
  */
 final class StateHasher {
-    /** A key and a usual value; what goes in at once costs one call, and the digest works in larger bites. */
+    /** Fits a key and a typical value, so that the digest processes both in one call. */
     private static final int INPUT_BYTES = 8 << 10;
 
     private final MessageDigest digest = Sha256.newDigest();

@@ -6,23 +6,22 @@ import io.raftkv.command.StateHash;
 import io.raftkv.command.StateHeader;
 
 /**
- * What a {@link StateHeader} claims about the keys, counted anew by reading all of them: the proof that offline checks
- * and drills rest on. Costs a full scan.
+ * The totals in a {@link StateHeader}, recomputed by a full scan. Offline checks and drills use them to verify a state.
  *
- * @param keyCount live keys of the data space
- * @param dataBytes key and value bytes of the data space
- * @param hash of both spaces
+ * @param keyCount the number of live keys in the data space
+ * @param dataBytes the total size of the data space's keys and values
+ * @param hash the hash of both spaces
  */
 public record StateTotals(long keyCount, long dataBytes, StateHash hash) {
     public static final StateTotals EMPTY = new StateTotals(0, 0, StateHash.EMPTY);
 
-    /** Parts end where files end, so they are uneven: many small ones keep all processors busy to the end. */
+    /** Ranges follow file boundaries and are uneven, so many small ranges are needed to keep all CPUs busy. */
     private static final int RANGES_PER_CPU = 8;
 
     /**
-     * Of all keys, on all processors.
+     * Computes the totals for all keys, using all CPUs.
      *
-     * @param reader one instant: a view, or a key space that nobody writes to
+     * @param reader a view, or a key space without concurrent writes
      */
     public static StateTotals of(KeySpaceReader reader) {
         int parts = RANGES_PER_CPU * Runtime.getRuntime().availableProcessors();
@@ -31,7 +30,7 @@ public record StateTotals(long keyCount, long dataBytes, StateHash hash) {
                 .reduce(EMPTY, StateTotals::plus);
     }
 
-    /** Of a part of the keys, in both spaces; those of parts that cover everything add up to the whole. */
+    /** Computes the totals for a key range in both spaces. The totals of disjoint ranges can be added. */
     public static StateTotals of(KeySpaceReader reader, KeyRange range) {
         Accumulator accumulator = new Accumulator();
         for (KeyNamespace keyNamespace : KeyNamespace.values()) {
@@ -44,7 +43,7 @@ public record StateTotals(long keyCount, long dataBytes, StateHash hash) {
         return new StateTotals(keyCount + other.keyCount, dataBytes + other.dataBytes, hash.plus(other.hash));
     }
 
-    /** Whether the header matches the keys. */
+    /** Returns whether the header has these totals. */
     public boolean matches(StateHeader header) {
         return keyCount == header.keyCount() && dataBytes == header.dataBytes() && hash.equals(header.hash());
     }

@@ -5,12 +5,15 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * A value as the key space holds it, with the revision at which it was last put.
+ * A value as stored in the key space, with the revision of its last put.
  *
- * @param end {@code null} for a key that stays until it is deleted
+ * @param end the key's expiry, or {@code null} if the key does not expire
  */
 public record StoredValue(long revision, Bytes value, KeyExpiry end) {
-    /** The top bit of the revision says that an end follows. So other values are stored and hashed as in version 1. */
+    /**
+     * The revision's top bit indicates that an expiry follows, so values without an expiry are stored and hashed as in
+     * version 1.
+     */
     private static final long HAS_EXPIRY = Long.MIN_VALUE;
 
     private static final int EXPIRY_BYTES = 1 + Long.BYTES;
@@ -19,14 +22,18 @@ public record StoredValue(long revision, Bytes value, KeyExpiry end) {
         this(revision, value, null);
     }
 
-    /** As {@code agent/docs/formats/state.md} describes it. */
+    /** Encodes the value as specified in {@code agent/docs/formats/state.md}. */
     public byte[] encode() {
         return putHeader(ByteBuffer.allocate(headerBytes() + value.length()))
                 .put(value.unsafeArray())
                 .array();
     }
 
-    /** @throws KeySpaceException if the bytes are too short for what comes before the value */
+    /**
+     * Decodes a stored value.
+     *
+     * @throws KeySpaceException if the bytes are shorter than the header
+     */
     public static StoredValue decode(byte[] bytes) {
         boolean hasExpiry = bytes.length > 0 && bytes[0] < 0;
         int headerBytes = Long.BYTES + (hasExpiry ? EXPIRY_BYTES : 0);
@@ -40,7 +47,7 @@ public record StoredValue(long revision, Bytes value, KeyExpiry end) {
                 hasExpiry ? new KeyExpiry(ExpiryKind.ofCode(header.get()), header.getLong()) : null);
     }
 
-    /** Of what comes before the value. */
+    /** Returns the size of the header that precedes the value. */
     int headerBytes() {
         return Long.BYTES + (end == null ? 0 : EXPIRY_BYTES);
     }

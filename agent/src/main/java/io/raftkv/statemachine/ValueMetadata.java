@@ -3,10 +3,10 @@ package io.raftkv.statemachine;
 import io.raftkv.command.StateHash;
 
 /**
- * What counts of a value.
+ * The metadata needed to overwrite or delete a stored value.
  *
- * @param bytes of key and value
- * @param hash its share of the {@link StateHash}
- * @param end {@code null} for a key that stays; no others are kept here
+ * @param bytes the combined size of the key and value
+ * @param hash the value's contribution to the {@link StateHash}
+ * @param end {@code null} for a key that does not expire; only such keys are cached
  */
 record ValueMetadata(long revision, long bytes, StateHash hash, KeyExpiry end) {}

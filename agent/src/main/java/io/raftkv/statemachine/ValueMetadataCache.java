@@ -5,23 +5,23 @@ import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.StateHash;
 
 /**
- * What a write has to know about the value that it replaces, for keys of the data space that were written lately.
- * Finding that value in the store costs more than all the rest of the write. For one thread.
+ * Caches the metadata that a write needs about the value it replaces, for recently written data keys. Reading the old
+ * value from the store costs more than the rest of the write. Not thread-safe.
  *
- * <p>Each key has four places in a table, and a new key takes that of the oldest one there. Rewriting a key makes no
- * garbage: objects that live this long would be copied by the collector again and again.
+ * <p>The cache is four-way set associative and evicts the oldest key in a set. Overwriting a key allocates nothing
+ * here, because the garbage collector would repeatedly copy such long-lived objects.
  */
 final class ValueMetadataCache {
-    /** Longer keys are not kept, so that the number of keys limits the memory. */
+    /** Longer keys are not cached, so that the slot count bounds memory use. */
     static final int KEY_BYTES_MAX = 64;
-    /** A place and its key take up to 140 bytes: at most a fifteenth of the heap. */
+    /** A slot and its key take up to 140 bytes, so the cache uses about a fifteenth of the heap at most. */
     private static final long HEAP_BYTES_PER_SLOT = 2048;
 
     private static final int SLOTS_MIN = 1 << 10;
     private static final int SLOTS_MAX = 1 << 20;
-    /** Places side by side in which a key may stand. */
+    /** Number of adjacent slots that a key may occupy. */
     private static final int WAYS = 4;
-    /** Per place: revision, bytes, and both halves of the hash. */
+    /** Each slot holds the revision, the size and both halves of the hash. */
     private static final int LONGS_PER_SLOT = 4;
 
     private final int slotsMax;
@@ -33,7 +33,7 @@ final class ValueMetadataCache {
         slotsMax = (int) Math.max(SLOTS_MIN, Long.highestOneBit(Math.min(SLOTS_MAX, heapBytes / HEAP_BYTES_PER_SLOT)));
     }
 
-    /** @return {@code null} if nothing is known here; the store may have a value */
+    /** Returns the cached metadata, or {@code null} on a miss, in which case the store may still have a value. */
     ValueMetadata get(KeyNamespace keyNamespace, Bytes key) {
         int slot = keyNamespace == KeyNamespace.DATA ? find(key) : -1;
         if (slot < 0) {
@@ -94,7 +94,7 @@ final class ValueMetadataCache {
         return (mixed ^ mixed >>> 15) & keys.length - WAYS;
     }
 
-    /** The newest key stands first. */
+    /** Inserts the key at the front of its set and returns the slot. */
     private int allocateSlot(Bytes key) {
         int first = firstSlot(key);
         int free = first;
@@ -119,7 +119,7 @@ final class ValueMetadataCache {
         return first;
     }
 
-    /** Keys that shared their places now have as many or twice as many, so nothing is displaced here. */
+    /** Doubles the table. Each set splits in two, so rehashing evicts nothing. */
     private void grow() {
         Bytes[] oldKeys = keys;
         long[] oldMetadata = metadata;

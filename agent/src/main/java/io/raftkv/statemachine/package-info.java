@@ -1,10 +1,12 @@
 /**
- * The state machine: what a committed log entry does to the key space.
+ * Implements the state machine, which applies committed log entries to the key space.
  *
- * <p>{@link io.raftkv.statemachine.KvStateMachine} is a function of the state before and the entry, called by one thread. It
- * knows no clock, no file, no thread and no randomness; an architecture test holds this. What it changes goes to a
- * {@link io.raftkv.statemachine.KeySpace} in one atomic commit together with the {@link io.raftkv.command.StateHeader}, so that
- * data and applied index cannot disagree. What it remembers of recent values saves reads and changes no result.
- * Neighbours: {@code command} below, {@code rocks} implements the key space, {@code raft} calls apply.
+ * <p>{@link io.raftkv.statemachine.KvStateMachine} is a deterministic function of the previous state and the entry,
+ * called by one thread. An architecture test ensures that it uses no clocks, files, threads or randomness. Changes are
+ * committed to a {@link io.raftkv.statemachine.KeySpace} atomically with the {@link io.raftkv.command.StateHeader}, so
+ * the data always matches the applied index. A cache of recent values saves reads without affecting results.
+ *
+ * <p>This package depends on {@code command}. {@code rocks} implements the key space, and {@code raft} calls the state
+ * machine.
  */
 package io.raftkv.statemachine;

@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Runs the everyday commands in one process, so that {@code class-archive} can record what they load. They talk to a stand-in
- * on loopback: an operator's machine has no agent.
+ * Runs the common commands in one process, so that {@code class-archive} can record the classes they load. The commands
+ * use a stub server on loopback, because an operator's machine has no agent.
  */
 final class CliTrainingRun {
     /** The hidden word that {@code class-archive} calls, with an empty directory behind it. */
@@ -58,7 +58,7 @@ final class CliTrainingRun {
               - URL
             """;
 
-    /** By path. Every other one gets an empty object. */
+    /** The stub's responses by path. Any other path returns an empty object. */
     private static final Map<String, String> RESPONSES = Map.of(
             "/keys",
             """
@@ -83,7 +83,7 @@ final class CliTrainingRun {
 
     private CliTrainingRun() {}
 
-    /** @return the status of the first command that failed, after all have run */
+    /** Runs all selected commands and returns the status of the first one that failed, if any. */
     static int run(Path directory, Console console) {
         try (ServerSocket agent = new ServerSocket(0, 0, InetAddress.getByName("127.0.0.1"))) {
             DaemonThreads.start("rehearsal", () -> accept(agent));
@@ -93,12 +93,12 @@ final class CliTrainingRun {
                             .resolve("config.yaml"),
                     CONTEXTS.replace("URL", "http://127.0.0.1:" + agent.getLocalPort())
                             .replace("TOKEN", token.toString().replace("'", "''")));
-            // Nothing that could name a real cluster or its token.
+            // Remove every variable that could refer to a real cluster or its token.
             Map<String, String> environment = new HashMap<>(System.getenv());
             environment.keySet().removeIf(name -> name.startsWith("RAFTKV") || name.startsWith("XDG_"));
             environment.put("HOME", directory.toString());
             int failure = RaftkvCtl.run(List.of("kv", "get", "key"), environment, console);
-            // The others without the machine's file: they might look into the repositories that it names.
+            // Run the rest without the system-wide configuration, so that they cannot access the repositories it lists.
             environment.put("RAFTKVCTL_CONFIG", contexts.toString());
             for (String command : COMMANDS) {
                 int status = RaftkvCtl.run(List.of(command.split(" ")), environment, console);
@@ -118,7 +118,7 @@ final class CliTrainingRun {
                 DaemonThreads.start("rehearsal", () -> respond(client));
             }
         } catch (IOException closed) {
-            // the rehearsal is over
+            // the training run has finished
         }
     }
 
@@ -142,7 +142,7 @@ final class CliTrainingRun {
                 client.getOutputStream().write(reply.getBytes(StandardCharsets.ISO_8859_1));
             }
         } catch (IOException gone) {
-            // its command is over
+            // the client's command has finished
         }
     }
 }

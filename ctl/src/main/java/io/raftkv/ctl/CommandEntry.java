@@ -1,4 +1,7 @@
 package io.raftkv.ctl;
 
-/** A class and not its constructor: the JVM would link a lambda for each of them, at every start. */
+/**
+ * A top-level command's name and class. Constructor references are avoided, because the JVM would link a lambda for
+ * each command at every start.
+ */
 record CommandEntry(String name, Class<?> command) {}

@@ -78,11 +78,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * All commands, in the order and groups of {@code --help}. Usually only the one that is called is built: Picocli reads
- * annotations by reflection, which for the whole tree would cost more than most commands take.
+ * Lists all commands, in the order and groups of {@code --help}. Usually only the invoked command is built, because
+ * Picocli's reflection over the entire tree would take longer than most commands.
  */
 final class CommandTree {
-    /** As in {@code backup schedule install}. */
+    /** Maximum command depth, as in {@code backup schedule install}. */
     private static final int DEPTH_MAX = 3;
 
     private static final ExtensionRegistry REGISTRY = new ExtensionRegistry(
@@ -108,7 +108,7 @@ final class CommandTree {
 
     private CommandTree() {}
 
-    /** No constant: it loads the class of each command. */
+    /** Returns the command groups. This is not a constant, because it loads every command class. */
     static List<CommandCategory> groups() {
         return List.of(
                 new CommandCategory(
@@ -176,7 +176,7 @@ final class CommandTree {
                                 new CommandEntry("help", HelpCommand.class))));
     }
 
-    /** Every command, for the manual and for suggestions. */
+    /** Builds every command, for the manual and for suggestions. */
     public static CommandLine buildAll(Map<String, String> environment, Console console) {
         CommandLine line = root(environment, console);
         for (CommandCategory commandCategory : groups()) {
@@ -187,7 +187,7 @@ final class CommandTree {
         return configureHelpAndParser(line);
     }
 
-    /** The program's own options, and of each command only its name and what it is for. */
+    /** Builds the global options and only each command's name and description. */
     private static CommandLine buildOutline(Map<String, String> environment, Console console) {
         CommandLine line = root(environment, console);
         for (CommandCategory commandCategory : groups()) {
@@ -202,12 +202,15 @@ final class CommandTree {
         return configureHelpAndParser(line);
     }
 
-    /** What is needed to run {@code arguments}: without help, only the way to their command, and no annotation is read. */
+    /**
+     * Builds the minimum needed to run {@code arguments}. Unless help is requested, this is only the path to the
+     * command, and no annotations are read.
+     */
     static CommandLine forExecution(List<String> arguments, Map<String, String> environment, Console console) {
         List<String> positionals = wantsHelp(arguments) ? List.of() : positionals(arguments);
         for (int depth = 1; depth <= Math.min(positionals.size(), DEPTH_MAX); depth++) {
             List<String> commandPath = positionals.subList(0, depth);
-            // The words of a table are joined by blanks, and none is the program itself.
+            // Model keys are space-separated command names, and the empty key is the root command.
             if (commandPath.get(depth - 1).isEmpty()
                     || commandPath.get(depth - 1).contains(" ")) {
                 break;
@@ -230,7 +233,7 @@ final class CommandTree {
         return forArguments(arguments, environment, console);
     }
 
-    /** As much of the tree as {@code arguments} need, with all that its annotations say. */
+    /** Builds the part of the tree that {@code arguments} need from the annotations. */
     public static CommandLine forArguments(List<String> arguments, Map<String, String> environment, Console console) {
         List<String> positionals = positionals(arguments);
         if (positionals.isEmpty()) {
@@ -276,11 +279,14 @@ final class CommandTree {
         line.registerConverter(Long.class, longs);
         line.registerConverter(Integer.class, new WholeNumberConverter<>(Integer::valueOf));
         line.setAllowSubcommandsAsOptionParameters(true); // a context may be called "playground"
-        line.setExpandAtFiles(false); // an argument is a value, also when it starts with @
+        line.setExpandAtFiles(false); // an argument that starts with @ is a literal value
         return line;
     }
 
-    /** The arguments that are neither options nor values of common options: the first ones name the command. */
+    /**
+     * Returns the arguments that are neither options nor values of global options. The leading arguments name the
+     * command.
+     */
     private static List<String> positionals(List<String> arguments) {
         List<String> positionals = new ArrayList<>();
         for (int i = 0; i < arguments.size(); i++) {
@@ -305,7 +311,7 @@ final class CommandTree {
         return Optional.empty();
     }
 
-    /** One of the commands that a command groups. */
+    /** Finds a group command's subcommand by name. */
     private static Optional<Class<?>> subcommand(Class<?> group, String name) {
         if (GroupCommand.class.isAssignableFrom(group)) {
             for (Class<?> subcommand : group.getAnnotation(Command.class).subcommands()) {
@@ -317,7 +323,7 @@ final class CommandTree {
         return Optional.empty();
     }
 
-    /** Short options can be written together. */
+    /** Returns whether help is requested, including in clustered short options. */
     private static boolean wantsHelp(List<String> arguments) {
         for (String argument : arguments) {
             if (argument.equals("--help")
@@ -328,7 +334,7 @@ final class CommandTree {
         return false;
     }
 
-    /** Reads a number and names the text that is none. */
+    /** Parses an integer and quotes invalid input in the error message. */
     record WholeNumberConverter<N extends Number>(Function<String, N> parse) implements ITypeConverter<N> {
         @Override
         public N convert(String text) {
@@ -340,7 +346,7 @@ final class CommandTree {
         }
     }
 
-    /** Reads a word of a closed set, in any case, and names the set when the word is not in it. */
+    /** Parses an enum value case-insensitively and lists the valid values in the error message. */
     record EnumConverter<E extends Enum<E>>(Class<E> set) implements ITypeConverter<E> {
         @Override
         public E convert(String text) {

@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkvctl completion}. */
+/** Implements {@code raftkvctl completion}, which prints a shell's completion script. */
 @Command(
         name = "completion",
         description = "Print the completion script for bash, zsh or fish.",

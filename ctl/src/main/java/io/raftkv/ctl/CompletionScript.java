@@ -3,9 +3,9 @@ package io.raftkv.ctl;
 import java.util.Locale;
 
 /**
- * The scripts that let a shell ask {@code raftkvctl __complete} what could come next. Shipped in {@code completions/}.
- * They ask for everything that can stand in one place, and keep the answer for some seconds: only the first TAB there
- * waits for a program to start.
+ * The shell completion scripts, shipped in {@code completions/}. Each gets all candidates for a position from
+ * {@code raftkvctl __complete} and caches them for a few seconds, so that only the first Tab waits for a process to
+ * start.
  */
 enum CompletionScript {
     BASH("raftkvctl.bash", """

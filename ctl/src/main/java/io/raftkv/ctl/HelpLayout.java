@@ -100,7 +100,7 @@ final class HelpLayout {
         return layout.toString();
     }
 
-    /** Examples are not wrapped, so that they can be copied. */
+    /** Renders the examples without wrapping, so that they can be copied. */
     private static String exampleSection(Help help) {
         List<String> examples = examples(help.commandSpec());
         return examples.isEmpty()

@@ -19,7 +19,11 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 final class ManualPages {
     private ManualPages() {}
 
-    /** @param arguments the directory to write to */
+    /**
+     * Writes the man pages.
+     *
+     * @param arguments the output directory
+     */
     public static void main(String[] arguments) throws IOException {
         write(Path.of(arguments[0]));
     }
@@ -114,7 +118,7 @@ final class ManualPages {
         return String.join(" ", argument.renderedDescription());
     }
 
-    /** Text with the few requests of {@code man}(7) that these pages need. */
+    /** Builds roff text, using the few {@code man}(7) macros that these pages need. */
     private static final class Roff {
         private final StringBuilder text = new StringBuilder();
 
@@ -158,7 +162,10 @@ final class ManualPages {
             return text.toString();
         }
 
-        /** A hyphen is typed, so it must stay one; a line that began with a dot or an apostrophe would be a request. */
+        /**
+         * Escapes text for roff. Hyphens must stay literal because users type them, and a leading dot or apostrophe
+         * would start a roff request.
+         */
         private static String escape(String content) {
             String plain = content.replace("\\", "\\e").replace("-", "\\-").replace("\n", " ");
             return plain.startsWith(".") || plain.startsWith("'") ? "\\&" + plain : plain;

@@ -35,7 +35,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** The program. The only place where an exception becomes an exit code. */
+/** The entry point of {@code raftkvctl}. This is the only place where exceptions are mapped to exit codes. */
 public final class RaftkvCtl {
     private final Map<String, String> environment;
     private final Console console;
@@ -62,13 +62,14 @@ public final class RaftkvCtl {
             LocalZone.install(zone, System.err);
         }
         int status = run(List.of(arguments), System.getenv(), Console.system());
-        // Since Java 21, System.exit first searches all jars for a logger. The last thread ends the process without it.
+        // Since Java 21, System.exit first searches all jars for a logger. Letting the last thread finish avoids that
+        // cost.
         if (status != ExitCode.OK.value() || hasNonDaemonThreads()) {
             System.exit(status);
         }
     }
 
-    /** Whether another thread might keep the process from ending. */
+    /** Returns whether a non-daemon thread might prevent the JVM from exiting. */
     private static boolean hasNonDaemonThreads() {
         Thread[] threads = new Thread[Thread.activeCount() + 1];
         int count = Thread.enumerate(threads);
@@ -77,17 +78,17 @@ public final class RaftkvCtl {
                 return true;
             }
         }
-        return count == threads.length; // there may be more than were counted
+        return count == threads.length; // a full array may have missed some threads
     }
 
     /**
-     * One command, without a process around it.
+     * Runs one command without exiting the JVM.
      *
      * @return the exit status, from 0 to 255
      */
     public static int run(List<String> arguments, Map<String, String> environment, Console console) {
         if (arguments.equals(List.of("--version"))) {
-            console.out().println("raftkvctl " + CtlVersion.text()); // before Picocli is even loaded
+            console.out().println("raftkvctl " + CtlVersion.text()); // avoids loading Picocli
             console.out().flush();
             return ExitCode.OK.value();
         }
@@ -130,7 +131,7 @@ public final class RaftkvCtl {
         return value;
     }
 
-    /** What Picocli calls. */
+    /** Handles Picocli's parse and execution exceptions. */
     private record ExceptionHandler(RaftkvCtl program)
             implements IParameterExceptionHandler, IExecutionExceptionHandler {
         @Override
@@ -209,7 +210,9 @@ public final class RaftkvCtl {
                 : Optional.empty();
     }
 
-    /** Known before anything is parsed, because parsing itself may fail. */
+    /**
+     * Returns whether JSON or YAML output was requested. Inspects the raw arguments, because parsing itself may fail.
+     */
     private static boolean wantsStructuredOutput(List<String> arguments, Map<String, String> environment) {
         String format = environment.getOrDefault("RAFTKVCTL_OUTPUT", "");
         for (int i = 0; i < arguments.size(); i++) {
@@ -226,8 +229,8 @@ public final class RaftkvCtl {
     }
 
     /**
-     * Says on stderr why a command failed: one line and the way out; all in one line with {@code --quiet}, which cron
-     * mails and logs are read by; or one JSON object for programs.
+     * Prints a command's error and its remedy to stderr. With {@code --quiet}, both go on one line to suit cron mail
+     * and logs. With structured output, they form one JSON object.
      */
     static final class ErrorPrinter {
         private final PrintStream err;

@@ -7,14 +7,18 @@ import java.util.Map;
 import picocli.AutoComplete;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** What could stand at the end of a half-typed command line. Reads context files, asks no agent. */
+/** Computes completion candidates for a partial command line. Reads context files but never contacts an agent. */
 final class ShellCompletion {
-    /** The hidden word that the shells' scripts call. */
+    /** The hidden command that the completion scripts call. */
     public static final String COMMAND_NAME = "__complete";
 
     private ShellCompletion() {}
 
-    /** @param words after the program's name; the last one is being typed and may be empty */
+    /**
+     * Returns the candidates for the last word.
+     *
+     * @param words the words after the program name; the last is incomplete and may be empty
+     */
     public static List<String> candidates(List<String> words, Map<String, String> environment, Console console) {
         if (words.isEmpty()) {
             return List.of();
@@ -39,7 +43,7 @@ final class ShellCompletion {
         return word.length() == 2 && word.startsWith("-") && !word.equals("--");
     }
 
-    /** The arguments behind {@code __complete} and its optional {@code --}. */
+    /** Returns the arguments after {@code __complete} and its optional {@code --}. */
     public static List<String> words(List<String> arguments) {
         int from = arguments.size() > 1 && arguments.get(1).equals("--") ? 2 : 1;
         return arguments.subList(from, arguments.size());

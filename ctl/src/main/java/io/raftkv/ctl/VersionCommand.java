@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code raftkvctl version}. */
+/** Implements {@code raftkvctl version}, which shows the client and agent versions. */
 @Command(
         name = "version",
         description = "Show the client and agent versions.",
@@ -60,7 +60,9 @@ final class VersionCommand extends CtlCommand {
         return table;
     }
 
-    /** Who writes which, the same for all but during an upgrade. */
+    /**
+     * Groups the node IDs by the format versions that they write. There is only one group, except during an upgrade.
+     */
     private static Map<String, String> formats(List<Server> servers) {
         return servers.stream()
                 .map(Server::server)

@@ -1,10 +1,10 @@
 /**
- * {@code raftkvctl}: what an operator types.
+ * Contains {@code raftkvctl}, the operations CLI.
  *
- * <p>{@link io.raftkv.ctl.RaftkvCtl} is the program, {@link io.raftkv.ctl.CommandTree} the list of its commands. There
- * is a package for each noun that an operator says ({@code backup}, {@code restore}, {@code node}, {@code member},
- * ...), with the commands beside the procedures that they start. They stand on {@code cli}, the kernel that runs
- * commands, and this on what knows no command. {@code agent/docs/architecture.md} has the whole picture. Of the agent
- * only {@code api}, {@code config} and the file formats are used, never its server.
+ * <p>{@link io.raftkv.ctl.RaftkvCtl} is the entry point, and {@link io.raftkv.ctl.CommandTree} lists the commands. Each
+ * feature ({@code backup}, {@code restore}, {@code node}, {@code member}, ...) has a package with its commands and the
+ * procedures they run. These packages depend on the command framework in {@code cli}, which depends only on
+ * command-independent code. See {@code agent/docs/architecture.md} for an overview. The CLI uses the agent's
+ * {@code api}, {@code config} and file formats, but never its server code.
  */
 package io.raftkv.ctl;

@@ -1,42 +1,43 @@
 package io.raftkv.api;
 
 /**
- * How {@code raftkv-agent} ends, as a node and as {@code raftkv-agent offline}. The numbers are a stable interface: new
- * ones are added, none is changed. {@code agent/docs/exit-codes.md} says what each command means by them.
+ * The exit codes of {@code raftkv-agent}, both as a node and as {@code raftkv-agent offline}. The values are a stable
+ * interface: codes may be added but never changed. {@code agent/docs/exit-codes.md} gives their meaning for each
+ * command.
  */
 public enum AgentExitCode {
-    /** Done, or stopped in an orderly way. */
+    /** The command succeeded, or the node shut down gracefully. */
     OK(0),
     /** The configuration is invalid, the node did not start, or a file cannot be read or written. */
     FAILURE(1),
-    /** The command line is wrong. */
+    /** The command line is invalid. */
     USAGE(2),
     /** There is no such directory, it is not a data directory, or the requested index cannot be reached. */
     NOT_FOUND(4),
-    /** Nothing was changed. */
+    /** The command was rejected and changed nothing. */
     REFUSED(6),
-    /** A process is using the directory. */
+    /** Another process is using the directory. */
     IN_USE(9),
-    /** Something is damaged, but the node can start without it. */
+    /** Some data is corrupt, but the node can start without it. */
     DEGRADED(10),
-    /** Something is damaged that the node needs. */
+    /** Data that the node needs is corrupt. */
     DAMAGED(11),
-    /** Failed half way; everything is as it was. */
+    /** The command failed partway and was rolled back. */
     ROLLED_BACK(12),
     CONFIRMATION_NEEDED(13),
-    /** Two states that should be equal are not. */
+    /** Two states that should be equal differ. */
     DIFFERENT(14),
-    /** A broken invariant, or a disk that failed while the node ran: {@code EX_SOFTWARE} of {@code sysexits.h}. */
+    /** An invariant was violated, or the disk failed at runtime ({@code EX_SOFTWARE} in {@code sysexits.h}). */
     FATAL(70),
-    /** The node hung, and another start is all it takes: {@code EX_TEMPFAIL} of {@code sysexits.h}. */
+    /** The node hung and only needs a restart ({@code EX_TEMPFAIL} in {@code sysexits.h}). */
     HUNG(75),
-    /** Its terminal was closed: SIGHUP, as shells count it. */
+    /** The terminal was closed (128 + SIGHUP). */
     TERMINAL_CLOSED(129),
-    /** Ended at once by Ctrl-C: SIGINT, as shells count it. */
+    /** The process exited immediately on Ctrl-C (128 + SIGINT). */
     INTERRUPTED(130),
-    /** The program that started it has ended. The same as after SIGKILL, because nobody is there to read it. */
+    /** The parent process exited. The value is the same as for SIGKILL, because no parent remains to read it. */
     ABANDONED(137),
-    /** Ended by force, or by SIGTERM before it could stop in an orderly way: SIGTERM, as shells count it. */
+    /** The process was stopped forcibly, or by SIGTERM before it could shut down gracefully (128 + SIGTERM). */
     TERMINATED(143);
 
     private final int value;

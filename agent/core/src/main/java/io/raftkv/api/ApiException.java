@@ -1,6 +1,8 @@
 package io.raftkv.api;
 
-/** A request failed for a reason that the client should know. Contains the error code of the answer. */
+/**
+ * Signals that a request failed for a reason that should be reported to the client. Carries the response's error code.
+ */
 public class ApiException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

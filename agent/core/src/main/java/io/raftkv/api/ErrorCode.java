@@ -1,6 +1,6 @@
 package io.raftkv.api;
 
-/** Every error of the agent, with its HTTP status and what it says about the effect of the request. */
+/** The agent's error codes. Each has an HTTP status and indicates whether the request may have taken effect. */
 public enum ErrorCode {
     BAD_REQUEST(400, RequestEffect.NONE),
     UNAUTHENTICATED(401, RequestEffect.NONE),
@@ -11,25 +11,29 @@ public enum ErrorCode {
     UNKNOWN_PATH(404, RequestEffect.NONE),
     METHOD_NOT_ALLOWED(405, RequestEffect.NONE),
     /**
-     * The request contradicts what the cluster knows: another address for a known id, a removed node, an emptied disk.
+     * The request conflicts with the cluster's state, such as a different address for a known ID, a removed node or a
+     * wiped disk.
      */
     CONFLICT(409, RequestEffect.NONE),
-    /** The request would cost the cluster its quorum. */
+    /** The request would cause a loss of quorum. */
     QUORUM_AT_RISK(409, RequestEffect.NONE),
-    /** Another operation holds the lease on changes to the cluster. */
+    /** Another operation holds the operation lease. */
     LEASE_HELD(409, RequestEffect.NONE),
-    /** The named lease is no longer valid: it expired, was released, or somebody took it over. */
+    /** The specified lease has expired, been released or been taken over. */
     LEASE_LOST(409, RequestEffect.NONE),
-    /** The session has ended, never existed, or belongs to somebody else. */
+    /** The session has ended, never existed, or belongs to another client. */
     SESSION_LOST(409, RequestEffect.NONE),
-    /** The log of this node does not continue the named backup. Make a full backup instead. */
+    /** This node's log does not continue from the specified backup. Take a full backup instead. */
     NO_CONTINUATION(409, RequestEffect.NONE),
-    /** The changes after the revision that a watch names are not known here. Read the keys again. */
+    /** This node does not have the changes after the watch's start revision. Read the keys again. */
     COMPACTED(410, RequestEffect.NONE),
     /** A condition (If-Match, If-None-Match, a batch condition) was not met. */
     CONDITION_FAILED(412, RequestEffect.NONE),
     TOO_LARGE(413, RequestEffect.NONE),
-    /** The body is a form with files, or compressed: the value would be another one than the client means. */
+    /**
+     * The body is compressed or is a form with files, so the stored value would not be the one that the client
+     * intended.
+     */
     UNSUPPORTED_BODY(415, RequestEffect.NONE),
     RATE_LIMITED(429, RequestEffect.NONE),
     INTERNAL(500, RequestEffect.UNKNOWN),
@@ -46,7 +50,7 @@ public enum ErrorCode {
     NO_LEADER(503, RequestEffect.NONE),
     /** The request was proposed, but its outcome is unknown. */
     OUTCOME_UNKNOWN(504, RequestEffect.UNKNOWN),
-    /** No result in time, for a read or for a change that was not proposed yet: nothing happened. */
+    /** A read, or a write that was not yet proposed, timed out without effect. */
     TIMEOUT(504, RequestEffect.NONE),
     /** The data disk has less free space than the reserve, so writes that need space are refused. */
     NO_SPACE(507, RequestEffect.NONE);

@@ -1,9 +1,6 @@
 package io.raftkv.api;
 
-/**
- * The outcomes of {@code raftkvctl} that a script can tell apart. The numbers are a stable interface: new ones are added,
- * none is changed.
- */
+/** The exit codes of {@code raftkvctl}. The values are a stable interface: codes may be added but never changed. */
 public enum ExitCode {
     OK(0, "done"),
     FAILURE(1, "general failure with no more specific exit code"),
@@ -45,7 +42,8 @@ public enum ExitCode {
     }
 
     /**
-     * The exit code of an error that an agent answered; exhaustive, so that a new code does not compile without one.
+     * Returns the exit code for an agent error. The switch is exhaustive so that an unmapped error code fails to
+     * compile.
      */
     public static ExitCode of(ErrorCode code) {
         return switch (code) {

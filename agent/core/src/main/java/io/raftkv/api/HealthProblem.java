@@ -6,60 +6,60 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Something that is wrong with a node, for programs and for people.
+ * A health problem that a node reports, in both machine-readable and human-readable form.
  *
- * @param code stable name; an agent of a later version may send others
- * @param message what is wrong, in words that may change
- * @param remedy what helps; {@code null} where nothing has to be done
- * @param details what a program may need of the message, by name
+ * @param code a stable identifier; later versions may add codes
+ * @param message a description, whose wording may change
+ * @param remedy the suggested fix; {@code null} if no action is needed
+ * @param details machine-readable values from the message, by name
  */
 public record HealthProblem(
         String code,
         String message,
         String remedy,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> details) {
-    /** The cluster went on under a higher epoch, without this node. */
+    /** The cluster has moved to a higher epoch without this node. */
     public static final String SUPERSEDED = "SUPERSEDED";
-    /** A member is in a higher epoch that nobody leads. */
+    /** A member is in a higher epoch that has no leader. */
     public static final String SUSPENDED = "SUSPENDED";
-    /** The node has lost something that it confirmed, because its data directory is an old copy. */
+    /** The node has lost data that it acknowledged, because its data directory is stale. */
     public static final String OLD_COPY = "OLD_COPY";
-    /** The member has another data directory now. */
+    /** The member was replaced and uses a different data directory. */
     public static final String REPLACED = "REPLACED";
     /** The cluster removed this node. */
     public static final String REMOVED = "REMOVED";
-    /** A majority has other data than this node. */
+    /** This node's data differs from the majority's. */
     public static final String DIVERGED = "DIVERGED";
-    /** Some replicas have other data than others: {@code index}, and {@code hash.ID} of each. */
+    /** The replicas' data differs. Details: {@code index}, and {@code hash.ID} for each replica. */
     public static final String REPLICAS_DIFFER = "REPLICAS_DIFFER";
 
     /** The node's files were deleted while it ran, so it has left the cluster. */
     public static final String FILES_DELETED = "FILES_DELETED";
-    /** The same, but the others are not safe without what its process still has open. */
+    /** The node's files were deleted, but the other members still depend on the data that its process holds open. */
     public static final String FILES_MISSING = "FILES_MISSING";
 
     public static final String STARTING = "STARTING";
     public static final String DRAINING = "DRAINING";
     public static final String NO_LEADER = "NO_LEADER";
     public static final String CATCHING_UP = "CATCHING_UP";
-    /** The node has just joined. */
+    /** The node has just joined and is not yet a voter. */
     public static final String AWAITING_VOTE = "AWAITING_VOTE";
 
     public static final String NO_SPACE = "NO_SPACE";
 
-    /** A write to the node's data directory does not return. */
+    /** A write to the node's data directory is hung. */
     public static final String DISK_STALLED = "DISK_STALLED";
 
-    /** The node leads, but commits nothing although writes are waiting. */
+    /** The node is the leader but is not committing its pending writes. */
     public static final String NO_PROGRESS = "NO_PROGRESS";
 
     /** All recent writes that clients sent to this node have failed. */
     public static final String WRITES_FAILING = "WRITES_FAILING";
-    /** The audit trail cannot be written. */
+    /** The audit log cannot be written. */
     public static final String AUDIT = "AUDIT";
-    /** A certificate, key or CA file has changed and cannot be used; the old ones are. */
+    /** A changed certificate, key or CA file is unusable, so the previous one remains in use. */
     public static final String CERTIFICATE = "CERTIFICATE";
-    /** The node's own check hangs or fails. */
+    /** The health check itself hung or failed. */
     public static final String NO_CHECK = "NO_CHECK";
 
     public HealthProblem {
@@ -74,7 +74,7 @@ public record HealthProblem(
         this(code, message, null);
     }
 
-    /** For people. */
+    /** Returns the message and remedy as human-readable text. */
     public String text() {
         return remedy == null ? message : message + ". Remedy: " + remedy;
     }

@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.raftkv.util.InvariantViolation;
 import java.nio.charset.StandardCharsets;
 
-/** The one JSON mapping of the product: snake case, unknown fields ignored, absent optional fields left out. */
+/** Holds the shared JSON mapper, which uses snake case, ignores unknown fields and omits null fields. */
 public final class Json {
     private static final ObjectMapper MAPPER = JsonMapper.builder()
             .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
@@ -20,12 +20,12 @@ public final class Json {
 
     private Json() {}
 
-    /** Shared and safe for any thread; never reconfigure it. */
+    /** Returns the shared, thread-safe mapper. Callers must not reconfigure it. */
     public static ObjectMapper mapper() {
         return MAPPER;
     }
 
-    /** Of plain data, which always has a JSON. */
+    /** Serializes a value as UTF-8 JSON. The value must be plain data, which is always serializable. */
     public static byte[] bytes(Object value) {
         return text(value).getBytes(StandardCharsets.UTF_8);
     }

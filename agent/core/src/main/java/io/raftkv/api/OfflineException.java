@@ -3,7 +3,7 @@ package io.raftkv.api;
 import java.io.IOException;
 import java.util.Optional;
 
-/** An offline command cannot do what it was asked for. Says why, what became of the data, and the way out. */
+/** Signals that an offline command failed. Reports the cause, the state of the data and a remedy. */
 public final class OfflineException extends IOException {
     private static final long serialVersionUID = 1L;
 

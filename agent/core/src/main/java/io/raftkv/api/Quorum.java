@@ -3,36 +3,36 @@ package io.raftkv.api;
 import java.util.Optional;
 
 /**
- * The arithmetic of votes, the same for agents and for raftkvctl. Who of the voters counts is another question, and
- * depends on what is about to happen.
+ * Quorum arithmetic, shared by the agent and raftkvctl. The caller decides which voters count as available, because
+ * that depends on the operation.
  *
- * @param voters in the configuration, whatever state they are in
+ * @param voters the number of configured voters, regardless of their state
  */
 public record Quorum(int voters) {
-    /** Entries that a voter may be behind the leader and still take the place of one that goes. */
+    /** The maximum number of entries that a voter may lag behind the leader and still cover for a voter that leaves. */
     public static final long LAG_MAX = 100;
 
-    /** Votes that it takes to elect a leader and to commit: more than half. */
+    /** Returns the number of votes needed to elect a leader or commit an entry. */
     public int majority() {
         return voters / 2 + 1;
     }
 
-    /** How many may fail when all of them count. */
+    /** Returns the number of voters that may fail when all are available. */
     public int faultTolerance() {
         return Math.max(0, spare(voters));
     }
 
-    /** How many of those who count may fail; negative when as many are missing already. */
+    /** Returns how many of the available voters may fail. A negative result is the shortfall from quorum. */
     public int spare(long available) {
         return (int) available - majority();
     }
 
-    /** Whether those who count can decide without anybody else. */
+    /** Returns whether the available voters form a quorum. */
     public boolean isReachedBy(long available) {
         return spare(available) >= 0;
     }
 
-    /** What is wrong with an even number of voters, and what to do; empty for an odd one. */
+    /** Returns a warning with a remedy if the number of voters is even, and empty otherwise. */
     public Optional<String> evenCountWarning() {
         if (voters == 0 || voters % 2 == 1) {
             return Optional.empty();

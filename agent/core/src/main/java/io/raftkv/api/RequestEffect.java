@@ -1,9 +1,9 @@
 package io.raftkv.api;
 
-/** What an error tells a client about the effect of its request. */
+/** Indicates whether a failed request may have taken effect. */
 public enum RequestEffect {
-    /** The request changed nothing. It can be repeated. */
+    /** The request changed nothing and is safe to retry. */
     NONE,
-    /** The request may have taken effect, or may still do so. If it is repeated, it may happen twice. */
+    /** The request may have taken effect, or may still do so. A retry may apply it twice. */
     UNKNOWN
 }

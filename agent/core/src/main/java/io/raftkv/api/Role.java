@@ -5,32 +5,38 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What a caller may do. Each role includes those before it, except that {@link #WRITE} does not make backups. */
+/**
+ * A caller's level of access. Each role includes the preceding roles, except that {@link #WRITE} does not include
+ * {@link #BACKUP}.
+ */
 public enum Role {
-    /** Anybody, also without credentials. */
+    /** Any caller, with or without credentials. */
     PUBLIC,
-    /** Figures, and no keys. */
+    /** Access to metrics and statistics, but not to keys. */
     MONITOR,
     READ,
-    /** All keys, and all that a backup needs. */
+    /** Read access to all keys and to everything else that a backup needs. */
     BACKUP,
     WRITE,
     ADMIN;
 
-    /** As it stands in tokens and documents. */
+    /** Returns the name used in tokens and documents. */
     @JsonValue
     public String label() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** Those that a JWT can have, as all versions read it; empty for any other text, and for {@code null}. */
+    /**
+     * Parses one of the roles that every version accepts in a JWT. Returns empty for any other label, including
+     * {@code null}.
+     */
     public static Optional<Role> ofJwt(String label) {
         return Stream.of(READ, WRITE, ADMIN)
                 .filter(role -> role.label().equals(label))
                 .findFirst();
     }
 
-    /** Whether a caller with this role may use what needs {@code required}. */
+    /** Returns whether this role grants the {@code required} role's access. */
     public boolean includes(Role required) {
         return compareTo(required) >= 0 && !(this == WRITE && required == BACKUP);
     }

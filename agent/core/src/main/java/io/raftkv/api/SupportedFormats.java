@@ -3,13 +3,13 @@ package io.raftkv.api;
 import java.util.Map;
 
 /**
- * What a program reads of what other members write: every version between the two.
+ * The range of format versions that a binary can read from other members.
  *
- * @param newest version of each format, by its name
- * @param oldest likewise
+ * @param newest the newest readable version of each format, by format name
+ * @param oldest the oldest readable version of each format, by format name
  */
 public record SupportedFormats(Map<String, Integer> newest, Map<String, Integer> oldest) {
-    /** The versions of what version 1.0.0 reads, which announces nothing. */
+    /** The version of each format that release 1.0.0 reads. That release does not announce its formats. */
     public static final int INITIAL_VERSION = 1;
 
     public static final SupportedFormats NOT_ANNOUNCED = new SupportedFormats(Map.of(), Map.of());

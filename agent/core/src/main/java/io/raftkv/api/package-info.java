@@ -1,8 +1,9 @@
 /**
- * What agent and {@code raftkvctl} share: the records of the HTTP interface, described in {@code agent/docs/api.md}, and
- * the exit codes of both programs ({@code agent/docs/exit-codes.md}).
+ * Types shared by the agent and {@code raftkvctl}: the HTTP API's records ({@code agent/docs/api.md}) and both
+ * programs' exit codes ({@code agent/docs/exit-codes.md}).
  *
- * <p>JSON names are the record components in snake case ({@link io.raftkv.api.Json}). Fields are added, never renamed
- * or removed; readers ignore what they do not know. A leaf: depends on Jackson only.
+ * <p>JSON names are the record components in snake case ({@link io.raftkv.api.Json}). Fields may be added but are never
+ * renamed or removed, and readers ignore unknown fields. This is a leaf package whose only library dependency is
+ * Jackson.
  */
 package io.raftkv.api;

@@ -21,8 +21,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The files of one trail: {@code audit.log}, and older ones as {@code audit.log.1} and so on. Safe for threads and for
- * processes: a line is one {@code O_APPEND} write, and only one of them rotates.
+ * Appends to and rotates the files of one audit log: {@code audit.log}, {@code audit.log.1} and so on. Safe for
+ * concurrent threads and processes, because each line is a single {@code O_APPEND} write and only one writer rotates at
+ * a time.
  */
 public final class AuditFiles {
     public static final String NAME = "audit.log";
@@ -37,8 +38,10 @@ public final class AuditFiles {
     private final int maxFiles;
 
     /**
-     * @param sizeBytesMax if a line would make the file larger than this, the file is rotated first
-     * @param maxFiles how many files there are at most, the current one included
+     * Creates a handle to the audit log in a directory.
+     *
+     * @param sizeBytesMax the file is rotated before a line would make it exceed this size
+     * @param maxFiles the maximum number of files, including the current file
      */
     public AuditFiles(Path directory, long sizeBytesMax, int maxFiles) {
         Check.argument(
@@ -56,11 +59,11 @@ public final class AuditFiles {
     }
 
     /**
-     * Appends one line. When this returns, the line survives the end of the process; after {@link #sync} also a power
-     * cut.
+     * Appends one line. On return, the line survives a process crash; after {@link #sync}, it also survives a power
+     * failure.
      *
-     * @param line without its end
-     * @throws IOException if the line was not written, or only partly; a partial line does not count
+     * @param line the line, without a terminator
+     * @throws IOException if the line was not written completely; a partial line is not a valid entry
      */
     public void append(String line) throws IOException {
         Check.argument(line.indexOf('\n') < 0, "an audit record must be a single line");
@@ -69,7 +72,7 @@ public final class AuditFiles {
         if (sizeOf(current()) + bytes.length > sizeBytesMax) {
             rotate(bytes.length);
         }
-        // Another writer may have died in the middle of its line. This line must not be appended to that one.
+        // Another writer may have crashed mid-line. Do not append to its partial line.
         boolean torn = endsWithPartialLine(current());
         ByteBuffer buffer = ByteBuffer.wrap(torn ? ("\n" + line + "\n").getBytes(StandardCharsets.UTF_8) : bytes);
         int length = buffer.remaining();
@@ -84,7 +87,11 @@ public final class AuditFiles {
         }
     }
 
-    /** Forces what was appended to the current file. @throws IOException if that failed; it is not tried again */
+    /**
+     * Syncs the current file to disk.
+     *
+     * @throws IOException if the fsync fails; it is not retried
+     */
     public void sync() throws IOException {
         try (FileChannel file = FileChannel.open(current(), StandardOpenOption.WRITE)) {
             file.force(true);
@@ -118,7 +125,10 @@ public final class AuditFiles {
         }
     }
 
-    /** Does nothing if another process is already rotating: then the current file gets one line more. */
+    /**
+     * Rotates the files. If another process is already rotating, does nothing, and the current file receives one extra
+     * line.
+     */
     private void rotate(int neededBytes) throws IOException {
         try (FileChannel channel = FileChannel.open(
                         directory.resolve(LOCK),
@@ -180,7 +190,7 @@ public final class AuditFiles {
         return numbers;
     }
 
-    /** The existing files, newest first; some may have been deleted before they are opened. */
+    /** Returns the existing files, newest first. A file may be deleted before the caller opens it. */
     List<Path> newestFirst() throws IOException {
         List<Path> files = new ArrayList<>();
         if (Files.isDirectory(directory)) {

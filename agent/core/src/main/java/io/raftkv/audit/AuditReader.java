@@ -11,25 +11,33 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads a trail backwards from its newest line, while others append to it. Needs memory for one block and one line. */
+/**
+ * Reads an audit log backward from its newest line, tolerating concurrent appends. Buffers only one block and one line.
+ */
 public final class AuditReader {
     private static final int BLOCK_BYTES = 64 << 10;
-    /** We never write longer lines. */
+    /** An upper bound on the lines that RaftKV writes. */
     private static final int LINE_BYTES_MAX = 1 << 20;
 
     private AuditReader() {}
 
-    /** Takes the lines one by one. */
+    /** Receives lines one at a time. */
     @FunctionalInterface
     public interface LineConsumer {
         /**
-         * @param line may be incomplete, and then it is not JSON
-         * @return whether the sink also wants the line before it
+         * Processes one line.
+         *
+         * @param line the line, which may be incomplete and therefore invalid JSON
+         * @return whether to continue with the preceding line
          */
         boolean accept(String line);
     }
 
-    /** @throws IOException when a file cannot be read */
+    /**
+     * Passes the lines to the consumer, newest first.
+     *
+     * @throws IOException if a file cannot be read
+     */
     public static void newestFirst(AuditFiles files, LineConsumer lineConsumer) throws IOException {
         // All files are opened first, so that one that is renamed in the meantime can still be read.
         List<FileChannel> opened = new ArrayList<>();
@@ -53,7 +61,7 @@ public final class AuditReader {
         }
     }
 
-    /** @return false when the sink has enough */
+    /** Reads one file backward, and returns false if the consumer asked to stop. */
     private static boolean read(FileChannel file, LineConsumer lineConsumer) throws IOException {
         ReverseLineBuffer line = new ReverseLineBuffer();
         for (long end = file.size(); end > 0; ) {
@@ -78,7 +86,7 @@ public final class AuditReader {
         return line.flushTo(lineConsumer);
     }
 
-    /** The bytes of one line, the last first. */
+    /** Accumulates a line's bytes in reverse order. */
     private static final class ReverseLineBuffer {
         private final ByteArrayOutputStream reversed = new ByteArrayOutputStream();
 

@@ -2,7 +2,7 @@ package io.raftkv.backup;
 
 import io.raftkv.command.LogPosition;
 
-/** Compares verified archives: each one must continue exactly where the previous one ended. */
+/** Checks that each verified archive starts exactly where the previous archive ended. */
 final class ArchiveChainValidator {
     private VerifiedBackup end;
     private long stampMillis;
@@ -12,7 +12,11 @@ final class ArchiveChainValidator {
         this.stampMillis = first.lastStampMillis();
     }
 
-    /** @throws BackupInvalidException if the archive has no snapshot */
+    /**
+     * Starts a chain.
+     *
+     * @throws BackupInvalidException if the archive has no snapshot
+     */
     static ArchiveChainValidator begin(VerifiedBackup first) throws BackupInvalidException {
         if (!first.hasSnapshot()) {
             throw new BackupInvalidException(
@@ -23,7 +27,11 @@ final class ArchiveChainValidator {
         return new ArchiveChainValidator(first);
     }
 
-    /** @throws BackupInvalidException if the archive does not follow the last one */
+    /**
+     * Appends an archive.
+     *
+     * @throws BackupInvalidException if it does not continue the previous archive
+     */
     void add(VerifiedBackup next) throws BackupInvalidException {
         if (next.hasSnapshot()) {
             throw invalid(next, "it is a full backup and does not continue another one");
@@ -44,7 +52,7 @@ final class ArchiveChainValidator {
         stampMillis = Math.max(stampMillis, next.lastStampMillis());
     }
 
-    /** Leader's time at the end. */
+    /** Returns the leader's timestamp at the end of the chain. */
     long stampMillis() {
         return stampMillis;
     }

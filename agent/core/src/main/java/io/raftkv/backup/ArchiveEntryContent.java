@@ -4,12 +4,20 @@ import io.raftkv.util.Sha256;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** The content of one file, in pieces. */
+/** The content of one file in an archive, read in chunks. */
 interface ArchiveEntryContent {
-    /** @return the bytes read, -1 at the end */
+    /**
+     * Reads the next chunk.
+     *
+     * @return the number of bytes read, or -1 at the end of the file
+     */
     int read(byte[] target) throws IOException;
 
-    /** @return the SHA-256 of what was copied, 64 hexadecimal digits */
+    /**
+     * Copies the remaining content.
+     *
+     * @return the SHA-256 of the copied bytes, as 64 hexadecimal digits
+     */
     default String copyTo(OutputStream target) throws IOException {
         Sha256 digest = new Sha256();
         byte[] buffer = new byte[ArchiveReader.BUFFER_BYTES];

@@ -8,7 +8,7 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The bytes of an archive, counted. */
+/** An input stream over an archive file that counts the bytes read. */
 public final class ArchiveInputStream extends FilterInputStream {
     private final Path archive;
     private long count;
@@ -18,7 +18,11 @@ public final class ArchiveInputStream extends FilterInputStream {
         this.archive = archive;
     }
 
-    /** @throws java.nio.file.NoSuchFileException if there is none */
+    /**
+     * Opens an archive.
+     *
+     * @throws java.nio.file.NoSuchFileException if it does not exist
+     */
     public static ArchiveInputStream open(Path archive) throws IOException {
         return new ArchiveInputStream(archive, Files.newInputStream(archive));
     }
@@ -27,14 +31,14 @@ public final class ArchiveInputStream extends FilterInputStream {
         return count;
     }
 
-    /** @throws BackupUnreadableException if the disk does not give it */
+    /** @throws BackupUnreadableException if the disk read fails */
     @Override
     public int read() throws IOException {
         byte[] one = new byte[1];
         return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
-    /** @throws BackupUnreadableException if the disk does not give it */
+    /** @throws BackupUnreadableException if the disk read fails */
     @Override
     public int read(byte[] target, int offset, int length) throws IOException {
         try {

@@ -16,12 +16,15 @@ import java.util.concurrent.BlockingQueue;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 
-/** Reads a {@code tar.gz} or a {@code tar} from front to back, whoever made it. Every entry is checked before its content is read. */
+/**
+ * Reads a {@code tar.gz} or {@code tar} archive sequentially, regardless of which tool created it. Each entry is
+ * validated before its content is read.
+ */
 public final class ArchiveReader {
     static final int BUFFER_BYTES = 256 << 10;
     private static final int TAR_MAGIC_OFFSET = 257;
 
-    /** A data directory has thousands of files; the names are kept in memory. */
+    /** Bounds the names that are kept in memory. A data directory has thousands of files. */
     private static final int ENTRIES_MAX = 200_000;
 
     private final Path archive;
@@ -30,7 +33,11 @@ public final class ArchiveReader {
     private final Set<String> files = new HashSet<>();
     private final Set<String> directories = new HashSet<>();
 
-    /** @param key for an encrypted archive; not needed for others */
+    /**
+     * Creates a reader.
+     *
+     * @param key required only for an encrypted archive
+     */
     ArchiveReader(Path archive, Optional<BackupKey> key, BackupProgress progress) {
         this.archive = archive;
         this.key = key;
@@ -38,8 +45,10 @@ public final class ArchiveReader {
     }
 
     /**
-     * @throws BackupInvalidException if the archive is incomplete, damaged, or contains something that no backup
-     * contains
+     * Reads the entire archive.
+     *
+     * @throws BackupInvalidException if the archive is incomplete or corrupt, or contains an entry that is not allowed
+     *     in a backup
      */
     void read(ArchiveVisitor visitor) throws IOException {
         read(visitor, Long.MAX_VALUE);
@@ -89,7 +98,7 @@ public final class ArchiveReader {
         }
     }
 
-    /** The names of files that were read are harmless, so a target that leads elsewhere is none of them. */
+    /** Accepts only links to earlier files. Their names were validated, so such a link cannot escape the archive. */
     private void link(ArchiveVisitor visitor, String path, String target) throws IOException {
         if (!files.contains(target) || !visitor.link(path, target)) {
             throw new BackupInvalidException(
@@ -100,7 +109,7 @@ public final class ArchiveReader {
         }
     }
 
-    /** Some browsers unpack what they download. */
+    /** Detects an uncompressed tar, because some browsers decompress downloads. */
     private static boolean isUncompressedTar(InputStream buffered) throws IOException {
         buffered.mark(TarHeader.BLOCK_BYTES);
         String start = new String(buffered.readNBytes(TarHeader.BLOCK_BYTES), StandardCharsets.ISO_8859_1);
@@ -112,7 +121,10 @@ public final class ArchiveReader {
         return header.isPresent() ? DecryptingInputStream.open(archive, bytes, header.get(), key) : bytes;
     }
 
-    /** The same name twice, or a file where another entry needs a directory: nobody can say which of them is right. */
+    /**
+     * Records an entry's name. Rejects duplicates and names used for both a file and a directory, because they are
+     * ambiguous.
+     */
     private void register(TarEntry entry) throws BackupInvalidException {
         String path = entry.path();
         boolean unique = entry.directory() ? !files.contains(path) : files.add(path) && !directories.contains(path);
@@ -136,7 +148,7 @@ public final class ArchiveReader {
         }
     }
 
-    /** Java's own reader passes over whatever follows the compressed data. */
+    /** A gzip stream that detects trailing data, which the JDK's implementation ignores. */
     private static final class StrictGzipInputStream extends GZIPInputStream {
         private static final int TRAILER_BYTES = 8;
 
@@ -144,7 +156,10 @@ public final class ArchiveReader {
             super(input, BUFFER_BYTES);
         }
 
-        /** After the end: whether anything but zeros comes then, with which some media fill up a file. */
+        /**
+         * Returns whether nonzero bytes follow the compressed data; some media pad files with zeros. Call only at the
+         * end of the stream.
+         */
         boolean hasTrailingData() throws IOException {
             for (int at = len - inf.getRemaining() + TRAILER_BYTES; at < len; at++) {
                 if (buf[at] != 0) {
@@ -160,8 +175,8 @@ public final class ArchiveReader {
     }
 
     /**
-     * Reads a source on its own thread, a little ahead of its user. So decompression and further processing use two
-     * processors. An error of the source is thrown at the same place as without this class.
+     * Reads ahead on a separate thread, so that decompression and processing can use two CPUs. A source error is thrown
+     * at the same stream position as it would be without read-ahead.
      */
     static final class ReadAheadInputStream extends InputStream {
         private static final int CHUNKS = 4;
@@ -173,7 +188,7 @@ public final class ArchiveReader {
         private final Thread reader = new Thread(this::readAll, "raftkv-read-ahead");
         private Chunk current = new Chunk(0);
 
-        /** @param length -1 behind the last piece */
+        /** A buffer passed between the two threads. A length of -1 marks the end of the stream. */
         private static final class Chunk {
             private final byte[] bytes;
             private int length;
@@ -185,7 +200,11 @@ public final class ArchiveReader {
             }
         }
 
-        /** @param source belongs to this object from now on, and is closed with it */
+        /**
+         * Starts reading ahead.
+         *
+         * @param source the stream to read, which this stream owns and closes
+         */
         ReadAheadInputStream(InputStream source) {
             this.source = source;
             for (int i = 0; i < CHUNKS; i++) {
@@ -204,7 +223,7 @@ public final class ArchiveReader {
                     full.put(chunk);
                 }
             } catch (InterruptedException closed) {
-                // nobody wants the rest
+                // The stream was closed, so the remaining data is not needed.
             }
         }
 

@@ -13,13 +13,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What one pass over an archive saw: size and digest of every file, the manifests of snapshots, and the segments of the
- * log. The segments are stored in a temporary directory, because they are checked together.
+ * Collects the results of one pass over an archive: every file's size and digest, the snapshot manifests and the WAL
+ * segments. Segments are spooled to a temporary directory because they must be verified together.
  */
 final class ArchiveScan implements Closeable {
 
     private static final long MANIFESTS_BYTES_MAX = 64L << 20;
-    /** Space that stays free on the file system of the temporary directory, whatever an archive claims. */
+    /**
+     * The space kept free on the temporary directory's file system, regardless of the sizes that an archive declares.
+     */
     private static final long RESERVE_BYTES = 256L << 20;
 
     private final Disk disk;
@@ -41,12 +43,12 @@ final class ArchiveScan implements Closeable {
         return files;
     }
 
-    /** The content of every {@code MANIFEST.json}, by path. */
+    /** Returns the content of every {@code MANIFEST.json}, by path. */
     Map<String, byte[]> manifests() {
         return manifests;
     }
 
-    /** @return the spooled segments of one directory of the archive; an empty directory when it has none */
+    /** Returns the spool directory for one archive directory's segments. It is empty if there are none. */
     Path segmentsOf(String directory) throws IOException {
         Path spooled = spools.get(directory);
         if (spooled == null) {
@@ -79,9 +81,9 @@ final class ArchiveScan implements Closeable {
     }
 
     /**
-     * Another name of a file that was seen. A node links files of its state and of snapshots, but never its log.
+     * Records a hard link to a scanned file. A node hard-links state and snapshot files, but never its log.
      *
-     * @throws BackupInvalidException if the name is one that is read in a way of its own, and that of the file is not
+     * @throws BackupInvalidException if the link is a WAL segment, or is a manifest whose target is not
      */
     void link(String path, String target) throws BackupInvalidException {
         String name = path.substring(parent(path).length());
@@ -96,7 +98,7 @@ final class ArchiveScan implements Closeable {
         links.put(path, content(target));
     }
 
-    /** The name under which the archive has the content of a file. */
+    /** Returns the path under which the archive stores a file's content. */
     String content(String path) {
         return links.getOrDefault(path, path);
     }

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Writes files of one verified archive, forced with their directories, and computes every digest again. */
+/** Extracts files from one verified archive, rechecks their digests, and fsyncs the files and their directories. */
 final class ArchiveUnpacker implements ArchiveVisitor {
     private final Optional<BackupKey> key;
     private final VerifiedBackup backup;
@@ -17,7 +17,11 @@ final class ArchiveUnpacker implements ArchiveVisitor {
     private final Map<String, BackupFileEntry> pending = new HashMap<>();
     private final FileTreeWriter files;
 
-    /** @param destinations where a file goes; empty for one that is not wanted */
+    /**
+     * Creates an unpacker.
+     *
+     * @param destinations maps each file to its destination, or to empty to skip the file
+     */
     ArchiveUnpacker(
             Disk disk,
             Optional<BackupKey> key,
@@ -34,7 +38,11 @@ final class ArchiveUnpacker implements ArchiveVisitor {
         }
     }
 
-    /** @throws BackupInvalidException if the archive is no longer what was verified */
+    /**
+     * Extracts the selected files.
+     *
+     * @throws BackupInvalidException if the archive has changed since verification
+     */
     void run(BackupProgress progress) throws IOException {
         try {
             new ArchiveReader(backup.archive(), key, progress).read(this);
@@ -47,7 +55,7 @@ final class ArchiveUnpacker implements ArchiveVisitor {
         files.finish();
     }
 
-    /** What a link leads to is wanted under the name of its content. */
+    /** Skips a link in a plain tar archive. The file is selected by the name under which its content is stored. */
     @Override
     public boolean link(String path, String target) {
         return backup.manifest().isEmpty();

@@ -2,16 +2,21 @@ package io.raftkv.backup;
 
 import java.io.IOException;
 
-/** Hears every regular file. */
+/** Visits each regular file in an archive. */
 interface ArchiveVisitor {
-    /** @param content the visitor may read as much of it as it wants */
+    /**
+     * Visits a file.
+     *
+     * @param content the file's content, which the visitor need not read completely
+     */
     void file(TarEntry entry, ArchiveEntryContent content) throws IOException;
 
     /**
-     * Plain {@code tar} writes a file with several names once, and then a link for each other name.
+     * Visits a hard link. Plain {@code tar} stores a hard-linked file once, followed by a link for each additional
+     * name.
      *
-     * @param target a file that came before
-     * @return whether such an archive may have links
+     * @param target an earlier file in the archive
+     * @return whether links are allowed in this archive
      */
     default boolean link(String path, String target) throws IOException {
         return false;

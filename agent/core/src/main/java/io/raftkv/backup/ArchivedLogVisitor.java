@@ -3,8 +3,12 @@ package io.raftkv.backup;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Receives the log of an intact archive, if it has one, while that is still on disk. */
+/** Receives a verified archive's log, if it has one, before the temporary segment files are deleted. */
 interface ArchivedLogVisitor {
-    /** @param log directory of the segments */
+    /**
+     * Visits the log.
+     *
+     * @param log the directory that contains the segments
+     */
     void log(VerifiedBackup backup, Path log) throws IOException;
 }

@@ -4,11 +4,11 @@ import io.raftkv.snapshot.SnapshotManifest;
 import io.raftkv.util.Check;
 
 /**
- * What is known about the state after one entry: enough to check it after a restore.
+ * A summary of the state after one log entry, used to verify a restore.
  *
- * @param index of the entry
- * @param keyCount live keys of the data space
- * @param stateHash 32 hexadecimal digits, see {@code agent/docs/formats/state.md}
+ * @param index the entry's index
+ * @param keyCount the number of live keys in the data keyspace
+ * @param stateHash 32 hexadecimal digits; see {@code agent/docs/formats/state.md}
  */
 public record ArchivedState(long index, long keyCount, String stateHash) {
     public ArchivedState {

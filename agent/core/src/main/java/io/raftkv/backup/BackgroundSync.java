@@ -6,8 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * Forces written data to disk while more is being written: one force at a time, on another thread. If a force
- * fails, the next {@link #await} reports it; it is never repeated.
+ * Runs one fsync at a time on another thread while the caller continues writing. A failed fsync is reported by the next
+ * {@link #await} and is never retried.
  */
 final class BackgroundSync {
     private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
@@ -20,7 +20,7 @@ final class BackgroundSync {
         return !running.isDone();
     }
 
-    /** Waits for the one before. */
+    /** Starts an fsync after waiting for the previous one. */
     void start(SyncTask syncTask) throws IOException {
         await();
         running = CompletableFuture.runAsync(() -> {
@@ -32,7 +32,7 @@ final class BackgroundSync {
         });
     }
 
-    /** When this returns, everything that was started is on disk. */
+    /** Blocks until all started fsyncs have completed. */
     void await() throws IOException {
         try {
             running.join();

@@ -16,10 +16,10 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * What a {@link BackupStart} adds to the manifest.
+ * The manifest data that is derived from a {@link BackupStart}.
  *
- * @param state there, when it is known
- * @param files of the snapshot
+ * @param state the state at the starting point, if known
+ * @param files the snapshot's files
  */
 public record BackupBase(
         UUID clusterId,
@@ -61,7 +61,7 @@ public record BackupBase(
     }
 
     /**
-     * Small, informative files first. The digests of data files come from the snapshot and are checked while
+     * Lists the files, small metadata files first. Data file digests come from the snapshot and are verified while
      * copying.
      */
     private static List<BackupFileEntry> files(Disk disk, Path directory, SnapshotManifest snapshot)

@@ -3,19 +3,19 @@ package io.raftkv.backup;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** The bytes of one archive, wherever they come from. */
+/** A source of one archive's bytes. */
 public interface BackupContent {
-    /** Size of its files before compression. Apart from a few headers, an archive never needs more space. */
+    /** Returns the uncompressed size of the files. Apart from headers, the archive is never larger. */
     long sizeBytes();
 
-    /** Writes the archive. If this fails, no reader accepts what was written so far. {@code target} stays open. */
+    /** Writes the archive and leaves {@code target} open. On failure, the partial output is not a valid archive. */
     void writeTo(OutputStream target, BackupProgress progress) throws IOException;
 
     /**
-     * Called with the result before the archive gets its name.
+     * Checks the received content before the archive is published under its final name.
      *
-     * @param sha256 of what {@link #writeTo} has written, 64 hexadecimal digits
-     * @throws IOException if the sender sent something else
+     * @param sha256 the digest of the bytes that {@link #writeTo} wrote, as 64 hexadecimal digits
+     * @throws IOException if the content differs from what was sent
      */
     default void verifyReceived(String sha256) throws IOException {}
 }

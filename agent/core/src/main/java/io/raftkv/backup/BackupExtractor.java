@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** Creates a data directory from archives, and only from verified data. */
+/** Creates a data directory from backup archives, using only verified data. */
 public final class BackupExtractor {
     private final Disk disk;
     private final Optional<BackupKey> key;
@@ -21,7 +21,11 @@ public final class BackupExtractor {
         this(disk, Optional.empty());
     }
 
-    /** @param key for encrypted archives; others are read without it */
+    /**
+     * Creates an extractor.
+     *
+     * @param key required only for encrypted archives
+     */
     public BackupExtractor(Disk disk, Optional<BackupKey> key) {
         this(disk, key, false);
     }
@@ -33,21 +37,21 @@ public final class BackupExtractor {
     }
 
     /**
-     * The same for a directory that an agent will start on directly. The snapshot then counts as the node's own, so the
-     * start need not read every byte again; with large data, that takes longer than a service may. Do not copy these
-     * files over those of another node: that node's own snapshots would look like restored ones.
+     * Returns an extractor for a directory that an agent will start on directly. The snapshot is marked as the node's
+     * own, so startup skips rereading it, which could exceed the service's start timeout. Do not copy the result over
+     * another node's files: that node's own snapshots would then appear to be restored.
      */
     public BackupExtractor forDirectStart() {
         return new BackupExtractor(disk, key, true);
     }
 
     /**
-     * Verifies archives, finds the requested moment in them, and unpacks it. A single archive that is wanted completely
-     * is read only once, and verified while it is unpacked; others are verified first.
+     * Verifies the archives, locates the restore target in them and extracts it. A single archive that is restored in
+     * full is verified and extracted in one pass; otherwise verification comes first.
      *
-     * @return what was unpacked
-     * @throws PointOutOfReachException if the archives do not hold the target
-     * @throws BackupInvalidException if one must not be restored, or does not follow the one before
+     * @return the restore point that was extracted
+     * @throws TargetNotCoveredException if the archives do not cover the target
+     * @throws BackupInvalidException if an archive is invalid or does not continue the previous archive
      * @see RestorePointSearch#find
      * @see #extract(RestorePoint, Path, Optional, BackupProgress)
      */
@@ -73,10 +77,10 @@ public final class BackupExtractor {
     }
 
     /**
-     * Unpacks all of one archive, and verifies it on the way. Also one that continues another, for somebody who only
-     * wants to read its log: no agent can start on that.
+     * Verifies and extracts an entire archive. An incremental backup is accepted so that its log can be read, although
+     * no agent can start on the result.
      *
-     * @throws BackupInvalidException if it is damaged, or plain {@code tar} made it
+     * @throws BackupInvalidException if the archive is corrupt or was created with plain {@code tar}
      */
     public VerifiedBackup extractVerbatim(Path archive, Path target, BackupProgress progress) throws IOException {
         Path path = archive.toAbsolutePath().normalize();
@@ -93,14 +97,14 @@ public final class BackupExtractor {
     }
 
     /**
-     * Writes {@code snapshots/…} and {@code *.wal} below {@code target}, forced together with their directories. There
-     * is one log, and it ends with the requested entry. Every digest is computed again, because an archive may have
-     * changed since it was verified. If this fails, what it wrote is deleted.
+     * Writes {@code snapshots/…} and {@code *.wal} under {@code target}, and fsyncs the files and directories. The
+     * result has a single log that ends at the requested entry. Digests are recomputed, because an archive may have
+     * changed since verification. On failure, the written files are deleted.
      *
      * @param target a directory that is empty or does not exist
-     * @param newClusterId that the data gets, so that a cluster made of it can run next to the original one
-     * @throws InsufficientSpaceException before anything was written
-     * @throws BackupInvalidException if an archive is no longer what was verified
+     * @param newClusterId a cluster ID to assign, so that the restored cluster can run alongside the original
+     * @throws InsufficientSpaceException before anything is written
+     * @throws BackupInvalidException if an archive has changed since verification
      */
     public void extract(RestorePoint point, Path target, Optional<UUID> newClusterId, BackupProgress progress)
             throws IOException {
@@ -151,7 +155,7 @@ public final class BackupExtractor {
         }
     }
 
-    /** Verifies one of our own archives while unpacking it, so that its bytes are read only once. */
+    /** Verifies and extracts a native RaftKV archive in a single pass. */
     private final class VerifyingUnpacker {
         private final Path archive;
         private final Path target;
@@ -165,8 +169,11 @@ public final class BackupExtractor {
         }
 
         /**
-         * @return what is now in the target, forced to disk
-         * @throws BackupInvalidException if a restore must not use it; then the content of the target is worthless
+         * Extracts the archive and syncs the result to disk.
+         *
+         * @return the extracted backup
+         * @throws BackupInvalidException if the archive is invalid, in which case the target's contents must be
+         *     discarded
          */
         VerifiedBackup run(BackupProgress progress) throws IOException {
             try {

@@ -5,7 +5,9 @@ import io.raftkv.util.Check;
 import java.util.regex.Pattern;
 
 /**
- * @param path a segment, or a file of a snapshot; nothing else can be in an archive
+ * A file listed in a backup manifest.
+ *
+ * @param path a WAL segment or a snapshot file; no other files are allowed
  * @param sha256 64 hexadecimal digits
  */
 public record BackupFileEntry(String path, long sizeBytes, String sha256) {

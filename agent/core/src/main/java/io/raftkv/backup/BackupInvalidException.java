@@ -4,7 +4,7 @@ import io.raftkv.backup.BackupInvalidException.BackupUnreadableException;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** An archive that must not be restored, because something in it is missing, extra, damaged or hostile. */
+/** Signals that an archive must not be restored because it has missing, unexpected, corrupt or malicious content. */
 public sealed class BackupInvalidException extends IOException permits BackupUnreadableException {
     private static final long serialVersionUID = 1L;
 
@@ -17,17 +17,17 @@ public sealed class BackupInvalidException extends IOException permits BackupUnr
         this.reason = reason;
     }
 
-    /** The archive, under the name that was given to its reader. */
+    /** Returns the archive's path as it was passed to the reader. */
     public Path archive() {
         return archive;
     }
 
-    /** What is wrong, without the path. */
+    /** Returns the message without the path. */
     public String reason() {
         return reason;
     }
 
-    /** The disk, or the network in between, did not return an archive. It may work the next time. */
+    /** Signals that a disk or network error prevented an archive from being read. A retry may succeed. */
     public static final class BackupUnreadableException extends BackupInvalidException {
         private static final long serialVersionUID = 1L;
 

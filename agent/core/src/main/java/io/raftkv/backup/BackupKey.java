@@ -21,8 +21,8 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The secret that encrypts archives, as stored in a key file. Every archive gets its own key derived from it. So no
- * nonce is ever used twice, and no frame of one archive fits into another.
+ * The master key for backup encryption, as stored in a key file. A separate key is derived for each archive, so nonces
+ * are never reused and frames cannot be moved between archives.
  */
 public final class BackupKey {
     static final int ID_BYTES = 8;
@@ -30,7 +30,7 @@ public final class BackupKey {
     private static final String PREFIX = "raftkv-backup-key-1 ";
     private static final Pattern LINE = Pattern.compile(PREFIX + "([0-9a-f]{64})");
     private static final Pattern NAME = Pattern.compile("(?i)raftkv\\W*backup\\W*key\\W*1(?![0-9a-z])");
-    /** Whatever is no letter and no digit may stand between digits: copies on paper are typed back by hand. */
+    /** Allows any nonalphanumeric separators between digits, because paper copies are retyped by hand. */
     private static final Pattern RETYPED_KEY =
             Pattern.compile(NAME.pattern() + "[^0-9a-z]*+((?:[0-9a-f][^0-9a-z]*+){64}+)(?![0-9a-f])");
 
@@ -48,9 +48,9 @@ public final class BackupKey {
     }
 
     /**
-     * Makes a new key and the file for it, forced, readable by its owner only.
+     * Generates a key, writes it to a file that only the owner can read, and fsyncs the file.
      *
-     * @throws java.nio.file.FileAlreadyExistsException if the file exists, because archives may need that key
+     * @throws java.nio.file.FileAlreadyExistsException if the file exists, because archives may depend on that key
      */
     public static BackupKey create(Path file) throws IOException {
         byte[] secret = new byte[SECRET_BYTES];
@@ -72,7 +72,11 @@ public final class BackupKey {
         return new BackupKey(secret);
     }
 
-    /** @throws BackupKeyException if there is no such file, others may read it, or it holds no key */
+    /**
+     * Reads a key file.
+     *
+     * @throws BackupKeyException if the file is missing, is readable by other users, or contains no key
+     */
     public static BackupKey read(Path file) throws IOException {
         if (!Files.exists(file)) {
             throw new BackupKeyException("key file " + file + " does not exist");
@@ -86,7 +90,7 @@ public final class BackupKey {
         if (Files.size(file) > FILE_BYTES_MAX) {
             throw new BackupKeyException(file + " is not a key file: it has more than " + FILE_BYTES_MAX + " bytes");
         }
-        // A text in UTF-16 is the same one without its zeros.
+        // Removing NUL bytes makes a UTF-16 file readable too.
         String text = Files.readString(file, StandardCharsets.ISO_8859_1).replace("\0", "");
         for (String line : text.lines().toList()) {
             Matcher key = LINE.matcher(line.strip());
@@ -111,12 +115,14 @@ public final class BackupKey {
         return text.replaceAll("[^0-9A-Za-z]", "");
     }
 
-    /** Sixteen hexadecimal digits that identify the key and reveal nothing about it. */
+    /** Returns 16 hexadecimal digits that identify the key without revealing it. */
     public String id() {
         return HexFormat.of().formatHex(id);
     }
 
-    /** The secret itself, to be copied onto paper: {@link #read} takes it back, however it is typed. */
+    /**
+     * Formats the secret for a paper copy. {@link #read} accepts the retyped text regardless of case and separators.
+     */
     public String toPaperFormat() {
         String digits = HexFormat.of().formatHex(secret);
         StringBuilder text = new StringBuilder(PREFIX.strip());
@@ -131,7 +137,7 @@ public final class BackupKey {
         return id.clone();
     }
 
-    /** The key of one archive; every other header leads to another key. */
+    /** Derives an archive's key from its header. Different headers yield different keys. */
     SecretKeySpec deriveArchiveKey(byte[] header) {
         byte[] label = "raftkv backup archive".getBytes(StandardCharsets.US_ASCII);
         byte[] input = Arrays.copyOf(label, label.length + header.length);
@@ -149,7 +155,7 @@ public final class BackupKey {
         }
     }
 
-    /** Never the secret. */
+    /** Returns the key's ID, never the secret. */
     @Override
     public String toString() {
         return "key " + id();

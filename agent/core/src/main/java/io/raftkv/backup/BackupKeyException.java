@@ -2,7 +2,7 @@ package io.raftkv.backup;
 
 import java.io.IOException;
 
-/** The problem is the key, not the archive: it is missing, wrong, or its file cannot be trusted. */
+/** Signals a problem with the key rather than the archive: the key is missing or wrong, or its file is insecure. */
 public final class BackupKeyException extends IOException {
     private static final long serialVersionUID = 1L;
 

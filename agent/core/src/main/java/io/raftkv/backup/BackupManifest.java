@@ -13,19 +13,19 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * {@code MANIFEST.json} of an archive, its first file; see {@code agent/docs/formats/backup.md}.
+ * The contents of {@code MANIFEST.json}, the first file in an archive. See {@code agent/docs/formats/backup.md}.
  *
- * @param epoch of the last entry
- * @param group number of the Raft group, 0 today
- * @param follows position that the log in the archive follows: of its snapshot, or of the last entry of {@code parent}.
- *     Format 1 called it {@code snapshot}
- * @param last position of the last entry in the archive; {@code follows} when it carries no log
- * @param lastStampMillis leader's time at the last entry
- * @param members when the snapshot was made; none without a snapshot
- * @param keyCount of the state after {@code last}; in format 1 of the snapshot
- * @param stateHash of the same state, 32 hexadecimal digits
- * @param parent name of the backup that this one continues, absent for a full backup
- * @param files every other file, by its path below the top directory
+ * @param epoch the last entry's epoch
+ * @param group the Raft group number, currently always 0
+ * @param follows the position just before the archive's log: the snapshot's position, or the last entry of
+ *     {@code parent}. Named {@code snapshot} in format 1
+ * @param last the position of the archive's last entry; equal to {@code follows} if there is no log
+ * @param lastStampMillis the leader's timestamp at the last entry
+ * @param members the members at the time of the snapshot; empty if there is no snapshot
+ * @param keyCount the key count after {@code last}; in format 1, the snapshot's key count
+ * @param stateHash the hash of the same state, as 32 hexadecimal digits
+ * @param parent the parent backup's name; absent for a full backup
+ * @param files all other files, by path relative to the top-level directory
  */
 public record BackupManifest(
         int formatVersion,
@@ -46,7 +46,7 @@ public record BackupManifest(
     public static final String FILE_NAME = "MANIFEST.json";
 
     public static final int FORMAT_VERSION_FIRST = 1;
-    /** A limit, so that nobody who adds to it reaches the largest number. */
+    /** Bounds the total size so that adding to it cannot overflow. */
     private static final long CONTENT_BYTES_MAX = 1L << 60;
 
     public BackupManifest {
@@ -83,24 +83,24 @@ public record BackupManifest(
         }
     }
 
-    /** Whether the archive has a snapshot, so that a restore needs no other archive. */
+    /** Returns whether the archive contains a snapshot and can therefore be restored on its own. */
     public boolean hasSnapshot() {
         return parent == null;
     }
 
-    /** Whether key count and hash are those of the snapshot, which has them in a manifest of its own. */
+    /** Returns whether the key count and state hash describe the snapshot, whose own manifest also records them. */
     boolean describesSnapshot() {
         return formatVersion == FORMAT_VERSION_FIRST || last.equals(follows);
     }
 
-    /** The state after the last entry; empty where the manifest only knows that of the snapshot before. */
+    /** Returns the state after the last entry, or empty if the manifest describes only the earlier snapshot. */
     public Optional<ArchivedState> stateAtLast() {
         return formatVersion > FORMAT_VERSION_FIRST || last.equals(follows)
                 ? Optional.of(new ArchivedState(last.index(), keyCount, stateHash))
                 : Optional.empty();
     }
 
-    /** Whether a restore to this target needs all of this archive, and no other one. */
+    /** Returns whether restoring to the target requires all of this archive and no other archive. */
     public boolean coversExactly(RestoreTarget target) {
         boolean end = target instanceof RestoreTarget.AtIndex at
                 ? at.wanted() == last.index()
@@ -108,7 +108,7 @@ public record BackupManifest(
         return end && hasSnapshot();
     }
 
-    /** Bytes of all files but this manifest. */
+    /** Returns the total size of all files except this manifest. */
     @JsonIgnore
     public long sizeBytes() {
         return files.stream().mapToLong(BackupFileEntry::sizeBytes).sum();

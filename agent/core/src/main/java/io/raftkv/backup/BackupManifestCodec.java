@@ -13,7 +13,7 @@ import java.nio.file.Path;
 
 /** Reads and writes {@link BackupManifest}. The input is not trusted. */
 final class BackupManifestCodec {
-    /** Enough for 100,000 files, and far less than would cause problems. */
+    /** Large enough for 100,000 files, and small enough to load safely. */
     static final int SIZE_BYTES_MAX = 16 << 20;
 
     private static final ObjectWriter WRITER = Json.mapper().writerWithDefaultPrettyPrinter();

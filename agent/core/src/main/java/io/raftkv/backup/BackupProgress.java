@@ -1,13 +1,22 @@
 package io.raftkv.backup;
 
-/** Is told about the progress of a long operation; called often, on the thread that does the work. */
+/** Receives progress updates from a long-running operation. It is called frequently, on the worker thread. */
 public interface BackupProgress {
     BackupProgress NONE = (doneBytes, totalBytes) -> {};
 
-    /** @param totalBytes estimate for archives that say nothing about themselves */
+    /**
+     * Reports progress.
+     *
+     * @param totalBytes the total, which is an estimate for archives without a manifest
+     */
     void progress(long doneBytes, long totalBytes);
 
-    /** For one of several files. @param beforeBytes of those that are done; @param allBytes of all of them */
+    /**
+     * Returns a listener that maps one file's progress to the progress across several files.
+     *
+     * @param beforeBytes the size of the completed files
+     * @param allBytes the size of all files
+     */
     default BackupProgress part(long beforeBytes, long allBytes) {
         return (done, ignored) -> progress(Math.min(beforeBytes + done, allBytes), allBytes);
     }

@@ -3,12 +3,12 @@ package io.raftkv.backup;
 import java.nio.file.Path;
 
 /**
- * What goes into a backup. The source directories may belong to a running node, as long as nobody deletes the
- * snapshot in the meantime.
+ * Specifies the contents of a backup. The source directories may belong to a running node, provided that the snapshot
+ * is not deleted during the backup.
  *
- * @param walDirectory directory of the segments
- * @param end the last entry to include, and the state there: of a running node what it reports of its state. That
- *     of the snapshot for a backup of the snapshot alone
- * @param createdBy the node and program, for people
+ * @param walDirectory the directory that contains the segments
+ * @param end the last entry to include and the state after it: the state that a running node reports, or the snapshot's
+ *     state for a snapshot-only backup
+ * @param createdBy a human-readable description of the node and binary
  */
 public record BackupSource(BackupStart start, Path walDirectory, ArchivedState end, String createdBy) {}

@@ -7,20 +7,20 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.regex.Pattern;
 
-/** What a backup starts with; the log after it follows. */
+/** The starting point of a backup. The backup contains the log after this point. */
 public sealed interface BackupStart {
 
-    /** A snapshot with all its files: a full backup. */
+    /** Starts a full backup from a snapshot, including all its files. */
     record Snapshot(Path directory) implements BackupStart {}
 
     /**
-     * The end of another backup: an incremental backup, which contains only the log after that.
+     * Starts an incremental backup from the end of its parent, so that it contains only the subsequent log.
      *
-     * @param parent name of the backup that is continued
-     * @param clusterId of that backup, like the others
-     * @param epoch of its last entry, and so of every entry of this backup
-     * @param last its last entry
-     * @param stampMillis leader's time at the end of this backup, if nothing in its log says so
+     * @param parent the parent backup's name
+     * @param clusterId the parent's cluster ID
+     * @param epoch the epoch of the parent's last entry, and therefore of every entry in this backup
+     * @param last the parent's last entry
+     * @param stampMillis the leader's timestamp at the end of this backup, used if its log has none
      */
     record Continuation(String parent, UUID clusterId, long epoch, LogPosition last, long stampMillis)
             implements BackupStart {
@@ -32,12 +32,15 @@ public sealed interface BackupStart {
             Objects.requireNonNull(last, "last entry");
         }
 
-        /** What follows the beginning of all logs: it needs no other backup, only a log that still has its first entry. */
+        /**
+         * Returns a starting point at the beginning of the log. It needs no parent, but the log must still contain its
+         * first entry.
+         */
         public static Continuation fromLogStart(UUID clusterId, long stampMillis) {
             return new Continuation("nothing", clusterId, 0, LogPosition.START, stampMillis);
         }
 
-        /** Whether a backup can be called so: letters, digits, dots and dashes, at most a hundred. */
+        /** Returns whether the name is a valid backup name: up to 100 letters, digits, dots, underscores and dashes. */
         public static boolean isValidName(String name) {
             return name != null && NAME.matcher(name).matches();
         }

@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads every byte of an archive, and says what a restore would bring back. Accepts archives made by {@link
- * BackupWriter}, and archives that plain {@code tar} made of {@code snapshots/} (with or without {@code *.wal}) or of a
- * whole data directory, with any leading path. Needs temporary space only for the log.
+ * Verifies every byte of an archive and reports what it would restore. Accepts archives from {@link BackupWriter}, and
+ * plain {@code tar} archives of {@code snapshots/} (with or without {@code *.wal}) or of an entire data directory, with
+ * any leading path. Only the log needs temporary disk space.
  */
 public final class BackupVerifier {
-    /** An archive that does not state its size may unpack to this much, or to a multiple of its own size. */
+    /** An archive without a manifest may expand to this size or to a multiple of its own size, whichever is larger. */
     private static final long PLAIN_BYTES = 8L << 30;
 
     private static final long PLAIN_RATIO_MAX = 100;
@@ -26,18 +26,26 @@ public final class BackupVerifier {
         this(disk, Optional.empty());
     }
 
-    /** @param key for encrypted archives; others are read without it */
+    /**
+     * Creates a verifier.
+     *
+     * @param key required only for encrypted archives
+     */
     public BackupVerifier(Disk disk, Optional<BackupKey> key) {
         this.disk = disk;
         this.key = key;
     }
 
-    /** The id of the key that an archive is encrypted with; empty for one that is not encrypted. */
+    /** Returns the ID of an archive's encryption key, or empty if the archive is not encrypted. */
     public static Optional<String> keyIdOf(Path archive) throws IOException {
         return EncryptionHeader.of(archive).map(EncryptionHeader::keyIdText);
     }
 
-    /** @throws BackupInvalidException if an archive is not encrypted, where all others are */
+    /**
+     * Checks an archive from a location in which all archives must be encrypted.
+     *
+     * @throws BackupInvalidException if the archive is not encrypted
+     */
     public static void requireEncrypted(Path archive) throws IOException {
         if (keyIdOf(archive).isEmpty()) {
             throw new BackupInvalidException(
@@ -48,11 +56,11 @@ public final class BackupVerifier {
     }
 
     /**
-     * What an archive says about itself. Reads only its first file, so the rest may still be damaged.
+     * Reads an archive's manifest. Only the first file is read, so the rest may still be corrupt.
      *
-     * @return empty for one that plain {@code tar} made
-     * @throws BackupInvalidException if it is damaged there
-     * @throws BackupKeyException if it is encrypted and the key is missing or another one
+     * @return empty for a plain {@code tar} archive
+     * @throws BackupInvalidException if the start of the archive is corrupt
+     * @throws BackupKeyException if the archive is encrypted and the key is missing or wrong
      */
     public Optional<BackupManifest> manifestOf(Path archive) throws IOException {
         List<BackupManifest> found = new ArrayList<>();
@@ -63,9 +71,11 @@ public final class BackupVerifier {
     }
 
     /**
-     * @throws BackupInvalidException if a restore must not use it, naming the first thing that is wrong
-     * @throws BackupKeyException if it is encrypted and the key is missing or another one
-     * @throws java.nio.file.NoSuchFileException if there is no such archive
+     * Verifies an archive.
+     *
+     * @throws BackupInvalidException if the archive must not be restored; reports the first problem
+     * @throws BackupKeyException if the archive is encrypted and the key is missing or wrong
+     * @throws java.nio.file.NoSuchFileException if the archive does not exist
      */
     public VerifiedBackup verify(Path target, BackupProgress progress) throws IOException {
         return verify(target, progress, (backup, log) -> {});
@@ -95,7 +105,7 @@ public final class BackupVerifier {
                 scanned.segmentsOf(nativeArchive.root()));
     }
 
-    /** The first file decides which kind of archive it is. */
+    /** Verifies the files in one pass. The first file determines whether the archive is native or plain tar. */
     private static final class VerifyingVisitor implements ArchiveVisitor {
         private final Path archive;
         private final ArchiveScan scanned;

@@ -22,7 +22,7 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.Set;
 
-/** Makes archives, whole and forced to the disk. */
+/** Writes complete backup archives and syncs them to disk. */
 public final class BackupWriter {
     private static final DateTimeFormatter ROOT_DIRECTORY_FORMAT =
             DateTimeFormatter.ofPattern("'raftkv-'yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
@@ -35,33 +35,42 @@ public final class BackupWriter {
         this(disk, clock, Optional.empty());
     }
 
-    /** @param key encrypts the archives, when given */
+    /**
+     * Creates a writer.
+     *
+     * @param key the encryption key; if empty, archives are not encrypted
+     */
     public BackupWriter(Disk disk, Clock clock, Optional<BackupKey> key) {
         this.disk = disk;
         this.clock = clock;
         this.key = key;
     }
 
-    /** The top directory inside an archive, and the usual name of the archive without its suffix. */
+    /**
+     * Returns the name of an archive's top-level directory, which is also the default archive name without its suffix.
+     */
     public static String rootDirectoryName(Instant created) {
         return ROOT_DIRECTORY_FORMAT.format(created);
     }
 
     /**
-     * Writes a backup but does not read it back; {@link BackupVerifier} does that.
+     * Writes a backup without reading it back; use {@link BackupVerifier} for that.
      *
-     * @param target {@code .tar.gz} that must not exist; its directory must
-     * @throws InsufficientSpaceException before anything was written
-     * @throws io.raftkv.snapshot.SnapshotInvalidException if the snapshot is not what its manifest says
-     * @throws io.raftkv.wal.WalCorruptException if the log is damaged at or before {@code upToIndex}
-     * @throws io.raftkv.wal.WalGapException if the log does not reach from the snapshot to {@code upToIndex}
+     * @param target a new {@code .tar.gz} file in an existing directory
+     * @throws InsufficientSpaceException before anything is written
+     * @throws io.raftkv.snapshot.SnapshotInvalidException if the snapshot does not match its manifest
+     * @throws io.raftkv.wal.WalCorruptException if the log is corrupt at or before {@code upToIndex}
+     * @throws io.raftkv.wal.WalGapException if the log does not cover the range from the snapshot to {@code upToIndex}
      */
     public WrittenArchive write(BackupSource source, Path target, BackupProgress progress) throws IOException {
         requireAbsent(target);
         return write(PreparedBackup.of(disk, source, clock.instant()), target, progress);
     }
 
-    /** The same from any source. If two runs write the same target, the later one continues and the earlier one fails. */
+    /**
+     * Writes a backup from any source. If two runs write the same target, the later run continues and the earlier run
+     * fails.
+     */
     public WrittenArchive write(BackupContent content, Path target, BackupProgress progress) throws IOException {
         Path archive = requireAbsent(target);
         try (StagedArchive unfinished = StagedArchive.of(disk, archive)) {
@@ -73,10 +82,11 @@ public final class BackupWriter {
     }
 
     /**
-     * Writes an archive right into its file, which nobody else may know yet. Leaves nothing if it fails.
+     * Writes an archive directly to a file, which must not be visible to other readers yet. Deletes the file on
+     * failure.
      *
-     * @param file that must not exist; its directory must
-     * @throws InsufficientSpaceException before anything was written
+     * @param file a new file in an existing directory
+     * @throws InsufficientSpaceException before anything is written
      */
     public WrittenArchive writeFile(BackupContent content, Path file, BackupProgress progress) throws IOException {
         InsufficientSpaceException.requireSpace(disk, file.toAbsolutePath().getParent(), content.sizeBytes());
@@ -103,11 +113,15 @@ public final class BackupWriter {
         return name.endsWith(".sst");
     }
 
-    /** The file of an archive being written. Only its owner may read it: it holds every value of the store. */
+    /**
+     * An archive file that is being written. Only its owner may read it, because it contains every value in the store.
+     */
     static final class ArchiveFile implements Closeable {
         /**
-         * @param sha256 of the file
-         * @param contentSha256 of what was written into it: the same, unless that was encrypted
+         * The size and digests of a finished file.
+         *
+         * @param sha256 the file's digest
+         * @param contentSha256 the plaintext's digest, which differs only if the file is encrypted
          */
         record Summary(long sizeBytes, String sha256, String contentSha256) {}
 
@@ -130,7 +144,11 @@ public final class BackupWriter {
                     encrypted.isPresent() ? new DigestOutputStream(encrypted.get(), Sha256.newDigest()) : digested;
         }
 
-        /** @param key encrypts everything, when given */
+        /**
+         * Creates the file.
+         *
+         * @param key the encryption key; if empty, the file is not encrypted
+         */
         static ArchiveFile create(Path file, Optional<BackupKey> key) throws IOException {
             FileChannel channel = FileChannel.open(
                     file,
@@ -144,12 +162,12 @@ public final class BackupWriter {
             }
         }
 
-        /** Where the bytes go. */
+        /** Returns the stream to write the content to. */
         OutputStream content() {
             return content;
         }
 
-        /** Forces what was written. */
+        /** Finishes the file and syncs it to disk. */
         Summary finish() throws IOException {
             if (encrypted.isPresent()) {
                 encrypted.get().finish();
@@ -170,7 +188,7 @@ public final class BackupWriter {
         }
     }
 
-    /** A file that is forced to disk in parts while more data arrives, so that the last force has little to do. */
+    /** Fsyncs a file in the background while it is being written, so that the final fsync is short. */
     static final class SyncingOutputStream extends OutputStream {
         private static final long SYNC_INTERVAL_BYTES = 16L << 20;
 
@@ -199,7 +217,7 @@ public final class BackupWriter {
             }
         }
 
-        /** When it returns, every byte is on the disk. */
+        /** Blocks until every byte is synced to disk. */
         void finish() throws IOException {
             backgroundSync.await();
             channel.force(true);

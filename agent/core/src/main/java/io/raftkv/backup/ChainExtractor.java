@@ -15,13 +15,12 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * A data directory made from part of an archive, from several archives, or for another cluster id. The log is written
- * again, so that there is one log that ends where it should. In the meantime, the log of one archive at a time is
- * stored next to it.
+ * Builds a data directory from part of an archive, from a backup chain, or with a new cluster ID. The log is rewritten
+ * as a single log that ends at the restore point. Each archive's segments are staged next to it, one archive at a time.
  */
 final class ChainExtractor {
     private static final long SEGMENT_BYTES = 64L << 20;
-    /** A name that no agent would take for data, in case this process is killed. */
+    /** A name that an agent cannot mistake for data if this process is killed. */
     private static final String STAGING_DIRECTORY = ".log-parts";
 
     private final Disk disk;
@@ -38,7 +37,7 @@ final class ChainExtractor {
         this.clusterId = clusterId;
     }
 
-    /** At any moment. */
+    /** Returns the peak disk usage. */
     long neededBytes() {
         long largestLog = point.archives().stream()
                 .mapToLong(VerifiedBackup::logBytes)
@@ -98,7 +97,8 @@ final class ChainExtractor {
     }
 
     /**
-     * Without members. Otherwise, a founder would ask the members of the other cluster whether they still count on it.
+     * Writes the snapshot's manifest. It must list no members, or the bootstrap node would ask the original cluster's
+     * members whether it still belongs to their cluster.
      */
     private void writeManifest(SnapshotManifest manifest) throws IOException {
         Path directory = target.resolve("snapshots/snapshot-" + manifest.index());

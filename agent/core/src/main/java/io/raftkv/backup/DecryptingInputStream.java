@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Decrypts an archive, frame by frame. Returns only bytes that were authenticated, and reports the end only after the
- * frame that marks it. A failure is final: every later call reports it again.
+ * Decrypts an archive frame by frame. Returns only authenticated bytes, and reports the end of the stream only after
+ * the final frame. After a failure, every call throws the same exception.
  */
 public final class DecryptingInputStream extends InputStream {
     private static final int BUFFER_BYTES = 256 << 10;
@@ -19,7 +19,7 @@ public final class DecryptingInputStream extends InputStream {
     private final FrameCipher cipher;
     private final byte[] encrypted = new byte[EncryptionHeader.FRAME_BYTES + FrameCipher.TAG_BYTES];
     private final byte[] frame = new byte[EncryptionHeader.FRAME_BYTES];
-    /** The first byte of the next frame, -1 when there is none. */
+    /** The first byte of the next frame, or -1 if there is none. */
     private int lookahead;
 
     private int position;
@@ -29,8 +29,10 @@ public final class DecryptingInputStream extends InputStream {
     private IOException failure;
 
     /**
-     * @param archive for messages
-     * @param source after {@code header}
+     * Creates a decrypting stream.
+     *
+     * @param archive the path to use in messages
+     * @param source a stream positioned after {@code header}
      */
     DecryptingInputStream(Path archive, InputStream source, EncryptionHeader header, BackupKey key) throws IOException {
         this.archive = archive;
@@ -40,10 +42,10 @@ public final class DecryptingInputStream extends InputStream {
     }
 
     /**
-     * The bytes of an archive without encryption, for a machine that needs the data but must not get the key.
+     * Opens an archive's plaintext, for a host that needs the data but must not receive the key.
      *
-     * @param key not needed for an archive that is not encrypted
-     * @throws BackupKeyException if the archive is encrypted and this is not its key
+     * @param key required only for an encrypted archive
+     * @throws BackupKeyException if the archive is encrypted and the key is missing or wrong
      */
     public static InputStream openPlaintext(Path archive, Optional<BackupKey> key) throws IOException {
         Optional<EncryptionHeader> header = EncryptionHeader.of(archive);
@@ -59,7 +61,11 @@ public final class DecryptingInputStream extends InputStream {
         }
     }
 
-    /** @throws BackupKeyException if there is no key, or another one is needed */
+    /**
+     * Checks the key and skips the header.
+     *
+     * @throws BackupKeyException if the key is missing or wrong
+     */
     static InputStream open(Path archive, InputStream source, EncryptionHeader header, Optional<BackupKey> key)
             throws IOException {
         if (key.isEmpty()) {
@@ -94,7 +100,7 @@ public final class DecryptingInputStream extends InputStream {
         return copied;
     }
 
-    /** Gzip asks this to find out whether another member follows. */
+    /** Returns the bytes left in the frame. The gzip stream calls this to detect whether another member follows. */
     @Override
     public int available() throws IOException {
         return fill() ? length - position : 0;

@@ -4,10 +4,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.security.SecureRandom;
 
-/**
- * Encrypts everything that is written to it, frame by frame. Call {@link #finish} at the end; without it, the archive
- * counts as incomplete.
- */
+/** Encrypts an archive frame by frame. The archive is incomplete until {@link #finish} is called. */
 final class EncryptingOutputStream extends OutputStream {
     private final OutputStream target;
     private final FrameCipher cipher;
@@ -17,12 +14,20 @@ final class EncryptingOutputStream extends OutputStream {
     private long frameNumber;
     private boolean finished;
 
-    /** @param target should be buffered, because it gets many small writes */
+    /**
+     * Creates a stream with a random salt.
+     *
+     * @param target should be buffered, because it receives many small writes
+     */
     public EncryptingOutputStream(OutputStream target, BackupKey key) throws IOException {
         this(target, key, salt());
     }
 
-    /** @param salt random, never the same twice for one key */
+    /**
+     * Creates a stream with the given salt.
+     *
+     * @param salt a random value that is never reused with the same key
+     */
     EncryptingOutputStream(OutputStream target, BackupKey key, byte[] salt) throws IOException {
         this.target = target;
         EncryptionHeader header = new EncryptionHeader(key.idBytes(), salt);
@@ -41,7 +46,7 @@ final class EncryptingOutputStream extends OutputStream {
         write(new byte[] {(byte) value}, 0, 1);
     }
 
-    /** A full frame is kept back until more data comes, because it might be the last one. */
+    /** Buffers a full frame until more data arrives, because it might be the final frame. */
     @Override
     public void write(byte[] bytes, int offset, int count) throws IOException {
         int from = offset;
@@ -79,7 +84,7 @@ final class EncryptingOutputStream extends OutputStream {
         target.flush();
     }
 
-    /** Does not finish the archive: after a failure, it must not look complete. */
+    /** Closes the target without finishing the archive, so that a failed archive does not appear complete. */
     @Override
     public void close() throws IOException {
         target.close();

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * The first bytes of an encrypted archive; see {@code agent/docs/formats/encryption.md}. The checksum distinguishes
- * damage from a wrong key. Only the first frame proves that nobody forged the header.
+ * The header of an encrypted archive; see {@code agent/docs/formats/encryption.md}. Its checksum distinguishes
+ * corruption from a wrong key. The header is authenticated only by decrypting the first frame.
  */
 record EncryptionHeader(byte[] keyId, byte[] salt) {
     static final int SIZE_BYTES = 48;
@@ -38,7 +38,7 @@ record EncryptionHeader(byte[] keyId, byte[] salt) {
         return start.length >= MAGIC.length && Arrays.equals(start, 0, MAGIC.length, MAGIC, 0, MAGIC.length);
     }
 
-    /** Whether a file is an encrypted archive, and which key it needs. */
+    /** Reads a file's header, or returns empty if the file is not an encrypted archive. */
     static Optional<EncryptionHeader> of(Path file) throws IOException {
         try (InputStream input = ArchiveInputStream.open(file)) {
             byte[] start = input.readNBytes(SIZE_BYTES);

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/** The files of a new directory tree: each is forced while the next one is written. */
+/** Writes the files of a new directory tree, fsyncing each file while the next is being written. */
 final class FileTreeWriter {
     private final Disk disk;
     private final Set<Path> directories = new LinkedHashSet<>();
@@ -19,7 +19,7 @@ final class FileTreeWriter {
         this.disk = disk;
     }
 
-    /** Creates a file that must not exist, and missing directories above it. Closing it begins its force. */
+    /** Creates a new file and any missing parent directories. Closing the stream starts the file's fsync. */
     OutputStream create(Path path) throws IOException {
         disk.createDirectories(path.getParent());
         directories.add(path.getParent());
@@ -27,13 +27,14 @@ final class FileTreeWriter {
     }
 
     /**
-     * Waits for the last force, even after a failure, because nobody may write into a directory that is being deleted.
+     * Waits for the last fsync. Call this even after a failure, so that nothing writes to a directory that is being
+     * deleted.
      */
     void await() throws IOException {
         backgroundSync.await();
     }
 
-    /** When it returns, every file is on the disk under its name. */
+    /** Blocks until all files and directory entries are durable. */
     void finish() throws IOException {
         await();
         for (Path directory : directories) {

@@ -10,8 +10,8 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * AES-256-GCM over frames. The nonce contains the number of the frame and whether it is the last one. So the
- * authentication fails if a frame was moved, left out or repeated, or if the archive was cut.
+ * Encrypts and decrypts frames with AES-256-GCM. The nonce contains the frame number and a final-frame flag, so
+ * authentication fails if a frame is moved, dropped or repeated, or if the archive is truncated.
  */
 final class FrameCipher {
     static final int TAG_BYTES = 16;
@@ -30,7 +30,11 @@ final class FrameCipher {
         }
     }
 
-    /** @return the bytes written into {@code target} */
+    /**
+     * Encrypts a frame.
+     *
+     * @return the number of bytes written to {@code target}
+     */
     int encrypt(long frameNumber, boolean last, byte[] frame, int length, byte[] target) {
         try {
             cipher.init(Cipher.ENCRYPT_MODE, key, nonce(frameNumber, last));
@@ -40,7 +44,11 @@ final class FrameCipher {
         }
     }
 
-    /** @return the bytes written into {@code target}; empty if this is not the expected frame */
+    /**
+     * Decrypts a frame.
+     *
+     * @return the number of bytes written to {@code target}; empty if authentication fails
+     */
     Optional<Integer> decrypt(long frameNumber, boolean last, byte[] frame, int length, byte[] target) {
         try {
             cipher.init(Cipher.DECRYPT_MODE, key, nonce(frameNumber, last));

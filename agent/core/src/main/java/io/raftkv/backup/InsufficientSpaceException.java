@@ -4,7 +4,7 @@ import io.raftkv.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Refused before anything was written: the file system has too little room. */
+/** Signals that a file system has too little free space. Thrown before anything is written. */
 public final class InsufficientSpaceException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -16,7 +16,7 @@ public final class InsufficientSpaceException extends IOException {
                 + " are needed; free some space or choose another directory");
     }
 
-    /** Before an archive, or what it holds, is written into this directory. */
+    /** Checks that the directory has enough space for an archive or its extracted contents. */
     static void requireSpace(Disk disk, Path directory, long contentBytes) throws IOException {
         long needed = contentBytes + OVERHEAD_BYTES;
         long usable = disk.usableBytes(directory);

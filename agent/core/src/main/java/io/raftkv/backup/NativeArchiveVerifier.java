@@ -21,7 +21,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** An archive made by {@link BackupWriter}: its manifest comes first and names every other file. */
+/**
+ * Verifies an archive written by {@link BackupWriter} against its manifest, which is the first file and lists all other
+ * files.
+ */
 final class NativeArchiveVerifier {
     private final Path archive;
     private final String root;
@@ -36,7 +39,11 @@ final class NativeArchiveVerifier {
                 manifest.files().stream().collect(Collectors.toMap(BackupFileEntry::path, Function.identity())));
     }
 
-    /** @return empty if this is not a manifest but the first file of an archive that plain {@code tar} made */
+    /**
+     * Starts verification from an archive's first file.
+     *
+     * @return empty if the file is not a manifest, which indicates a plain {@code tar} archive
+     */
     static Optional<NativeArchiveVerifier> begin(Path archive, TarEntry first, ArchiveEntryContent content)
             throws IOException {
         if (!isManifest(first.path())) {
@@ -49,13 +56,13 @@ final class NativeArchiveVerifier {
         return Optional.of(new NativeArchiveVerifier(archive, ArchiveScan.parent(first.path()), manifest));
     }
 
-    /** Whether this is where an archive has its manifest: right below its top directory. */
+    /** Returns whether the path is a manifest directly under the top-level directory. */
     private static boolean isManifest(String path) {
         int slash = path.indexOf('/');
         return slash > 0 && path.substring(slash + 1).equals(BackupManifest.FILE_NAME);
     }
 
-    /** Manifests are read into memory. */
+    /** Limits a manifest's size, because manifests are read into memory. */
     static void requireManifestSize(Path archive, TarEntry manifest) throws BackupInvalidException {
         if (manifest.sizeBytes() > BackupManifestCodec.SIZE_BYTES_MAX) {
             throw new BackupInvalidException(archive, manifest.path() + " has " + manifest.sizeBytes() + " bytes");
@@ -66,17 +73,17 @@ final class NativeArchiveVerifier {
         return manifest;
     }
 
-    /** Where its files lie in the archive, with a slash at the end. */
+    /** Returns the archive's top-level directory, with a trailing slash. */
     String root() {
         return root;
     }
 
-    /** Where a file of it lies in a data directory. */
+    /** Returns an entry's path relative to the data directory. */
     String relativePath(TarEntry entry) {
         return entry.path().substring(root.length());
     }
 
-    /** Before a byte of it is unpacked. */
+    /** Checks an entry's name and size against the manifest before it is extracted. */
     void requireExpected(TarEntry entry) throws BackupInvalidException {
         BackupFileEntry expected = entry.path().startsWith(root) ? missing.get(relativePath(entry)) : null;
         if (expected == null) {
@@ -94,7 +101,7 @@ final class NativeArchiveVerifier {
         }
     }
 
-    /** Where the manifest of its snapshot lies in a data directory. */
+    /** Returns the snapshot manifest's path relative to the data directory. */
     String snapshotManifest() {
         return snapshotDirectory() + SnapshotManifest.FILE_NAME;
     }
@@ -104,10 +111,10 @@ final class NativeArchiveVerifier {
     }
 
     /**
-     * Once every file was seen.
+     * Completes verification after all files have been read.
      *
-     * @param snapshotManifest its content, {@code null} when there was none
-     * @param segments directory where the log lies now
+     * @param snapshotManifest the snapshot manifest's content; {@code null} if there was none
+     * @param segments the directory that the log was extracted to
      */
     VerifiedBackup finish(Disk disk, byte[] snapshotManifest, Path segments) throws IOException {
         if (!missing.isEmpty()) {
@@ -161,7 +168,8 @@ final class NativeArchiveVerifier {
     }
 
     /**
-     * Both manifests must name the same files. The outer digests were checked; the inner ones are what a node checks.
+     * Checks that both manifests list the same files. The backup manifest's digests were verified, but a node checks
+     * the snapshot manifest's digests.
      */
     private void requireFiles(SnapshotManifest snapshot, String directory) throws BackupInvalidException {
         Map<String, BackupFileEntry> outer = new HashMap<>();
@@ -203,21 +211,22 @@ final class NativeArchiveVerifier {
         }
     }
 
-    /** The facts on which chains of archives and point-in-time restores depend. */
+    /** Checks the epoch and timestamp, which backup chains and point-in-time restores rely on. */
     private void requireEpochAndTime(WalReport log, Optional<SnapshotManifest> snapshot) throws BackupInvalidException {
         List<SegmentInfo> segments = log.segments();
         long first = snapshot.map(SnapshotManifest::epoch)
                 .orElse(segments.isEmpty() ? manifest.epoch() : segments.get(0).epoch());
         long last =
                 segments.isEmpty() ? first : segments.get(segments.size() - 1).epoch();
-        // An incremental archive has one epoch; a snapshot may have founded the next one, and a whole log has them all.
+        // An incremental backup has one epoch. A snapshot may start the next epoch, and a complete log spans all
+        // epochs.
         boolean incremental = snapshot.isEmpty() && manifest.follows().index() > 0;
         if (Math.max(first, last) != manifest.epoch() || incremental && first != last) {
             throw invalid("its entries are from epochs " + first + " to " + last + ", but its manifest says "
                     + manifest.epoch());
         }
         long stamp = Math.max(snapshot.map(SnapshotManifest::stampMillis).orElse(0L), log.lastStampMillis());
-        // Alone, the log of a continuation may have lower stamps than the state, whose time never goes back.
+        // An incremental backup's log may have earlier timestamps than the state, whose clock never moves backward.
         boolean consistent =
                 snapshot.isPresent() ? stamp == manifest.lastStampMillis() : stamp <= manifest.lastStampMillis();
         if (!consistent) {

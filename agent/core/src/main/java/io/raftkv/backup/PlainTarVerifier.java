@@ -22,15 +22,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * An archive that plain {@code tar} made of a data directory, or of its {@code snapshots/} with or without the log. The
- * snapshot's own manifest proves the data. The log is used if it continues the snapshot, and otherwise left out with a
- * warning. A damaged snapshot is skipped only if an older one and the log restore just as much.
+ * Verifies a plain {@code tar} archive of a data directory, or of its {@code snapshots/} with or without the log. The
+ * data is checked against the snapshot's own manifest. The log is used if it continues the snapshot, and is otherwise
+ * skipped with a warning. A corrupt snapshot is skipped only if an older snapshot and the log reach at least the same
+ * index.
  */
 final class PlainTarVerifier {
     private static final Pattern SNAPSHOT_MANIFEST =
             Pattern.compile("(|.*/)snapshots/snapshot-(\\d{1,19})/MANIFEST\\.json");
 
-    /** @param root leading components, with a slash at the end unless empty */
+    /**
+     * A usable snapshot in the archive.
+     *
+     * @param root the leading path, which is either empty or ends with a slash
+     */
     private record Candidate(String root, String directory, SnapshotManifest manifest) {}
 
     private final Disk disk;
@@ -77,7 +82,10 @@ final class PlainTarVerifier {
                 warnings);
     }
 
-    /** By root. A full data directory may contain older ones that were set aside; the outermost one is used. */
+    /**
+     * Returns the usable snapshots of the outermost data directory, which may contain older directories that were set
+     * aside.
+     */
     private List<Candidate> candidates() throws BackupInvalidException {
         TreeMap<String, List<Candidate>> roots =
                 new TreeMap<>(Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()));
@@ -122,7 +130,7 @@ final class PlainTarVerifier {
         }
     }
 
-    /** A number that is too large counts as the highest. */
+    /** Parses an index, treating overflow as the maximum value. */
     private static long index(String digits) {
         try {
             return Long.parseLong(digits);
@@ -169,7 +177,7 @@ final class PlainTarVerifier {
                 new BackupFileEntry(relativePath, found.sizeBytes(), found.sha256()));
     }
 
-    /** Whether the log brings entries after the snapshot, without a gap and of the same history. */
+    /** Returns whether the log extends the snapshot without a gap and belongs to the same history. */
     private boolean continuesSnapshot(WalReport log, SnapshotManifest snapshot) throws IOException {
         if (log.verdict() instanceof WalVerdict.Fault fault) {
             warnings.add("the log is not used: " + fault.describe());
@@ -184,7 +192,7 @@ final class PlainTarVerifier {
             return false;
         }
         long term = termAt(log, snapshot.index());
-        // After a reset, a log starts where its snapshot ended, and does not know the term there.
+        // After a reset, the log starts at the end of its snapshot and does not record that entry's term.
         boolean known = term != 0;
         if (known && term != snapshot.term()) {
             warnings.add("the log is not used: its entry " + snapshot.index() + " has term " + term
@@ -201,7 +209,7 @@ final class PlainTarVerifier {
         return log.segments().get(log.segments().size() - 1).epoch();
     }
 
-    /** @return 0 when the log begins right after the entry and does not know its term */
+    /** Returns the entry's term, or 0 if the log starts right after the entry and does not record its term. */
     private long termAt(WalReport log, long index) throws IOException {
         if (log.firstIndex() == index + 1) {
             return log.termBefore();

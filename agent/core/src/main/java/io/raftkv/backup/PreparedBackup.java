@@ -22,8 +22,8 @@ import java.util.UUID;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * An archive about which everything is known before its first byte is written. So its manifest, with the digest of
- * every file, can come first without copying any data. For that, the log is read twice.
+ * A backup whose manifest is computed before any byte is written. This lets the manifest, with every file's digest,
+ * come first in the archive without staging a copy of the data, at the cost of reading the log twice.
  */
 public final class PreparedBackup implements BackupContent {
     private static final long SEGMENT_BYTES = 64L << 20;
@@ -41,13 +41,14 @@ public final class PreparedBackup implements BackupContent {
     }
 
     /**
-     * Reads the log once, and of the snapshot its manifest.
+     * Prepares a backup by reading the log and the snapshot's manifest.
      *
-     * @param source stays as it is until {@link #writeTo} has returned
-     * @throws io.raftkv.snapshot.SnapshotInvalidException if the snapshot is not what its manifest says
-     * @throws BackupInvalidException if the log is of another epoch than the backup to continue, or has not come as far
-     * @throws io.raftkv.wal.WalCorruptException if the log is damaged at or before the last entry
-     * @throws io.raftkv.wal.WalGapException if the log does not reach from where the backup starts to the last entry
+     * @param source must not change until {@link #writeTo} returns
+     * @throws io.raftkv.snapshot.SnapshotInvalidException if the snapshot does not match its manifest
+     * @throws BackupInvalidException if the log is from a different epoch than the parent backup, or ends before it
+     * @throws io.raftkv.wal.WalCorruptException if the log is corrupt at or before the last entry
+     * @throws io.raftkv.wal.WalGapException if the log does not cover the range from the backup's start to the last
+     *     entry
      */
     public static PreparedBackup of(Disk disk, BackupSource source, Instant created) throws IOException {
         BackupBase base = BackupBase.of(disk, source.start());
@@ -111,7 +112,9 @@ public final class PreparedBackup implements BackupContent {
         return manifest;
     }
 
-    /** The top directory inside the archive, and its usual name without the suffix. */
+    /**
+     * Returns the name of the archive's top-level directory, which is also the default archive name without its suffix.
+     */
     public String name() {
         return BackupWriter.rootDirectoryName(created);
     }
@@ -122,10 +125,10 @@ public final class PreparedBackup implements BackupContent {
     }
 
     /**
-     * Writes the archive. If this fails, no reader accepts what was written so far.
+     * Writes the archive. On failure, the partial output is not a valid archive.
      *
-     * @param target is not closed
-     * @throws BackupInvalidException if a file is no longer what the manifest says
+     * @param target the stream to write to, which is left open
+     * @throws BackupInvalidException if a file no longer matches the manifest
      */
     @Override
     public void writeTo(OutputStream target, BackupProgress progress) throws IOException {
@@ -149,7 +152,7 @@ public final class PreparedBackup implements BackupContent {
         return ((BackupStart.Snapshot) source.start()).directory();
     }
 
-    /** The first pass: sizes and digests. */
+    /** Computes the segments' sizes and digests in the first pass. */
     private static final class SegmentDigester implements SegmentSink {
         private final List<BackupFileEntry> entries = new ArrayList<>();
         private String name;
@@ -175,7 +178,7 @@ public final class PreparedBackup implements BackupContent {
         }
     }
 
-    /** The second pass: writes into the archive; every segment must be the same as in the first pass. */
+    /** Writes the segments to the archive in the second pass, and checks that they match the first pass. */
     private final class SegmentArchiver implements SegmentSink {
         private final TarWriter tar;
         private final Iterator<BackupFileEntry> expected;
@@ -215,7 +218,7 @@ public final class PreparedBackup implements BackupContent {
         }
     }
 
-    /** The bytes of one archive, in order. Every file is compared with its entry in the manifest. */
+    /** Writes an archive sequentially, checking each file against its manifest entry. */
     static final class TarWriter {
         private static final int BUFFER_BYTES = 256 << 10;
         private static final int LEVEL_STORED = 0;
@@ -224,7 +227,9 @@ public final class PreparedBackup implements BackupContent {
         private static final int END_MARK_BYTES = 2 * TarHeader.BLOCK_BYTES;
 
         private final MultiMemberGzipStream compressed;
-        /** Headers are too small for deflate, so they are collected; flushed before the level changes. */
+        /**
+         * Buffers headers, which are too small to deflate individually. Flushed before the compression level changes.
+         */
         private final OutputStream tar;
 
         private final String root;
@@ -239,7 +244,11 @@ public final class PreparedBackup implements BackupContent {
         private Sha256 digest;
         private long entryBytes;
 
-        /** @param totalBytes of all files, for the progress */
+        /**
+         * Creates a writer.
+         *
+         * @param totalBytes the size of all files, for progress reporting
+         */
         TarWriter(OutputStream target, String root, Instant created, long totalBytes, BackupProgress progress) {
             this.compressed = new MultiMemberGzipStream(target);
             this.tar = new BufferedOutputStream(compressed, BUFFER_BYTES);
@@ -257,7 +266,11 @@ public final class PreparedBackup implements BackupContent {
             pad(encoded.length);
         }
 
-        /** @throws BackupInvalidException if the file is not what the manifest says of it */
+        /**
+         * Adds a file.
+         *
+         * @throws BackupInvalidException if the file does not match its manifest entry
+         */
         void add(BackupFileEntry file, Path content) throws IOException {
             begin(file);
             try (InputStream input = Files.newInputStream(content)) {
@@ -265,7 +278,7 @@ public final class PreparedBackup implements BackupContent {
                     write(buffer, 0, count);
                     count = input.read(buffer);
                 }
-                // A file that has grown would continue after the place where it must end.
+                // Any remaining data means that the file has grown.
                 end(content, input.read() < 0);
             }
         }
@@ -294,7 +307,11 @@ public final class PreparedBackup implements BackupContent {
             progress.progress(doneBytes, totalBytes);
         }
 
-        /** @param content where it came from, for the message */
+        /**
+         * Finishes the current file.
+         *
+         * @param content the source path, for the error message
+         */
         void end(Path content, boolean fullyRead) throws IOException {
             if (!fullyRead || entryBytes != entry.sizeBytes() || !digest.hex().equals(entry.sha256())) {
                 throw new BackupInvalidException(
@@ -321,7 +338,7 @@ public final class PreparedBackup implements BackupContent {
             tar.write(new byte[TarHeader.paddingBytes(sizeBytes)]);
         }
 
-        /** Writes the end mark. Without it, no reader accepts the archive as complete. */
+        /** Writes the end-of-archive marker, without which readers reject the archive as incomplete. */
         void finish() throws IOException {
             tar.write(new byte[END_MARK_BYTES]);
             tar.flush();
@@ -330,8 +347,8 @@ public final class PreparedBackup implements BackupContent {
     }
 
     /**
-     * A gzip stream whose level may change: RFC 1952 (section 2.2) lets a file be a series of members, and every gzip
-     * decompressor reads them as one.
+     * A gzip stream whose compression level can change. RFC 1952 (section 2.2) allows a file to be a series of members,
+     * which decompressors read as one stream.
      */
     static final class MultiMemberGzipStream extends OutputStream {
         private static final int BUFFER_BYTES = 64 << 10;
@@ -343,7 +360,11 @@ public final class PreparedBackup implements BackupContent {
             this.target = target;
         }
 
-        /** @param level of deflate: 0 stores, 1 is the fastest */
+        /**
+         * Sets the compression level.
+         *
+         * @param level the deflate level: 0 stores without compression, and 1 is the fastest
+         */
         void level(int level) throws IOException {
             if (member != null && member.level == level) {
                 return;
@@ -385,7 +406,7 @@ public final class PreparedBackup implements BackupContent {
             }
         }
 
-        /** Closing a member frees its deflater; the file goes on. */
+        /** Lets a member be closed, which frees its deflater, without closing the underlying stream. */
         private static final class NonClosingStream extends FilterOutputStream {
             NonClosingStream(OutputStream target) {
                 super(target);

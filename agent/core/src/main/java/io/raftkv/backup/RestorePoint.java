@@ -7,12 +7,12 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * One moment in a history that can be restored: verified archives that continue each other, and the last entry to
- * restore. {@link RestorePointSearch} finds one, {@link BackupExtractor} restores it.
+ * A restorable point in the log, consisting of a verified backup chain and the last entry to restore.
+ * {@link RestorePointSearch} finds it, and {@link BackupExtractor} restores it.
  *
- * @param archives one with a snapshot, then those that continue it, as far as they are needed
- * @param last the last entry that is restored
- * @param stampMillis leader's time at that entry, milliseconds since 1970
+ * @param archives a full backup, followed by the incremental backups that are needed
+ * @param last the last entry to restore
+ * @param stampMillis the leader's timestamp at that entry, in epoch milliseconds
  */
 public record RestorePoint(List<VerifiedBackup> archives, LogPosition last, long stampMillis) {
     public RestorePoint {
@@ -20,19 +20,19 @@ public record RestorePoint(List<VerifiedBackup> archives, LogPosition last, long
     }
 
     /**
-     * The end of one archive.
+     * Returns the restore point at the end of one archive.
      *
-     * @throws BackupInvalidException if it continues another one
+     * @throws BackupInvalidException if the archive is incremental
      */
     public static RestorePoint endOf(VerifiedBackup backup) throws BackupInvalidException {
         return endOf(List.of(backup));
     }
 
     /**
-     * The end of a chain.
+     * Returns the restore point at the end of a chain.
      *
-     * @param archives one with a snapshot, then those that continue it, in order; at least one
-     * @throws BackupInvalidException if one does not follow the one before: it names both
+     * @param archives a full backup, followed by any incremental backups in order
+     * @throws BackupInvalidException if an archive does not continue the previous one; the message names both
      */
     public static RestorePoint endOf(List<VerifiedBackup> archives) throws BackupInvalidException {
         ArchiveChainValidator chain = ArchiveChainValidator.begin(archives.get(0));
@@ -43,7 +43,7 @@ public record RestorePoint(List<VerifiedBackup> archives, LogPosition last, long
         return new RestorePoint(archives, end.last(), chain.stampMillis());
     }
 
-    /** What the restore starts with. */
+    /** Returns the snapshot that the restore starts from. */
     public SnapshotManifest snapshot() {
         return archives.get(0).snapshot().orElseThrow();
     }
@@ -52,7 +52,7 @@ public record RestorePoint(List<VerifiedBackup> archives, LogPosition last, long
         return archives.get(0).clusterId();
     }
 
-    /** The restored state; empty if no archive describes the state after this entry. */
+    /** Returns the restored state, or empty if no archive records the state after this entry. */
     public Optional<ArchivedState> state() {
         if (last.equals(snapshot().position())) {
             return Optional.of(ArchivedState.of(snapshot()));
@@ -60,22 +60,22 @@ public record RestorePoint(List<VerifiedBackup> archives, LogPosition last, long
         return end().state().filter(state -> state.index() == last.index());
     }
 
-    /** Entries of the log that are restored behind the snapshot. */
+    /** Returns the number of log entries that are restored after the snapshot. */
     public long logEntries() {
         return last.index() - snapshot().index();
     }
 
-    /** Bytes that a restore writes at most. */
+    /** Returns the maximum number of bytes that a restore writes. */
     public long sizeBytes() {
         return archives.stream().mapToLong(VerifiedBackup::sizeBytes).sum();
     }
 
-    /** What an operator should know even though this can be restored. */
+    /** Returns the problems that do not prevent a restore. */
     public List<String> warnings() {
         return archives.stream().flatMap(archive -> archive.warnings().stream()).toList();
     }
 
-    /** Whether all of a single archive is restored as it is. */
+    /** Returns whether the restore consists of exactly one entire archive. */
     boolean isWholeArchive() {
         return archives.size() == 1 && last.equals(end().last());
     }

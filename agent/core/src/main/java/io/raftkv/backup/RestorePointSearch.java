@@ -12,24 +12,28 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Verifies archives that continue each other, and finds the entry at which a restore must end. */
+/** Verifies a backup chain and finds the entry at which a restore must end. */
 public final class RestorePointSearch {
     private final Disk disk;
     private final BackupVerifier verifier;
 
-    /** @param key for encrypted archives; others are read without it */
+    /**
+     * Creates a search.
+     *
+     * @param key required only for encrypted archives
+     */
     public RestorePointSearch(Disk disk, Optional<BackupKey> key) {
         this.disk = disk;
         this.verifier = new BackupVerifier(disk, key);
     }
 
     /**
-     * Reads the archives in order, every byte of each, up to the one that contains the target.
+     * Verifies the archives in order and in full, up to the archive that contains the target.
      *
-     * @param archives one with a snapshot, then those that continue it; at least one
-     * @throws TargetNotCoveredException if they do not hold the target
-     * @throws BackupInvalidException if one must not be restored, or does not follow the one before
-     * @throws BackupKeyException if one is encrypted and the key is missing or another one
+     * @param archives a full backup, followed by any incremental backups
+     * @throws TargetNotCoveredException if the archives do not cover the target
+     * @throws BackupInvalidException if an archive is invalid or does not continue the previous one
+     * @throws BackupKeyException if an archive is encrypted and the key is missing or wrong
      */
     public RestorePoint find(List<Path> archives, RestoreTarget target, BackupProgress progress) throws IOException {
         long totalBytes = 0;
@@ -52,7 +56,7 @@ public final class RestorePointSearch {
             Optional<EntrySearch.Match> found = search.result(backup);
             if (found.isPresent()) {
                 if (verified.size() > 1 && found.get().position().equals(backup.follows())) {
-                    verified.remove(backup); // it only showed that nothing comes between
+                    verified.remove(backup); // It was needed only to prove that no other entry precedes the target.
                 }
                 return new RestorePoint(
                         verified, found.get().position(), found.get().stampMillis());
@@ -75,11 +79,15 @@ public final class RestorePointSearch {
     }
 
     /**
-     * Looks in one archive for the entry at which a restore must end. Reads the log only if the entry is in this
+     * Searches one archive for the entry at which a restore must end. Reads the log only if the entry is in this
      * archive.
      */
     static final class EntrySearch implements ArchivedLogVisitor {
-        /** @param stampMillis leader's time at that entry; entries without a stamp have that of the one before */
+        /**
+         * A matching log entry.
+         *
+         * @param stampMillis the leader's timestamp; an entry without one inherits the previous entry's
+         */
         record Match(LogPosition position, long stampMillis) {}
 
         private final Disk disk;
@@ -88,14 +96,18 @@ public final class RestorePointSearch {
         private Match last;
         private boolean pastTarget;
 
-        /** @param stampBefore leader's time at the end of the archive that this one continues; 0 for the first */
+        /**
+         * Creates a search.
+         *
+         * @param stampBefore the leader's timestamp at the end of the parent backup; 0 for the first archive
+         */
         EntrySearch(Disk disk, RestoreTarget target, long stampBefore) {
             this.disk = disk;
             this.target = target;
             this.stampBefore = stampBefore;
         }
 
-        /** Empty if the target is outside, or after the end. Then the next archive may have it. */
+        /** Returns the matching entry, or empty if the target is outside this archive and may be in the next. */
         Optional<Match> result(VerifiedBackup backup) {
             if (target instanceof RestoreTarget.AtIndex at) {
                 Match start = start(backup);

@@ -3,17 +3,21 @@ package io.raftkv.backup;
 import io.raftkv.util.Check;
 import java.time.Instant;
 
-/** The moment in a history to which a restore goes back. */
+/** The index or time that a restore is asked to return to. */
 public sealed interface RestoreTarget {
     RestoreTarget LATEST = new Latest();
 
-    /** Whether an entry comes after what is wanted. @param stampMillis leader's time at that entry */
+    /**
+     * Returns whether an entry comes after the target.
+     *
+     * @param stampMillis the leader's timestamp at that entry
+     */
     boolean isPassedBy(long index, long stampMillis);
 
-    /** Whether a history that ends with this entry contains the target. */
+    /** Returns whether a log that ends with this entry covers the target. */
     boolean isReachedBy(long index, long stampMillis);
 
-    /** The last entry that there is. */
+    /** The last available entry. */
     record Latest() implements RestoreTarget {
         @Override
         public boolean isPassedBy(long index, long stampMillis) {
@@ -54,8 +58,8 @@ public sealed interface RestoreTarget {
     }
 
     /**
-     * The state after the last entry whose leader's time is not later than this. A history that ends earlier does not
-     * contain it, because nobody could tell whether something was written in between.
+     * The state after the last entry whose leader timestamp is at or before the given time. A log that ends earlier
+     * does not cover this target, because writes may have occurred in between.
      */
     record AtTime(Instant wanted) implements RestoreTarget {
         @Override

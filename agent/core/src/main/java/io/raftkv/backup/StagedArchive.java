@@ -10,8 +10,8 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 
 /**
- * An archive that does not have its name yet. Each run writes a file of its own, so that what gets the name is what that
- * run wrote. If two runs make the same archive, the later one continues and the earlier one fails.
+ * A temporary archive file that is renamed into place when complete. Each run uses its own file, so it publishes only
+ * what it wrote. If two runs create the same archive, the later run continues and the earlier run fails.
  */
 public final class StagedArchive implements Closeable {
     private static final String SUFFIX = ".partial";
@@ -26,7 +26,7 @@ public final class StagedArchive implements Closeable {
         this.file = file;
     }
 
-    /** Removes what earlier runs left, those of versions 1.0.0 and 1.1.0 too. */
+    /** Chooses a temporary file and deletes those left by earlier runs, including runs of versions 1.0.0 and 1.1.0. */
     public static StagedArchive of(Disk disk, Path archive) throws IOException {
         String name = archive.getFileName().toString();
         Pattern leftoverPattern = Pattern.compile(
@@ -40,12 +40,12 @@ public final class StagedArchive implements Closeable {
         return new StagedArchive(disk, archive, archive.resolveSibling("." + name + "." + runId + SUFFIX));
     }
 
-    /** To be written. */
+    /** Returns the temporary file to write to. */
     public Path file() {
         return file;
     }
 
-    /** Gives it its name, in place of what has that now. */
+    /** Renames the file to its final name, replacing any existing file. */
     public void publish() throws IOException {
         try {
             disk.rename(file, archive);
@@ -58,7 +58,7 @@ public final class StagedArchive implements Closeable {
         disk.syncDirectory(archive.toAbsolutePath().getParent());
     }
 
-    /** Removes what did not get its name. */
+    /** Deletes the temporary file if it was not published. */
     @Override
     public void close() throws IOException {
         Files.deleteIfExists(file);

@@ -3,10 +3,10 @@ package io.raftkv.backup;
 import java.util.Optional;
 
 /**
- * A file or directory in an archive, after its name and type were checked.
+ * An archive entry whose name and type have been validated.
  *
- * @param path relative, without {@code .}, {@code ..} or empty components
- * @param target of a hard link: the name of the file whose content it has, as the archive says it, unchecked
+ * @param path a relative path without {@code .}, {@code ..} or empty components
+ * @param target a hard link's target as stored in the archive, not yet validated
  */
 record TarEntry(String path, boolean directory, long sizeBytes, Optional<String> target) {
     static TarEntry link(String path, String target) {

@@ -6,9 +6,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 
 /**
- * The block in front of an entry of a tar archive, in the format "ustar" of POSIX.1-2001 (pax, "ustar Interchange
- * Format"), with owner 0. Archives of ours have short names ({@link BackupFileEntry}), so that one block is
- * always enough.
+ * Encodes tar entry headers in the POSIX.1-2001 ustar format (pax, "ustar Interchange Format"), with owner 0. RaftKV's
+ * archives use short names ({@link BackupFileEntry}), so a header always fits in one block.
  */
 public final class TarHeader {
     public static final int BLOCK_BYTES = 512;
@@ -22,7 +21,11 @@ public final class TarHeader {
 
     private TarHeader() {}
 
-    /** @param name ends with a slash */
+    /**
+     * Returns a directory's header.
+     *
+     * @param name must end with a slash
+     */
     static byte[] directory(String name, Instant modified) {
         return block(name, MODE_DIRECTORY, 0, modified, '5');
     }
@@ -44,7 +47,7 @@ public final class TarHeader {
         block.position(CHECKSUM_OFFSET + CHECKSUM_BYTES);
         block.put((byte) type).position(257);
         block.put("ustar\00000".getBytes(StandardCharsets.US_ASCII)).position(329);
-        // No device.
+        // The device numbers are unused.
         putNumber(block, 0, 8);
         putNumber(block, 0, 8);
         putOctal(block.position(CHECKSUM_OFFSET), checksum(block.array()), CHECKSUM_BYTES - 2);
@@ -53,7 +56,8 @@ public final class TarHeader {
     }
 
     /**
-     * Octal digits, or, from 8 GiB on, a big-endian number with the top bit set, which GNU, BSD and Python read too.
+     * Writes a number in octal or, from 8 GiB, in big-endian binary with the top bit set, which GNU tar, BSD tar and
+     * Python all read.
      */
     private static void putNumber(ByteBuffer block, long value, int length) {
         if (value >>> 3 * (length - 1) == 0) {
@@ -71,7 +75,7 @@ public final class TarHeader {
         }
     }
 
-    /** The sum of all bytes, its own field counted as spaces. */
+    /** Returns the sum of all bytes, counting the checksum field as spaces. */
     static long checksum(byte[] block) {
         long sum = 0;
         for (int at = 0; at < BLOCK_BYTES; at++) {
@@ -81,7 +85,7 @@ public final class TarHeader {
         return sum;
     }
 
-    /** How many zeros follow content of this size, so that the next header begins with a block. */
+    /** Returns the number of zeros needed to pad content of this size to a block boundary. */
     public static int paddingBytes(long sizeBytes) {
         return (int) (-sizeBytes & BLOCK_BYTES - 1);
     }

@@ -13,9 +13,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Reads the files, directories and hard links of a tar stream, and refuses everything else: symbolic links, devices,
- * sparse files, and names that lead elsewhere. Understands POSIX ustar, pax headers and GNU long names, as GNU and BSD
- * tar write them. Unlike a general reader, it limits what a header may ask for, and does not recurse.
+ * Reads files, directories and hard links from a tar stream, and rejects everything else: symbolic links, devices,
+ * sparse files and path traversal. Supports POSIX ustar, pax headers and GNU long names, as written by GNU and BSD tar.
+ * Unlike a general-purpose reader, it limits header sizes and does not recurse.
  */
 final class TarReader {
     private static final int LONG_NAME_BYTES_MAX = 4096;
@@ -32,7 +32,7 @@ final class TarReader {
         this.input = input;
     }
 
-    /** @return the next file or directory, null after the last; what was left of the one before is skipped */
+    /** Skips the rest of the current entry and returns the next, or null at the end of the archive. */
     TarEntry next() throws IOException {
         String longName = null;
         String longTarget = null;
@@ -83,7 +83,7 @@ final class TarReader {
         }
     }
 
-    /** Reads content of the file that {@link #next} returned; -1 at its end. */
+    /** Reads the content of the file that {@link #next} returned. Returns -1 at the end of the file. */
     int read(byte[] target) throws IOException {
         if (remaining == 0) {
             return -1;
@@ -153,7 +153,7 @@ final class TarReader {
         return true;
     }
 
-    /** Reads to the end, so that the checksums of gzip are checked too. */
+    /** Reads to the end of the stream, which also verifies the gzip checksums. */
     private void requireNoTrailingData() throws IOException {
         while (readBlock()) {
             if (!isZero()) {
@@ -168,7 +168,7 @@ final class TarReader {
         }
     }
 
-    /** Octal digits, or, with the top bit set, a big-endian number as GNU tar writes what is too large for them. */
+    /** Parses an octal number or, if the top bit is set, GNU tar's big-endian encoding of large numbers. */
     private long parseNumber(int offset, int length) throws BackupInvalidException {
         if ((block[offset] & 0x80) != 0) {
             return parseBinary(offset, length);
@@ -232,11 +232,11 @@ final class TarReader {
         return new BackupInvalidException(archive, reason);
     }
 
-    /** What a pax extended header (POSIX.1-2001) says of the next entry, as far as it matters here. */
+    /** The supported fields of a pax extended header (POSIX.1-2001), which apply to the next entry. */
     record PaxHeader(Optional<String> path, Optional<String> linkPath, OptionalLong sizeBytes) {
         static final PaxHeader NONE = new PaxHeader(Optional.empty(), Optional.empty(), OptionalLong.empty());
 
-        /** Records are {@code <length> <key>=<value>\n}, the length counting all of it. */
+        /** Parses records of the form {@code <length> <key>=<value>\n}, where the length covers the entire record. */
         static PaxHeader parse(Path archive, byte[] content) throws BackupInvalidException {
             PaxHeader header = NONE;
             int at = 0;
@@ -290,14 +290,14 @@ final class TarReader {
         }
     }
 
-    /** Names inside archives. A name that could lead out of the target directory is refused, not repaired. */
+    /** Validates entry names. A name that could escape the target directory is rejected rather than sanitized. */
     static final class EntryPath {
         private static final int LENGTH_MAX = 4096;
         private static final int COMPONENT_LENGTH_MAX = 255;
 
         private EntryPath() {}
 
-        /** @return the name without leading {@code ./} and trailing slash; empty for the top itself */
+        /** Returns the name without a leading {@code ./} or trailing slash; empty for the archive's root. */
         static String normalize(Path archive, String name) throws BackupInvalidException {
             if (name.isEmpty() || name.length() > LENGTH_MAX) {
                 throw invalid(archive, name, "is empty or too long");

@@ -8,19 +8,17 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * An archive of which every byte was read and found right.
+ * An archive that has been read in full and verified.
  *
- * @param manifest of an archive that {@link BackupWriter} made; empty for one that plain {@code tar} made
- * @param snapshot the manifest of the snapshot that a restore uses; empty for an archive that continues another one
- * @param epoch of the last entry
- * @param follows position that its log follows: of the snapshot, or of the last entry of the archive that it
- *     continues
- * @param last position of the last entry that a restore brings back
- * @param lastStampMillis leader's time at that entry, milliseconds since 1970
- * @param state after that entry; empty where the archive does not say it: one of format 1 or of plain {@code tar},
- *     with a log
- * @param files what a restore uses, and where it lies in the archive
- * @param warnings what an operator should know although the backup can be restored
+ * @param manifest the manifest written by {@link BackupWriter}; empty for a plain {@code tar} archive
+ * @param snapshot the manifest of the snapshot that a restore uses; empty for an incremental backup
+ * @param epoch the last entry's epoch
+ * @param follows the position just before the archive's log: the snapshot's position, or the parent's last entry
+ * @param last the position of the last restorable entry
+ * @param lastStampMillis the leader's timestamp at that entry, in epoch milliseconds
+ * @param state the state after that entry; empty for a format 1 or plain {@code tar} archive that contains a log
+ * @param files the files that a restore uses, with their paths in the archive
+ * @param warnings problems that do not prevent a restore
  */
 public record VerifiedBackup(
         Path archive,
@@ -39,27 +37,27 @@ public record VerifiedBackup(
         warnings = List.copyOf(warnings);
     }
 
-    /** Whether a restore needs no other archive. */
+    /** Returns whether the archive contains a snapshot and can therefore be restored on its own. */
     public boolean hasSnapshot() {
         return snapshot.isPresent();
     }
 
-    /** What the archive says of a state: that after its last entry, or else that of its snapshot. */
+    /** Returns the state after the last entry if it is known, and otherwise the snapshot's state. */
     public ArchivedState knownState() {
         return state.orElseGet(() -> ArchivedState.of(snapshot.orElseThrow()));
     }
 
-    /** Name of the backup that this one continues. */
+    /** Returns the parent backup's name. */
     public Optional<String> parent() {
         return manifest.map(BackupManifest::parent);
     }
 
-    /** Bytes that a restore writes. */
+    /** Returns the number of bytes that a restore writes. */
     public long sizeBytes() {
         return files.stream().mapToLong(file -> file.entry().sizeBytes()).sum();
     }
 
-    /** Bytes of the log among them. */
+    /** Returns the total size of the WAL segments. */
     long logBytes() {
         return files.stream()
                 .filter(file -> file.entry().isSegment())
@@ -67,7 +65,10 @@ public record VerifiedBackup(
                 .sum();
     }
 
-    /** Where the segments lie in the archive, with a slash at the end unless empty; absent without a log. */
+    /**
+     * Returns the segments' directory in the archive, which is either "" or ends with a slash. Absent if there is no
+     * log.
+     */
     Optional<String> segmentsInArchive() {
         return files.stream()
                 .filter(file -> file.entry().isSegment())
@@ -75,7 +76,7 @@ public record VerifiedBackup(
                 .findFirst();
     }
 
-    /** Entries of the log after the snapshot, or after the archive that this one continues. */
+    /** Returns the number of log entries after the snapshot or the parent backup. */
     public long logEntries() {
         return last.index() - follows.index();
     }

@@ -3,8 +3,8 @@ package io.raftkv.backup;
 import java.nio.file.Path;
 
 /**
- * A complete file, forced to disk, but not yet read back.
+ * An archive that has been written and synced to disk, but not yet verified.
  *
- * @param sha256 of the file
+ * @param sha256 the file's digest
  */
 public record WrittenArchive(Path archive, long sizeBytes, String sha256) {}

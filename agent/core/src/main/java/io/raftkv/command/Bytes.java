@@ -4,10 +4,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * An immutable byte string, ordered as unsigned bytes: keys and values. Keys are arbitrary bytes, not text.
+ * An immutable byte string for keys and values, ordered as unsigned bytes. Keys are arbitrary bytes, not text.
  *
- * <p>{@link #wrap} and {@link #unsafeArray} share the array with the caller, who promises not to change it; the write
- * path would otherwise copy each value four times.
+ * <p>{@link #wrap} and {@link #unsafeArray} share the array with the caller, which must not modify it. Otherwise, the
+ * write path would copy each value four times.
  */
 public final class Bytes implements Comparable<Bytes> {
     public static final Bytes EMPTY = new Bytes(new byte[0]);
@@ -19,7 +19,7 @@ public final class Bytes implements Comparable<Bytes> {
         this.array = array;
     }
 
-    /** Shares {@code array}: the caller must not change it afterwards. */
+    /** Wraps {@code array} without copying it. The caller must not modify it afterward. */
     public static Bytes wrap(byte[] array) {
         return array.length == 0 ? EMPTY : new Bytes(array);
     }
@@ -28,7 +28,7 @@ public final class Bytes implements Comparable<Bytes> {
         return wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The array behind this value, not a copy: read it, never write to it. */
+    /** Returns the backing array, which the caller must not modify. */
     public byte[] unsafeArray() {
         return array;
     }
@@ -46,7 +46,7 @@ public final class Bytes implements Comparable<Bytes> {
                 && Arrays.equals(array, 0, prefix.array.length, prefix.array, 0, prefix.array.length);
     }
 
-    /** The smallest byte string greater than every one that starts with this; {@code null} when there is none. */
+    /** Returns the smallest byte string greater than all strings with this prefix, or {@code null} if there is none. */
     public Bytes endOfPrefix() {
         for (int i = array.length - 1; i >= 0; i--) {
             if (array[i] != (byte) 0xff) {
@@ -58,12 +58,12 @@ public final class Bytes implements Comparable<Bytes> {
         return null;
     }
 
-    /** The smallest byte string greater than this one: itself followed by a zero byte. */
+    /** Returns the smallest byte string greater than this one, which is this string followed by a zero byte. */
     public Bytes successor() {
         return wrap(Arrays.copyOf(array, array.length + 1));
     }
 
-    /** Decoded as UTF-8, malformed bytes replaced: for people, never for comparison. */
+    /** Decodes the bytes as UTF-8, replacing malformed input. Use the result for display only, never for comparison. */
     public String toUtf8() {
         return new String(array, StandardCharsets.UTF_8);
     }
@@ -86,7 +86,7 @@ public final class Bytes implements Comparable<Bytes> {
         return hash;
     }
 
-    /** Length only: keys and values do not belong into logs. */
+    /** Returns only the length, to keep keys and values out of logs. */
     @Override
     public String toString() {
         return "Bytes[" + array.length + "]";

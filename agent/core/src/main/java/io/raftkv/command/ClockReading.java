@@ -3,13 +3,14 @@ package io.raftkv.command;
 import io.raftkv.util.Check;
 
 /**
- * What the service clock of a leader showed. That clock counts the milliseconds during which the cluster had a leader that
- * could act: {@code agent/docs/adr/0008-service-clock.md}.
+ * A reading of the leader's service clock, which counts the milliseconds during which the cluster had a working leader.
+ * See {@code agent/docs/adr/0008-service-clock.md}.
  *
- * @param term of that leader. The next one may begin a few seconds earlier, so a reading counts in its own term only
+ * @param term the leader's term. A reading is valid only in its own term, because the next leader's clock may start a
+ *     few seconds earlier
  */
 public record ClockReading(long term, long millis) {
-    /** Of a node whose clock does not run. */
+    /** The reading on a node whose service clock is not running. */
     public static final ClockReading NONE = new ClockReading(0, 0);
 
     public ClockReading {

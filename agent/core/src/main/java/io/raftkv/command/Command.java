@@ -6,15 +6,15 @@ import java.util.List;
 /** One deterministic change to the state, as written to the log. */
 public sealed interface Command {
 
-    /** Calls the case of {@code visitor} that fits: a new command compiles only when every reader handles it. */
+    /** Dispatches to the matching visitor method, so that a new command compiles only once every visitor handles it. */
     <R> R accept(Visitor<R> visitor);
 
-    /** Whether it is about keys that end or about sessions, which version 1 of the format cannot say. */
+    /** Returns whether this command involves TTLs or sessions, which format version 1 cannot encode. */
     default boolean isTimed() {
         return true;
     }
 
-    /** One branch per command. */
+    /** A visitor with one method per command type. */
     interface Visitor<R> {
         R write(Write write);
 
@@ -28,8 +28,8 @@ public sealed interface Command {
     }
 
     /**
-     * Changes some keys of one space: all of the mutations, in order, if every condition holds, else none. A single
-     * put is a write of one mutation; compare-and-set is a write with a condition; a batch is a write of many.
+     * Applies mutations to one keyspace, atomically and in order, if every condition holds. A single put has one
+     * mutation, a compare-and-set adds a condition, and a batch has many mutations.
      */
     record Write(KeyNamespace space, List<Condition> conditions, List<Mutation> mutations) implements Command {
         public Write {
@@ -51,18 +51,18 @@ public sealed interface Command {
     }
 
     /**
-     * The first command of a new epoch: raises the revision counter, so that a revision handed out in a future that was
-     * lost never matches again. Applied for an epoch that is already open, it changes nothing.
+     * The first command of a new epoch. Raises the revision counter so that revisions lost in a restore are never
+     * reused. Has no effect if the epoch is already open.
      *
-     * <p>An epoch is the second in which it was opened, and each second has 2^21 revisions of its own, more than
-     * anybody can hand out: so two restores of one backup, on disks that know nothing of each other, give no revision
-     * twice. The counter also rises by 2^32 at least, for clocks that went back. Up to the year 2106 it stays below
-     * 2^53, which is as far as many clients read a number of JSON exactly.
+     * <p>An epoch's number is the second in which it was opened, and each second has its own range of 2^21 revisions,
+     * more than a cluster can issue in that time. Two independent restores of the same backup therefore never issue the
+     * same revision. The counter also rises by at least 2^32, in case the clock moved backward. Until the year 2106, it
+     * stays below 2^53, the limit up to which many JSON clients parse integers exactly.
      */
     record OpenEpoch(long epoch) implements Command {
         private static final long REVISION_BUMP_MIN = 1L << 32;
         private static final int REVISIONS_PER_SECOND_BITS = 21;
-        /** Whoever made up an archive may have made up a higher one. */
+        /** The largest epoch that is treated as a time. A forged archive may contain a larger one. */
         private static final long EPOCH_IN_SECONDS_MAX = 1L << 32;
 
         public OpenEpoch {
@@ -80,9 +80,9 @@ public sealed interface Command {
         }
 
         /**
-         * Where the counter stands when the epoch is open.
+         * Returns the revision counter after the epoch is opened.
          *
-         * @param before where it stood; at most {@code Long.MAX_VALUE} - 2^32
+         * @param before the previous value; at most {@code Long.MAX_VALUE} - 2^32
          */
         public long revisionAfter(long before) {
             long epochBase = epoch <= EPOCH_IN_SECONDS_MAX ? epoch << REVISIONS_PER_SECOND_BITS : 0;
@@ -91,9 +91,9 @@ public sealed interface Command {
     }
 
     /**
-     * Opens a session. Its id is the revision at which this happens.
+     * Opens a session, whose ID is the revision at which it is opened.
      *
-     * @param by who opens it; empty for somebody without credentials
+     * @param by the caller's name; empty if unauthenticated
      */
     record OpenSession(long ttlMillis, Bytes name, Bytes by) implements Command {
         public OpenSession {
@@ -107,10 +107,12 @@ public sealed interface Command {
     }
 
     /**
-     * Ends a session and deletes its keys. Of more than {@link #KEYS_MAX} keys the rest is left to a repetition.
+     * Ends a session and deletes up to {@link #KEYS_MAX} of its keys. The command must be repeated for any remaining
+     * keys.
      *
-     * @param expiredInTerm 0 if its client closes it. Else the term of the leader that found its time over: in any other
-     *     the command does nothing, because a leader in between may have confirmed a renewal
+     * @param expiredInTerm 0 if the client closed the session; otherwise the term of the leader that detected the
+     *     expiry. In any other term the command has no effect, because an intervening leader may have acknowledged a
+     *     renewal
      */
     record EndSession(long id, long expiredInTerm) implements Command {
         public static final int KEYS_MAX = 1000;
@@ -126,9 +128,9 @@ public sealed interface Command {
         }
     }
 
-    /** Deletes each of these keys if it still has that revision, and the service clock has reached its deadline. */
+    /** Deletes each key that still has the given revision and whose deadline has passed on the service clock. */
     record Expire(List<Condition.RevisionIs> keys) implements Command {
-        /** Only brings the service clock into the log. */
+        /** Records the service clock in the log without expiring any key. */
         public static final Expire TICK = new Expire(List.of());
 
         public Expire {

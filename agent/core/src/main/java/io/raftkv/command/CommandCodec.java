@@ -6,15 +6,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The bytes of a {@link CommandGroup} in the log: {@code agent/docs/formats/command.md}.
+ * Encodes and decodes a {@link CommandGroup} for the log. See {@code agent/docs/formats/command.md}.
  *
- * <p>One group has exactly one encoding and {@link #decode} accepts no other: replicas must never disagree about what
- * an entry says.
+ * <p>Each group has exactly one encoding, and {@link #decode} accepts no other, so that replicas never interpret an
+ * entry differently.
  */
 public final class CommandCodec {
-    /** Of a group without a timed command. */
+    /** The format version for a group without timed commands. */
     public static final int VERSION_FIRST = 1;
-    /** Has the service clock, and timed commands. */
+    /** The format version that adds the service clock and timed commands. */
     public static final int VERSION = 2;
 
     static final int HEADER_BYTES = 1 + Long.BYTES + Integer.BYTES;
@@ -54,20 +54,24 @@ public final class CommandCodec {
         return target.array();
     }
 
-    /** How many bytes {@code command} adds to the encoding of a group: what a batch limit counts. */
+    /** Returns the number of bytes that {@code command} adds to an encoded group, as counted toward batch limits. */
     public static int sizeBytes(Command command) {
         return command.accept(CommandSize.INSTANCE);
     }
 
-    /** @throws CommandFormatException unless {@code encoded} is exactly one group of a known version */
+    /**
+     * Decodes a group.
+     *
+     * @throws CommandFormatException unless {@code encoded} is exactly one group of a supported version
+     */
     public static CommandGroup decode(byte[] encoded) {
         return new CommandDecoder(encoded).group();
     }
 
     /**
-     * The stamp of an encoded group, without decoding the rest.
+     * Returns an encoded group's timestamp without decoding the rest.
      *
-     * @throws CommandFormatException if the header is not that of a known version
+     * @throws CommandFormatException if the header is not from a supported version
      */
     public static long stampMillis(byte[] encoded) {
         checkHeader(encoded);
@@ -85,11 +89,9 @@ public final class CommandCodec {
         }
     }
 
-    /**
-     * Reads one encoded group, trusting no number in it: nothing is allocated that the bytes at hand could not fill.
-     */
+    /** Decodes one group from untrusted input. Every count is checked against the remaining bytes before allocation. */
     static final class CommandDecoder {
-        // The smallest encodings there are: a length larger than what fits is a lie.
+        // Minimum encoded sizes, used to reject counts that cannot fit in the input.
         private static final int COMMAND_BYTES_MIN = 1 + Integer.BYTES;
         private static final int KEYED_BYTES_MIN = 1 + Integer.BYTES;
 
@@ -201,7 +203,7 @@ public final class CommandCodec {
         }
     }
 
-    /** Writes commands behind each other into a buffer that {@link CommandSize} has measured. */
+    /** Writes commands sequentially into a buffer sized by {@link CommandSize}. */
     static final class CommandEncoder implements Command.Visitor<Void> {
         private final ByteBuffer target;
 

@@ -1,8 +1,8 @@
 package io.raftkv.command;
 
 /**
- * Bytes that are not an encoded {@link CommandGroup} of a version that this program reads. Of a committed entry it
- * means that the log was written by a newer version, or not by us: nobody may skip the entry and go on.
+ * Signals that bytes are not a {@link CommandGroup} in a supported format version. For a committed entry, this means
+ * that the log was written by a newer version or by other software. The entry must never be skipped.
  */
 public final class CommandFormatException extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -4,11 +4,12 @@ import io.raftkv.util.Check;
 import java.util.List;
 
 /**
- * The content of one log entry: the commands of one group commit, applied in order, each atomic by itself.
+ * The content of one log entry: the commands of one group commit. They are applied in order, and each is individually
+ * atomic.
  *
- * @param stampMillis the leader's clock when it proposed the entry, milliseconds since 1970; apply raises it to the
- *     previous entry's stamp where the clock went back, so that stamps never decrease along the log
- * @param clock the leader's service clock at that moment; {@code null} unless a command {@link Command#isTimed is timed}
+ * @param stampMillis the leader's wall-clock time at proposal, in epoch milliseconds. If the clock moved backward, the
+ *     previous entry's timestamp is applied instead, so that timestamps never decrease
+ * @param clock the leader's service clock at proposal; {@code null} unless a command {@link Command#isTimed is timed}
  */
 public record CommandGroup(long stampMillis, ClockReading clock, List<Command> commands) {
     public CommandGroup {

@@ -2,7 +2,7 @@ package io.raftkv.command;
 
 import java.util.List;
 
-/** What applying one command came to. An outcome is a value, never an exception. */
+/** The outcome of applying one command. Failures are represented as values, never as exceptions. */
 public sealed interface CommandResult {
 
     /**
@@ -18,10 +18,10 @@ public sealed interface CommandResult {
     }
 
     /**
-     * A condition did not hold; nothing changed.
+     * A condition did not hold, so nothing changed.
      *
-     * @param index which condition, from 0
-     * @param actualRevision the key's revision, 0 when it is absent
+     * @param index the condition's zero-based index
+     * @param actualRevision the key's revision; 0 if the key is absent
      */
     record ConditionFailed(int index, Bytes key, long actualRevision) implements CommandResult {}
 
@@ -30,12 +30,20 @@ public sealed interface CommandResult {
 
     record SessionOpened(long id) implements CommandResult {}
 
-    /** @param whole false if it still has keys, and has to be ended again */
+    /**
+     * The session was ended.
+     *
+     * @param whole false if keys remain and the command must be repeated
+     */
     record SessionEnded(boolean whole) implements CommandResult {}
 
     /** The session has ended or never existed; nothing changed. */
     record SessionGone(long id) implements CommandResult {}
 
-    /** @param keys how many were deleted */
+    /**
+     * Expired keys were deleted.
+     *
+     * @param keys the number of deleted keys
+     */
     record Expired(int keys) implements CommandResult {}
 }

@@ -2,7 +2,7 @@ package io.raftkv.command;
 
 import io.raftkv.util.Check;
 
-/** What must hold of a key, at the moment of applying, for a {@link Command.Write} to take effect. */
+/** A condition on a key that must hold at apply time for a {@link Command.Write} to take effect. */
 public sealed interface Condition {
     Bytes key();
 
@@ -13,6 +13,6 @@ public sealed interface Condition {
         }
     }
 
-    /** The key exists, at whatever revision. */
+    /** The key exists at any revision. */
     record Exists(Bytes key) implements Condition {}
 }

@@ -3,9 +3,9 @@ package io.raftkv.command;
 import io.raftkv.util.Check;
 import java.time.Duration;
 
-/** For how long a put wants its key to live. */
+/** Specifies when a put's key expires: after a TTL, or with a session. */
 public sealed interface ExpiryPolicy {
-    /** For so long on the service clock. */
+    /** The key expires after this duration on the service clock. */
     record Ttl(long millis) implements ExpiryPolicy {
         public static final Duration MAX = Duration.ofDays(366);
 
@@ -14,7 +14,7 @@ public sealed interface ExpiryPolicy {
         }
     }
 
-    /** As long as this session. */
+    /** The key expires when this session ends. */
     record Session(long id) implements ExpiryPolicy {
         public Session {
             Check.argument(id > 0, "invalid session ID: %s", id);

@@ -1,10 +1,10 @@
 package io.raftkv.command;
 
-/** The two key ranges of the state. Data requests can only ever name {@link #DATA}. */
+/** The state's two keyspaces. Data requests can access only {@link #DATA}. */
 public enum KeyNamespace {
-    /** What clients store. */
+    /** Client data. */
     DATA(0),
-    /** Members, tombstones, intents, API keys, leases: reached only through the procedures that own them. */
+    /** Members, tombstones, intents, tokens and leases, which are accessed only by the components that own them. */
     SYSTEM(1);
 
     private final int code;
@@ -13,12 +13,16 @@ public enum KeyNamespace {
         this.code = code;
     }
 
-    /** The number that stands for this space in log entries and on disk. */
+    /** Returns the code that represents this keyspace in log entries and on disk. */
     public int code() {
         return code;
     }
 
-    /** @throws IllegalArgumentException for a number that no version of this format wrote */
+    /**
+     * Returns the keyspace for a code.
+     *
+     * @throws IllegalArgumentException if the code is unknown
+     */
     public static KeyNamespace ofCode(int code) {
         for (KeyNamespace keyNamespace : values()) {
             if (keyNamespace.code == code) {

@@ -3,8 +3,8 @@ package io.raftkv.command;
 import io.raftkv.util.Check;
 
 /**
- * Where an entry stands in the replicated log. Indexes start at 1; index 0 is the position before any entry. Ordered
- * by term first, as Raft compares logs (Raft paper, section 5.4.1).
+ * The term and index of an entry in the replicated log. Indexes start at 1; index 0 is the position before the first
+ * entry. Positions are ordered by term first, as Raft compares logs (Raft paper, section 5.4.1).
  */
 public record LogPosition(long term, long index) implements Comparable<LogPosition> {
     public static final LogPosition START = new LogPosition(0, 0);

@@ -3,11 +3,11 @@ package io.raftkv.command;
 import io.raftkv.util.Check;
 import java.util.List;
 
-/** One change to one key. */
+/** A put or delete of one key. */
 public sealed interface Mutation {
     Bytes key();
 
-    /** Whether one of these puts a key with a lifetime. */
+    /** Returns whether any mutation puts a key with a TTL or session. */
     static boolean anyTimed(List<Mutation> mutations) {
         for (Mutation mutation : mutations) {
             if (mutation instanceof Put put && put.lifetime() != null) {
@@ -20,7 +20,7 @@ public sealed interface Mutation {
     /**
      * Sets a key, whether or not it exists.
      *
-     * @param lifetime {@code null} for a key that stays, whatever its earlier value was meant to do
+     * @param lifetime {@code null} for a permanent key, which clears any previous TTL or session
      */
     record Put(Bytes key, Bytes value, ExpiryPolicy lifetime) implements Mutation {
         public Put {
@@ -32,7 +32,7 @@ public sealed interface Mutation {
         }
     }
 
-    /** Removes a key; removing an absent one changes nothing and is no error. */
+    /** Deletes a key. Deleting an absent key has no effect and is not an error. */
     record Delete(Bytes key) implements Mutation {
         public Delete {
             Check.argument(!key.isEmpty(), "a key must not be empty");

@@ -16,7 +16,7 @@ public record StateHash(long high, long low) {
         return new StateHash(high - other.high, low - other.low);
     }
 
-    /** 32 lower-case hexadecimal digits. */
+    /** Returns the hash as 32 lowercase hexadecimal digits. */
     public String toHex() {
         return String.format("%016x%016x", high, low);
     }

@@ -1,15 +1,15 @@
 package io.raftkv.command;
 
 /**
- * What the state says about itself; written in the same atomic commit as the keys.
+ * The state's metadata, which is committed atomically with the keys.
  *
- * @param applied the last entry whose effect this state contains
- * @param revision counter of applied mutations; the revision of the youngest put
- * @param stampMillis the stamp of the last applied entry, never below an earlier one
- * @param epoch the highest epoch opened, 0 before the first
- * @param keyCount live keys of the data space, exact
- * @param dataBytes key and value bytes of the data space
- * @param hash of both spaces
+ * @param applied the position of the last applied entry
+ * @param revision the counter of applied mutations, from which each put takes its revision
+ * @param stampMillis the last applied entry's timestamp, which never decreases
+ * @param epoch the highest epoch opened, or 0 before the first
+ * @param keyCount the exact number of live keys in the data space
+ * @param dataBytes the total size of the data space's keys and values
+ * @param hash the hash of both spaces
  */
 public record StateHeader(
         LogPosition applied,
@@ -21,7 +21,7 @@ public record StateHeader(
         StateHash hash) {
     public static final StateHeader EMPTY = new StateHeader(LogPosition.START, 0, 0, 0, 0, 0, StateHash.EMPTY);
 
-    /** The same state, seen from a later position. */
+    /** Returns a copy with a later applied position. */
     public StateHeader withApplied(LogPosition position) {
         return new StateHeader(position, revision, stampMillis, epoch, keyCount, dataBytes, hash);
     }

@@ -1,9 +1,9 @@
 /**
- * What a log entry says: the commands that change the key space, their results, and their encoding.
+ * The commands that log entries contain, their results and their encoding.
  *
- * <p>Pure values. No clock, no I/O, no randomness (an architecture test holds this): the leader stamps time into the
- * {@link io.raftkv.command.CommandGroup}, and every replica computes the same result from the same bytes. The encoding
- * is described in {@code agent/docs/formats/command.md}. Neighbours: {@code store} applies these, {@code raft} carries
- * them, {@code node} makes them.
+ * <p>All types are pure values that use no clock, I/O or randomness, which an architecture test enforces. The leader
+ * records the time in the {@link io.raftkv.command.CommandGroup}, so every replica computes the same result from the
+ * same bytes. The encoding is described in {@code agent/docs/formats/command.md}. Commands are created by {@code node},
+ * replicated by {@code raft} and applied by {@code store}.
  */
 package io.raftkv.command;

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Where this node listens, and under which names other nodes know it. */
+/** Resolves a node's listen, advertised and join addresses from its settings. */
 final class AddressResolver {
     private static final Set<String> WILDCARDS = Set.of("", "0.0.0.0", "[::]");
 
@@ -24,8 +24,9 @@ final class AddressResolver {
     }
 
     /**
-     * Where to listen. Debian writes {@code 127.0.1.1 node4} into /etc/hosts. Other members could not reach a node that
-     * listens there, so a name that resolves to loopback, other than localhost, means all interfaces.
+     * Returns the address to bind. A name other than localhost that resolves to loopback is treated as all interfaces,
+     * because Debian adds entries such as {@code 127.0.1.1 node4} to /etc/hosts, and other members cannot reach that
+     * address.
      */
     ListenAddress listenAddress(ConfigKey<ListenAddress> key) {
         ListenAddress configured = settings.value(key);
@@ -42,7 +43,7 @@ final class AddressResolver {
         return new ListenAddress("", configured.port());
     }
 
-    /** {@code host:port} by which members know this node. */
+    /** Returns the {@code host:port} that identifies this node to other members. */
     String advertisedRaft() {
         Optional<ListenAddress> explicit = settings.optional(ConfigKeys.ADVERTISE_ADDR);
         ListenAddress address = explicit.orElseGet(() -> settings.value(ConfigKeys.RAFT_ADDR));
@@ -52,7 +53,7 @@ final class AddressResolver {
         return hostOrDefault(address.host()) + ":" + address.port();
     }
 
-    /** Base URL by which nodes and clients reach this node. */
+    /** Returns the base URL at which nodes and clients reach this node. */
     String advertisedHttp(ListenAddress httpAddr, String scheme) {
         Optional<String> explicit = settings.optional(ConfigKeys.ADVERTISE_HTTP);
         if (explicit.isPresent()) {
@@ -75,7 +76,7 @@ final class AddressResolver {
         return url;
     }
 
-    /** Base URLs of the members to ask for admission, without this node itself. */
+    /** Returns the base URLs of the members to send join requests to, excluding this node. */
     List<String> joinUrls(String self, String nodeId, String scheme) {
         List<String> urls = new ArrayList<>();
         Set<String> ownNames = Set.copyOf(List.of(
@@ -110,7 +111,7 @@ final class AddressResolver {
         return name.equalsIgnoreCase("localhost") || name.startsWith("127.") || name.equals("[::1]");
     }
 
-    /** One entry of {@code raft.join_addr}: a {@code /cluster/join} URL, a base URL, or host:port. */
+    /** Parses one {@code raft.join_addr} entry: a {@code /cluster/join} URL, a base URL or host:port. */
     static final class JoinAddress {
         private static final Pattern HOST_WITH_UNDERSCORE = Pattern.compile("^([A-Za-z]+://)?[^/]*_");
         private static final String JOIN_PATH = "/cluster/join";
@@ -119,9 +120,11 @@ final class AddressResolver {
         private JoinAddress() {}
 
         /**
-         * @param scheme for an entry without one
-         * @return the base URL, without a slash at its end
-         * @throws IllegalArgumentException naming the three forms
+         * Normalizes an entry.
+         *
+         * @param scheme the default scheme
+         * @return the base URL, without a trailing slash
+         * @throws IllegalArgumentException if the entry is invalid; the message lists the three forms
          */
         static String baseUrl(String text, String scheme) {
             String url = text.contains("://") ? text : scheme + "://" + text;
@@ -150,8 +153,8 @@ final class AddressResolver {
         }
 
         /**
-         * Containers have such names, but neither {@link URI} nor the agents' HTTP client takes them (RFC 1123, section
-         * 2.1).
+         * Returns a hint if the host name contains an underscore. Container names often do, but {@link URI} and the
+         * agent's HTTP client reject them (RFC 1123, section 2.1).
          */
         static String underscoreHint(String url) {
             return HOST_WITH_UNDERSCORE.matcher(url).find()

@@ -1,6 +1,8 @@
 package io.raftkv.config;
 
-/** Everything that can be set, resolved and checked. {@code agent/docs/configuration.md} lists keys and defaults. */
+/**
+ * The agent's resolved and validated configuration. {@code agent/docs/configuration.md} lists the keys and defaults.
+ */
 public record AgentConfig(
         ServerConfig server,
         StorageConfig storage,
@@ -14,7 +16,7 @@ public record AgentConfig(
         LoggingConfig log,
         AuditConfig audit) {
 
-    /** Whether it takes only TLS on both ports, and wants credentials. */
+    /** Returns whether the node requires authentication, and TLS on both ports. */
     public boolean isSecured() {
         return !tls.acceptsPlaintext() && !raft.tls().acceptsPlaintext() && auth.enabled() && !auth.anonymousAdmin();
     }

@@ -5,9 +5,11 @@ import static io.raftkv.config.ConfigKeys.*;
 import java.nio.file.Path;
 
 /**
- * @param dir where the trail lies
- * @param maxSizeBytes a file that would get larger is closed, and a new one is started
- * @param keep files at most, the current one included
+ * The audit log's settings.
+ *
+ * @param dir the audit log's directory
+ * @param maxSizeBytes the size at which a file is rotated
+ * @param keep the maximum number of files, including the current file
  */
 public record AuditConfig(boolean enabled, Path dir, long maxSizeBytes, int keep) {
     static AuditConfig of(Settings settings, Path dataDir) {

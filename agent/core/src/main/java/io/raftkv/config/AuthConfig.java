@@ -4,9 +4,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * @param anonymousAdmin whether a request without valid credentials is served as an administrator's
- * @param jwtSecrets the one in use, and a second one that is accepted while they are changed
- * @param clusterTokens in the same way
+ * The {@code auth} section of the agent's configuration.
+ *
+ * @param anonymousAdmin whether requests without valid credentials get the admin role
+ * @param jwtSecrets the active secret, followed by a second accepted secret during a rotation
+ * @param clusterTokens the active token, followed by a second accepted token during a rotation
  */
 public record AuthConfig(
         boolean enabled,
@@ -21,7 +23,7 @@ public record AuthConfig(
         clusterTokens = List.copyOf(clusterTokens);
     }
 
-    /** The one that this node shows to others. */
+    /** Returns the token that this node presents to other members. */
     public Optional<Secret> clusterToken() {
         return clusterTokens.stream().findFirst();
     }

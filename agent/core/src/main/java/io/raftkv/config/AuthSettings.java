@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** The section {@code auth}: its secrets, and what follows from them. */
+/** Reads and validates the {@code auth} section, and derives the cluster token if none is set. */
 record AuthSettings(Settings settings, List<String> warnings) {
     private static final String BYTE_ORDER_MARK = "\uFEFF";
     private static final String ALGORITHM = "HmacSHA256";
@@ -71,7 +71,7 @@ record AuthSettings(Settings settings, List<String> warnings) {
         return auth;
     }
 
-    /** The ways around access control that the other sections leave open. */
+    /** Returns warnings about settings in other sections that allow access control to be bypassed. */
     static List<String> securityWarnings(AgentConfig config) {
         List<String> securityWarnings = new ArrayList<>();
         TlsConfig raftTls = config.raft().tls();
@@ -117,7 +117,9 @@ record AuthSettings(Settings settings, List<String> warnings) {
         }
     }
 
-    /** A second one without a first would be used, and is only to be accepted. */
+    /**
+     * Ignores a secondary secret that has no primary, because it would become active when it should only be accepted.
+     */
     private static List<Secret> primaryAndSecondary(Optional<Secret> primary, Optional<Secret> secondary) {
         return primary.isEmpty()
                 ? List.of()
@@ -137,8 +139,8 @@ record AuthSettings(Settings settings, List<String> warnings) {
     }
 
     /**
-     * The token that agents show each other if none is configured. It is derived from the JWT secret, which all nodes
-     * share, so a cluster with {@code auth.enabled} needs no second secret. The JWT secret cannot be computed from it.
+     * Derives the default cluster token from the JWT secret, which all nodes share, so that a cluster with
+     * {@code auth.enabled} needs no second secret. The JWT secret cannot be recovered from the token.
      */
     private static Secret deriveClusterToken(Secret jwtSecret) {
         try {

@@ -4,7 +4,11 @@ import static io.raftkv.config.ConfigKeys.*;
 
 import java.time.Duration;
 
-/** @param ttl zero for no expiry */
+/**
+ * The read cache's settings.
+ *
+ * @param ttl zero for no expiry
+ */
 public record CacheConfig(boolean enabled, long maxSize, Duration ttl, long maxBytes) {
     static CacheConfig of(Settings settings) {
         return new CacheConfig(

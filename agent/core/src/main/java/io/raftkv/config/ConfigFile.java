@@ -13,12 +13,12 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * One file by itself, perhaps from another machine: only what is written in it, without the environment, the command
- * line and the host name that an agent would add.
+ * A configuration file read in isolation, possibly from another host. Environment variables, flags and the host name
+ * are not applied.
  *
- * @param settings every key, written or by default; no value where the default depends on the machine
- * @param notKnown keys whose values come from variables of that machine
- * @param problems that would keep an agent from starting with it
+ * @param settings every key with its configured or default value; no value if the default depends on the host
+ * @param notKnown the keys whose values depend on that host's environment variables
+ * @param problems the errors that would prevent an agent from starting
  */
 public record ConfigFile(List<EffectiveSetting> settings, Set<String> notKnown, List<ConfigProblem> problems) {
     public ConfigFile {
@@ -27,7 +27,7 @@ public record ConfigFile(List<EffectiveSetting> settings, Set<String> notKnown, 
         problems = List.copyOf(problems);
     }
 
-    /** Empty where a key has none, or a blank one. */
+    /** Returns a key's value, or empty if it is unset or blank. */
     public Optional<String> value(String key) {
         return settings.stream()
                 .filter(setting -> setting.key().equals(key))
@@ -36,20 +36,26 @@ public record ConfigFile(List<EffectiveSetting> settings, Set<String> notKnown, 
                 .filter(value -> !value.isBlank());
     }
 
-    /** Whether the value of a key must not be shown to anybody. */
+    /** Returns whether a key's value must never be displayed. */
     public static boolean isSecret(String key) {
         return ConfigKeys.isSecret(key);
     }
 
     /**
-     * @param name for messages
-     * @param content the file as it is, in any encoding that {@link TextFile} knows
+     * Parses a file's bytes.
+     *
+     * @param name the file name to use in messages
+     * @param content the raw content, in any encoding that {@link TextFile} supports
      */
     public static ConfigFile read(String name, byte[] content) {
         return read(name, TextFile.reader(name, new ByteArrayInputStream(content)));
     }
 
-    /** @param name for messages */
+    /**
+     * Parses a file's text.
+     *
+     * @param name the file name to use in messages
+     */
     public static ConfigFile read(String name, Reader text) {
         List<ConfigProblem> problems = new ArrayList<>();
         YamlSettings read = YamlSettings.written(name, text, problems);

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The table of all settings. Parsing, defaults, the suggestions for a misspelt key, and the documentation all come from
- * here.
+ * Defines all configuration keys. Parsing, defaults, spelling suggestions and the documentation are derived from this
+ * table.
  */
 final class ConfigKeys {
     private static final List<ConfigKey<?>> ALL = new ArrayList<>();
@@ -328,7 +328,7 @@ final class ConfigKeys {
     static final ConfigKey<Integer> AUDIT_KEEP =
             key("audit.keep", "10", number(1, 1000), "number of audit files to retain; the oldest is deleted first");
 
-    /** Numbers of bytes. */
+    /** Keys whose values are sizes in bytes. */
     static final Set<ConfigKey<?>> SIZES = Set.of(
             RESERVE,
             BATCH_BYTES,
@@ -340,14 +340,14 @@ final class ConfigKeys {
             WATCH_HISTORY,
             AUDIT_MAX_SIZE);
 
-    /** Files and directories of the machine. */
+    /** Keys whose values are local paths. */
     static final Set<ConfigKey<Path>> PATHS = Set.of(
             DATA_DIR, AUDIT_DIR, TLS_CERTIFICATE, TLS_KEY, TLS_CA, RAFT_TLS_CERTIFICATE, RAFT_TLS_KEY, RAFT_TLS_CA);
 
-    /** They take one value or several. */
+    /** Keys that accept one value or a list. */
     static final Set<String> LISTS = Set.of(JOIN_ADDR.name(), NAMES.name());
 
-    /** Their bytes count, so nothing is taken off them. */
+    /** Keys that hold secrets. Every byte is significant, so their values are never trimmed. */
     private static final Set<String> SECRETS =
             Set.of(JWT_SECRET.name(), JWT_SECRET_ALSO.name(), CLUSTER_TOKEN.name(), CLUSTER_TOKEN_ALSO.name());
 
@@ -373,7 +373,7 @@ final class ConfigKeys {
         return SECRETS.contains(name);
     }
 
-    /** In the order of the documentation. */
+    /** Returns all keys in documentation order. */
     static List<ConfigKey<?>> all() {
         return List.copyOf(ALL);
     }

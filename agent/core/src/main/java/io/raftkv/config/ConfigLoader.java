@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Turns flags, environment, file and defaults into one checked configuration. Binds nothing, creates nothing. */
+/**
+ * Merges flags, environment variables, the file and defaults into a validated configuration. Binds no ports and creates
+ * no files.
+ */
 public final class ConfigLoader {
     private static final String FLAGS = "command line";
     private static final String AUTO = "auto";
@@ -22,7 +25,7 @@ public final class ConfigLoader {
 
     private final HostInfo host;
     private final List<ConfigProblem> problems = new ArrayList<>();
-    /** What earlier versions took in another way than it was meant. */
+    /** Settings that earlier versions accepted, but probably did not interpret as intended. */
     private final List<ConfigProblem> ambiguities = new ArrayList<>();
 
     private final List<String> warnings = new ArrayList<>();
@@ -32,14 +35,18 @@ public final class ConfigLoader {
         this.host = host;
     }
 
-    /** @throws InvalidConfigException naming everything that is wrong */
+    /**
+     * Loads the configuration for startup.
+     *
+     * @throws InvalidConfigException listing every problem
+     */
     public static LoadedConfig load(ConfigSources sources) throws InvalidConfigException {
         return load(sources, new LocalHostInfo());
     }
 
     /**
-     * For who wants to know what is wrong. A start is more lenient: a node that has served with something doubtful goes on
-     * serving after an update, with a warning.
+     * Validates the configuration strictly. Startup is more lenient: a node that has already run with an ambiguous
+     * setting keeps running after an upgrade, with a warning.
      */
     public static LoadedConfig check(ConfigSources sources) throws InvalidConfigException {
         return new ConfigLoader(new LocalHostInfo()).resolve(sources, true);
@@ -50,9 +57,9 @@ public final class ConfigLoader {
     }
 
     /**
-     * Only {@code limits.memory}, for those who must know it before there is a process that could use the rest.
+     * Loads only {@code limits.memory}, which is needed before the agent's process is started.
      *
-     * @throws InvalidConfigException if what was set cannot be read
+     * @throws InvalidConfigException if the settings cannot be parsed
      */
     public static long memoryBytes(ConfigSources sources) throws InvalidConfigException {
         ConfigLoader loader = new ConfigLoader(new LocalHostInfo());
@@ -98,7 +105,9 @@ public final class ConfigLoader {
         return byKey;
     }
 
-    /** A service has no home directory that anybody means, so nothing is put in the place of a tilde. */
+    /**
+     * Flags paths that start with a tilde. Tildes are not expanded, because a service has no meaningful home directory.
+     */
     private void checkTildePaths(Map<String, RawSetting> byKey) {
         ConfigKeys.PATHS.forEach(key -> Optional.ofNullable(byKey.get(key.name()))
                 .filter(setting ->
@@ -182,8 +191,8 @@ public final class ConfigLoader {
     }
 
     /**
-     * Version 1.0.0 took quotes and line breaks around a variable for a part of the path. A node that now looked at the
-     * right path would find nothing there, and start without its data.
+     * Checks for data at the path that version 1.0.0 used, which included any quotes and line breaks around the
+     * variable's value. Without this check, the node would start empty at the corrected path.
      */
     private void requireNoDataAtLegacyPath(String written, Path dataDir) {
         Path legacyPath = Path.of(written).toAbsolutePath().normalize();
@@ -197,7 +206,7 @@ public final class ConfigLoader {
         }
     }
 
-    /** Whether a start could make the directory and write there; nothing is created. */
+    /** Checks that the agent could create and write to the directory, without creating anything. */
     private void checkWritable(Path dataDir) {
         Path existing = dataDir;
         while (existing.getParent() != null && !Files.exists(existing)) {
@@ -206,7 +215,7 @@ public final class ConfigLoader {
         if (!Files.isDirectory(existing)) {
             settings.addProblem(DATA_DIR, existing + " is a file, not a directory: choose another data directory");
         } else if (!Files.isWritable(existing)) {
-            // The service may run as another user than the one who validates its configuration.
+            // The service may run as a different user from the one who validates its configuration.
             warnings.add(DATA_DIR.name() + ": the user " + System.getProperty("user.name") + " cannot write to "
                     + existing + ", so the agent must run as another user, or it will fail to start");
         }

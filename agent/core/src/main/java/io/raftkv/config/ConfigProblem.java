@@ -3,10 +3,10 @@ package io.raftkv.config;
 import io.raftkv.util.InvisibleCharacters;
 
 /**
- * One thing that is wrong.
+ * One error in a configuration.
  *
- * @param origin where it was written: {@code config.yaml:12}, the name of a variable, or {@code command line}
- * @param key that it is about, empty when it is about the whole file
+ * @param origin the location: {@code config.yaml:12}, a variable name or {@code command line}
+ * @param key the affected key; empty if the error concerns the entire file
  */
 public record ConfigProblem(String origin, String key, String message) {
     @Override

@@ -5,11 +5,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Where settings come from, in order of precedence.
+ * The sources of configuration, in order of precedence.
  *
- * @param flags from the command line, by key ({@code raft.node_id})
- * @param environment all variables of the process; those that are not ours are ignored
- * @param file in YAML; without one, everything can still be set by the environment
+ * @param flags the command-line settings, by key (such as {@code raft.node_id})
+ * @param environment all environment variables; unrelated variables are ignored
+ * @param file the optional YAML file; every key can also be set in the environment
  */
 public record ConfigSources(Map<String, String> flags, Map<String, String> environment, Optional<Path> file) {
     public ConfigSources {

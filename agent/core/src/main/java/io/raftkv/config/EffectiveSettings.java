@@ -6,14 +6,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Every key with what is in force for it, in the order of the table. */
+/** Computes the effective value of every key, in {@link ConfigKeys} order. */
 public final class EffectiveSettings {
     private static final String DEFAULT = "default";
 
     private EffectiveSettings() {}
 
     /**
-     * @param derived values of keys whose default depends on the machine or on other keys; those without are left empty
+     * Returns the effective settings.
+     *
+     * @param derived the defaults that depend on the host or on other keys; such a key has no value if it is missing
+     *     here
      */
     static List<EffectiveSetting> of(Map<String, RawSetting> byKey, Map<ConfigKey<?>, String> derived) {
         List<EffectiveSetting> all = new ArrayList<>();

@@ -10,15 +10,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The variables that the packaged service gets from a file beside its configuration; only systemd reads that file. */
+/**
+ * Reads the environment file next to the configuration file. For the packaged service itself, systemd reads this file.
+ */
 public final class EnvironmentFile {
     private static final String NAME = "raftkv.env";
 
     private EnvironmentFile() {}
 
     /**
-     * The environment of the service with this configuration, as far as this user may know it: without that, a check would
-     * miss the secret.
+     * Returns the environment that the service would have, as far as the current user can read it. Validation would
+     * otherwise report the secret as missing.
      */
     public static Map<String, String> serviceEnvironment(
             Optional<Path> configuration, Map<String, String> environment) {
@@ -39,7 +41,7 @@ public final class EnvironmentFile {
                     .lines()
                     .toList();
         } catch (IOException unreadable) {
-            return; // systemd would start the service without it, too
+            return; // systemd would also start the service without this file.
         }
         for (String line : lines) {
             int equals = line.indexOf('=');

@@ -20,13 +20,16 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Settings from {@code RAFTKV_<SECTION>__<KEY>}, and the secrets in variables of their own. Empty means not set. */
+/**
+ * Reads settings from {@code RAFTKV_<SECTION>__<KEY>} variables, and secrets from their dedicated variables. An empty
+ * variable counts as unset.
+ */
 final class EnvironmentSettings {
     static final String JWT_SECRET = "RAFTKV_JWT_SECRET";
     static final String JWT_SECRET_ALSO = "RAFTKV_JWT_SECRET_ALSO";
     static final String JWT_SECRET_FILE = "RAFTKV_JWT_SECRET_FILE";
 
-    /** A line of a file of variables, such as the one that the package brings. */
+    /** Matches a line of an environment file, such as the one that the package installs. */
     private static final Pattern ENV_FILE_LINE = Pattern.compile("\\s*#\\s.*|\\s*(?:export\\s+)?RAFTKV_[A-Z_]+=.*");
 
     private EnvironmentSettings() {}
@@ -108,8 +111,8 @@ final class EnvironmentSettings {
     }
 
     /**
-     * The variable that is probably meant by one that differs from it only in underscores or in the case of its letters.
-     * What is merely similar may be somebody else's: Kubernetes sets {@code RAFTKV_SERVICE_HOST} and others.
+     * Returns the known variable that differs from this one only in underscores or case. Names that are merely similar
+     * may belong to other software; Kubernetes, for example, sets {@code RAFTKV_SERVICE_HOST}.
      */
     private static Optional<String> intendedName(String variable, Set<String> known) {
         return known.stream()
@@ -122,8 +125,8 @@ final class EnvironmentSettings {
     }
 
     /**
-     * The members derive their common token from the secret, so in UTF-8 all of it counts, as in version 1.0.0: even a
-     * byte order mark. Only the line break with which an editor ends a file is no part of it.
+     * Reads a secret file. Members derive the cluster token from the secret, so all of a UTF-8 file is significant,
+     * even a byte order mark, as in version 1.0.0. Only trailing whitespace, such as a final line break, is removed.
      */
     private static String readSecretFile(Path file) throws IOException {
         byte[] bytes = TextFile.bytes(file);

@@ -9,23 +9,23 @@ import java.util.OptionalLong;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** What the configuration needs to know about the machine. Tests replace it. */
+/** Provides the host properties that the configuration depends on. Tests substitute their own implementation. */
 interface HostInfo {
-    /** The name under which others probably know this machine. */
+    /** Returns the name by which other hosts probably know this host. */
     String name();
 
-    /** Whether a name leads to a loopback address; empty when it does not resolve. */
+    /** Returns whether a name resolves to a loopback address, or empty if it does not resolve. */
     Optional<Boolean> isLoopback(String host);
 
-    /** Memory that this process may use: the smallest of cgroup limit and RAM. */
+    /** Returns the memory available to this process: the lesser of the cgroup limit and physical RAM. */
     long memoryBytes();
 
-    /** Whether a node has been a member of a cluster with this data directory. */
+    /** Returns whether the data directory has been used by a cluster member. */
     default boolean hasRaftState(Path dataDirectory) {
         return Files.isDirectory(dataDirectory.resolve("raft"));
     }
 
-    /** How much memory there is: RAM, or less where a control group (version 1 or 2) says so. */
+    /** Determines the available memory from physical RAM and any cgroup v1 or v2 limit. */
     final class MachineMemory {
         private static final long FALLBACK_BYTES = 1L << 30;
         private static final String V1_CONTROLLER = ":memory:";
@@ -33,7 +33,11 @@ interface HostInfo {
 
         private MachineMemory() {}
 
-        /** @param root where {@code proc} and {@code sys} are found */
+        /**
+         * Returns the available memory.
+         *
+         * @param root the directory that contains {@code proc} and {@code sys}
+         */
         static long usableBytes(Path root) {
             long smallest = ramBytes(root);
             for (String line : lines(root.resolve("proc/self/cgroup"))) {
@@ -50,11 +54,14 @@ interface HostInfo {
             return smallest;
         }
 
-        /** A limit binds everything below it, so the way up to the mount point counts. */
+        /**
+         * Returns the smallest limit between the cgroup and the mount point, because a limit applies to all
+         * descendants.
+         */
         private static OptionalLong smallestLimit(Path mount, String group, String file) {
             Path mounted = mount.normalize();
-            // Inside a container the group's path is the host's and not visible; the mount point itself is the group
-            // then.
+            // In a container, the path refers to the host's hierarchy and is not visible; the mount point itself is the
+            // cgroup.
             Path groupDirectory = mounted.resolve(group.replaceFirst("^/+", "")).normalize();
             Stream<Path> ancestors =
                     Stream.iterate(groupDirectory, path -> path != null && path.startsWith(mounted), Path::getParent);

@@ -3,7 +3,7 @@ package io.raftkv.config;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The configuration cannot be used; it names everything that is wrong with it, not only the first. */
+/** Signals an invalid configuration, and lists all of its problems. */
 public final class InvalidConfigException extends Exception {
     private static final long serialVersionUID = 1L;
 

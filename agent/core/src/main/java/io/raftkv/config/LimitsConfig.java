@@ -2,7 +2,11 @@ package io.raftkv.config;
 
 import java.time.Duration;
 
-/** @param rateLimitPerSecond requests per second and client address, 0 for none */
+/**
+ * The configured limits on requests, connections and memory.
+ *
+ * @param rateLimitPerSecond requests per second per client address; 0 for no limit
+ */
 public record LimitsConfig(
         long maxRequestSizeBytes,
         int maxKeySizeBytes,

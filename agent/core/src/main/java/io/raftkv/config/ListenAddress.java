@@ -1,4 +1,4 @@
 package io.raftkv.config;
 
-/** A host (empty for all interfaces) and a port. */
+/** A host and port to listen on. An empty host means all interfaces. */
 public record ListenAddress(String host, int port) {}

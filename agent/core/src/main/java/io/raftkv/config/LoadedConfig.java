@@ -8,12 +8,12 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * A configuration that can be used.
+ * A valid configuration, with its warnings and the source of each setting.
  *
- * @param warnings that do not keep an agent from starting
- * @param doubts those of the warnings that would keep a new node from starting
- * @param file it was read from, if any
- * @param settings every key, with its value and where that comes from
+ * @param warnings the problems that do not prevent startup
+ * @param doubts the warnings that would prevent a new node from starting
+ * @param file the configuration file, if any
+ * @param settings every key, with its value and source
  */
 public record LoadedConfig(
         AgentConfig config,
@@ -27,7 +27,7 @@ public record LoadedConfig(
         settings = List.copyOf(settings);
     }
 
-    /** As others may see it: of a secret, only its mark. */
+    /** Returns the API representation, in which secrets are replaced by fingerprints. */
     public ConfigResponse response() {
         return new ConfigResponse(
                 config.raft().nodeId(),

@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** The machine that this runs on. */
+/** Reads the properties of the host that this process runs on. */
 final class LocalHostInfo implements HostInfo {
     private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
 
@@ -19,7 +19,7 @@ final class LocalHostInfo implements HostInfo {
                 return name;
             }
         } catch (IOException notLinux) {
-            // The resolver knows it too, but is slower.
+            // Fall back to the resolver, which is slower.
         }
         try {
             return InetAddress.getLocalHost().getHostName();

@@ -4,7 +4,11 @@ import static io.raftkv.config.ConfigKeys.*;
 
 import java.time.Duration;
 
-/** @param access whether to write one line per request */
+/**
+ * The logging settings.
+ *
+ * @param access whether to log one line per request
+ */
 public record LoggingConfig(String level, String format, Duration slowThreshold, boolean access) {
     static LoggingConfig of(Settings settings) {
         return new LoggingConfig(

@@ -1,27 +1,27 @@
 package io.raftkv.config;
 
 /**
- * How {@code limits.memory} is spent. The heap is the JVM's, fixed when it started; the rest is shared out here.
+ * The division of {@code limits.memory} among the heap and the caches. The heap size is fixed when the JVM starts.
  *
- * @param totalBytes {@code limits.memory}
- * @param heapBytes what the JVM may use, the read cache included
- * @param blockCacheBytes RocksDB's cache of blocks, indexes and filters, outside the heap
- * @param memtableBytes RocksDB's recent writes, outside the heap
- * @param readCacheBytes bound of the cache of values, inside the heap
+ * @param totalBytes the value of {@code limits.memory}
+ * @param heapBytes the maximum heap size, including the read cache
+ * @param blockCacheBytes RocksDB's off-heap cache for blocks, indexes and filters
+ * @param memtableBytes RocksDB's off-heap memtables
+ * @param readCacheBytes the maximum size of the on-heap read cache
  */
 public record MemoryBudget(
         long totalBytes, long heapBytes, long blockCacheBytes, long memtableBytes, long readCacheBytes) {
     private static final long STORE_BYTES_MIN = 32L << 20;
 
-    /** The heap with which a JVM should start. */
+    /** Returns the heap size to start the JVM with. */
     public static long heapBytes(long totalBytes) {
         return totalBytes / 2;
     }
 
     /**
-     * RocksDB gets half of what the heap leaves, and uses two thirds of that for reading. The other half is for network
-     * buffers, code and thread stacks. The read cache gets {@code cache.max_bytes}, or a quarter of the heap if that is
-     * less.
+     * Computes the budget. RocksDB gets half of the non-heap memory, two thirds of it for the block cache. The other
+     * half is left for network buffers, code and thread stacks. The read cache gets {@code cache.max_bytes}, up to a
+     * quarter of the heap.
      */
     public static MemoryBudget of(AgentConfig config, long heapBytes) {
         long totalBytes = config.limits().memoryBytes();

@@ -4,7 +4,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** What somebody who misspelt a name probably meant. */
+/** Suggests corrections for misspelled names. */
 public final class NameSuggester {
     private static final int DISTANCE_MAX = 3;
     private static final int LENGTH_MAX = 64;
@@ -12,8 +12,8 @@ public final class NameSuggester {
     private NameSuggester() {}
 
     /**
-     * The valid name with the fewest edits between; a key written into the wrong section costs one, so that
-     * {@code server.data_dir} leads to {@code storage.data_dir}.
+     * Returns the valid name with the smallest edit distance. A wrong section counts as one edit, so
+     * {@code server.data_dir} yields {@code storage.data_dir}.
      */
     static String to(String input, Collection<String> valid) {
         return valid.stream()
@@ -22,9 +22,9 @@ public final class NameSuggester {
                 .orElseThrow();
     }
 
-    /** A half sentence that names the nearest of some valid names, or all of them when none is near. */
+    /** Returns a message clause that suggests the nearest valid name, or lists all names if none is close. */
     public static String hint(String input, Collection<String> valid) {
-        // Who writes is a stranger, who could make this long.
+        // The input is untrusted and could be very long.
         if (input.length() <= LENGTH_MAX) {
             String nearest = to(input, valid);
             if (distance(input, nearest) <= DISTANCE_MAX) {

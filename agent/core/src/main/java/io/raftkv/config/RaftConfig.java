@@ -6,10 +6,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * @param raftAddr where to listen
- * @param advertiseAddr {@code host:port} by which members know this node, never resolved for identity
- * @param joinAddr base URLs to ask for membership; empty when not set
- * @param peerName that the certificate of every member must have
+ * The {@code raft} section of the agent's configuration.
+ *
+ * @param raftAddr the listen address
+ * @param advertiseAddr the {@code host:port} that identifies this node to other members; compared without DNS
+ *     resolution
+ * @param joinAddr the base URLs to send join requests to; empty if not set
+ * @param peerName the name that every member's certificate must contain
  */
 public record RaftConfig(
         boolean enabled,

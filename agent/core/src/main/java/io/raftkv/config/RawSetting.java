@@ -3,12 +3,12 @@ package io.raftkv.config;
 import java.util.List;
 
 /**
- * A value that somebody wrote.
+ * An unparsed value from a file, an environment variable or a flag.
  *
- * @param values one, or the elements of a list
- * @param source of which kind the place is
- * @param origin where, for error messages
- * @param written a single value with the quotes and line breaks that were taken off variables in it; else empty
+ * @param values a single value, or a list's elements
+ * @param source the kind of source
+ * @param origin the location, for error messages
+ * @param written a scalar's text before quotes and line breaks were stripped from its variables; otherwise empty
  */
 record RawSetting(List<String> values, SettingSource source, String origin, String written) {
     RawSetting {
@@ -19,7 +19,7 @@ record RawSetting(List<String> values, SettingSource source, String origin, Stri
         return new RawSetting(List.of(value), source, origin, value);
     }
 
-    /** The elements of a list; a single value may hold several, separated by commas. */
+    /** Returns the list elements, splitting each value at commas. */
     List<String> elements() {
         return values.stream()
                 .flatMap(value -> List.of(value.split(",")).stream())

@@ -1,6 +1,6 @@
 package io.raftkv.config;
 
-/** A secret: it prints as stars, so that no log or dump can leak it. */
+/** A secret value that prints as asterisks, so that it cannot leak into logs or dumps. */
 public record Secret(String value) {
     @Override
     public String toString() {

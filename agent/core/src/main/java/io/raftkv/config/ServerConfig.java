@@ -4,8 +4,10 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * @param advertiseHttp base URL that other nodes and clients use, derived when not set
- * @param names that it answers to, in small letters; empty for any
+ * The {@code server} section of the agent's configuration.
+ *
+ * @param advertiseHttp the base URL that other nodes and clients use; derived if not set
+ * @param names the accepted host names, in lowercase; empty to accept any
  */
 public record ServerConfig(ListenAddress httpAddr, String advertiseHttp, List<String> names, Duration idleTimeout) {
     public ServerConfig {

@@ -4,14 +4,18 @@ import io.raftkv.util.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
-/** Values as text, the same text for the same value however it was written. */
+/** Formats setting values canonically, so that equal values have the same text however they were written. */
 final class SettingFormat {
     private static final int FINGERPRINT_BYTES = 2;
     private static final String AUTO = "auto";
 
     private SettingFormat() {}
 
-    /** @throws IllegalArgumentException saying what would be valid */
+    /**
+     * Returns a value's canonical form.
+     *
+     * @throws IllegalArgumentException if the value is invalid; the message describes valid values
+     */
     static <T> String of(ConfigKey<T> key, String input) {
         if (key == ConfigKeys.MEMORY) {
             return input.equals(AUTO)
@@ -36,8 +40,8 @@ final class SettingFormat {
     }
 
     /**
-     * Tells secrets apart without revealing them. Somebody who guesses can learn only sixteen bits of a digest. Two
-     * different secrets look equal once in 65536 times.
+     * Returns a fingerprint that distinguishes secrets while exposing only 16 bits of a digest. Two different secrets
+     * collide with a probability of 1 in 65,536.
      */
     static String fingerprint(Secret secret) {
         return "***"

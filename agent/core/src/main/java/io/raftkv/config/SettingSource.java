@@ -1,6 +1,6 @@
 package io.raftkv.config;
 
-/** Where the value in force comes from; a later one wins over an earlier one. */
+/** The source of a setting's value, in increasing order of precedence. */
 public enum SettingSource {
     DEFAULT,
     FILE,

@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The settings by key, and how they become values. A setting that cannot be read is recorded as a problem, so that all
- * problems can be reported at once.
+ * Parses raw settings into typed values. Parse errors are collected rather than thrown, so that all problems can be
+ * reported at once.
  */
 public final class Settings {
     private static final String DEFAULT = "default";
@@ -23,12 +23,12 @@ public final class Settings {
         return byKey.containsKey(key.name());
     }
 
-    /** The value that was set, or the default; the default too where what was set cannot be read. */
+    /** Returns the configured value, or the default if the key is unset or invalid. */
     <T> T value(ConfigKey<T> key) {
         return optional(key).orElseGet(() -> key.parser().parse(key.defaultText()));
     }
 
-    /** The value that was set; empty where none was, or where it cannot be read. */
+    /** Returns the configured value, or empty if the key is unset or invalid. */
     <T> Optional<T> optional(ConfigKey<T> key) {
         RawSetting setting = byKey.get(key.name());
         if (setting == null || setting.values().isEmpty()) {
@@ -42,13 +42,13 @@ public final class Settings {
         }
     }
 
-    /** The elements of a list, none when nobody set it. */
+    /** Returns a list's elements, or an empty list if the key is unset. */
     List<String> elements(ConfigKey<String> key) {
         RawSetting setting = byKey.get(key.name());
         return setting == null ? List.of() : setting.elements();
     }
 
-    /** A single value that was set, with what was taken off variables in it. */
+    /** Returns a configured scalar, including any quotes and whitespace that were stripped from its variables. */
     String written(ConfigKey<?> key) {
         return byKey.get(key.name()).written();
     }

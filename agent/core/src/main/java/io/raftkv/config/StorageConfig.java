@@ -5,7 +5,11 @@ import static io.raftkv.config.ConfigKeys.*;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** @param reserveBytes with less free space than this, writes are refused */
+/**
+ * The {@code storage} section of the agent's configuration.
+ *
+ * @param reserveBytes the free space below which writes are rejected
+ */
 public record StorageConfig(
         Path dataDir, long snapshotEvery, Duration snapshotMinInterval, int snapshotsKeep, long reserveBytes) {
     static StorageConfig of(Settings settings, Path dataDir) {

@@ -4,7 +4,11 @@ import io.raftkv.tls.PlaintextMode;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** @param clientAuth whether a client must present a certificate that the CA signed */
+/**
+ * The TLS configuration of one port.
+ *
+ * @param clientAuth whether clients must present a certificate signed by the CA
+ */
 public record TlsConfig(
         boolean enabled,
         Optional<Path> certificate,
@@ -12,7 +16,7 @@ public record TlsConfig(
         Optional<Path> ca,
         boolean clientAuth,
         PlaintextMode plain) {
-    /** Whether the port takes connections with and without TLS. */
+    /** Returns whether the port accepts both TLS and plaintext connections. */
     public boolean isMigrating() {
         return enabled && plain != PlaintextMode.REFUSED;
     }
@@ -25,7 +29,7 @@ public record TlsConfig(
         return !enabled || plain == PlaintextMode.USED;
     }
 
-    /** Of URLs that name none. */
+    /** Returns the default scheme for URLs that omit it. */
     public String scheme() {
         return sendsPlaintext() ? "http" : "https";
     }

@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** One of the two TLS sections. A setup that cannot work is an error; the agent never falls back to plain text. */
+/**
+ * Reads and validates one of the two TLS sections. An unusable configuration is an error; the agent never falls back to
+ * plaintext.
+ */
 record TlsSettings(
         ConfigKey<Boolean> enabled,
         ConfigKey<Path> certificate,
@@ -75,7 +78,11 @@ record TlsSettings(
         return tls;
     }
 
-    /** @param advertised {@code host:port} of this node's Raft port */
+    /**
+     * Reads and validates {@code raft.tls.peer_name}.
+     *
+     * @param advertised this node's Raft address, as {@code host:port}
+     */
     static Optional<PeerName> peerName(Settings settings, String advertised) {
         Optional<PeerName> peerName = settings.optional(ConfigKeys.RAFT_TLS_PEER_NAME)
                 .map(name -> new PeerName(name, advertised.replaceFirst(":[0-9]*$", "")));
@@ -93,7 +100,7 @@ record TlsSettings(
                             CertificateChain.of(PemFiles.certificates(file)).leaf())
                     .ifPresent(reason -> settings.addProblem(RAFT.certificate, file + " " + reason));
         } catch (IOException reportedWithItsKey) {
-            // The section was read before.
+            // Already reported when the section was read.
         }
     }
 
@@ -149,7 +156,7 @@ record TlsSettings(
         return Optional.empty();
     }
 
-    /** Its messages name the file. */
+    /** Parses a PEM file. Exception messages name the file. */
     @FunctionalInterface
     private interface PemReader<T> {
         T read(Path file) throws IOException;

@@ -1,8 +1,12 @@
 package io.raftkv.config;
 
-/** Reads one value of a configuration. */
+/** Parses one configuration value. */
 @FunctionalInterface
 interface ValueParser<T> {
-    /** @throws IllegalArgumentException saying what would be valid; the message never repeats a secret */
+    /**
+     * Parses the text.
+     *
+     * @throws IllegalArgumentException if it is invalid; the message describes valid values and never contains a secret
+     */
     T parse(String text);
 }

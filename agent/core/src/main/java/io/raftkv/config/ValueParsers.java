@@ -17,15 +17,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The kinds of values that keys have, each with its bounds. The public methods read sizes and times for everybody, also
- * where no configuration is involved.
+ * Parsers and range checks for configuration values. The public size and duration parsers are also used outside the
+ * configuration.
  */
 public final class ValueParsers {
     private static final Pattern SIZE = Pattern.compile("(\\d{1,18}(?:\\.\\d{1,9})?)\\s*([A-Za-z]*)");
     private static final Pattern GROUPED_SIZE = Pattern.compile("([1-9]\\d{0,2}[.,]\\d{3})\\s*([A-Za-z]*)");
     private static final Pattern DURATION_PART = Pattern.compile("\\s*(\\d{1,12})\\s*([A-Za-z]+)");
     private static final Pattern NODE_ID = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
-    /** A single letter counts in powers of 1024, as in options of Java and of systemd. */
+    /** Single-letter units are powers of 1024, as in Java and systemd options. */
     private static final Map<String, Long> SIZE_UNITS = Map.ofEntries(
             entry("", 1L),
             entry("B", 1L),
@@ -49,8 +49,8 @@ public final class ValueParsers {
     private ValueParsers() {}
 
     /**
-     * Without what editors and files of variables leave around a value: blanks, line breaks, and a pair of quotes.
-     * {@code docker run --env-file} passes on all three.
+     * Strips surrounding whitespace, line breaks and one pair of quotes. Editors and environment files leave them
+     * around values, and {@code docker run --env-file} preserves all three.
      */
     public static String unquote(String text) {
         String value = text.strip();
@@ -86,7 +86,7 @@ public final class ValueParsers {
         return text -> Math.toIntExact(count.parse(text));
     }
 
-    /** Bytes: {@code 64MiB}, {@code 64MB} or plain. */
+    /** Returns a parser for sizes such as {@code 64MiB}, {@code 64MB} or a number of bytes. */
     static ValueParser<Long> size(long minBytes, long maxBytes) {
         return text -> {
             long bytes = sizeBytes(text);
@@ -99,10 +99,10 @@ public final class ValueParsers {
     }
 
     /**
-     * {@code 64MiB}, {@code 20 MB}, {@code 1.5G}, or plain bytes.
+     * Parses a size such as {@code 64MiB}, {@code 20 MB}, {@code 1.5G} or a number of bytes.
      *
-     * @return at most {@link Long#MAX_VALUE}, also for more
-     * @throws IllegalArgumentException saying what would be valid
+     * @return the size, capped at {@link Long#MAX_VALUE}
+     * @throws IllegalArgumentException if the text is invalid; the message describes valid values
      */
     public static long sizeBytes(String text) {
         Matcher matcher = SIZE.matcher(text.strip());
@@ -113,14 +113,18 @@ public final class ValueParsers {
         try {
             return new BigDecimal(matcher.group(1))
                     .multiply(BigDecimal.valueOf(unit))
-                    .min(BigDecimal.valueOf(Long.MAX_VALUE)) // no constant: Java 25 takes long to set up this class
+                    // Not a constant: BigDecimal initializes slowly on Java 25.
+                    .min(BigDecimal.valueOf(Long.MAX_VALUE))
                     .longValueExact();
         } catch (ArithmeticException e) {
             throw new IllegalArgumentException("'" + text + "' is not a whole number of bytes", e);
         }
     }
 
-    /** For a size such as {@code 1.000 MB}, whose dot separates thousands in much of the world: what to write instead. */
+    /**
+     * Returns a warning with alternatives for a size such as {@code 1.000 MB}, whose dot is a thousands separator in
+     * many locales.
+     */
     public static Optional<String> ambiguityWarning(String size) {
         Matcher matcher = GROUPED_SIZE.matcher(size.strip());
         if (!matcher.matches()) {
@@ -144,7 +148,10 @@ public final class ValueParsers {
         return Long.toString(bytes);
     }
 
-    /** {@code 10ms}, {@code 30s}, {@code 1h}, {@code 1h30m}; only zero needs no unit. */
+    /**
+     * Returns a parser for durations such as {@code 10ms}, {@code 30s}, {@code 1h} or {@code 1h30m}. Only zero may omit
+     * the unit.
+     */
     static ValueParser<Duration> duration(Duration min, Duration max) {
         return text -> {
             Duration duration = duration(text);
@@ -157,9 +164,9 @@ public final class ValueParsers {
     }
 
     /**
-     * {@code 10ms}, {@code 30 s}, {@code 5min}, {@code 1h30m}, or {@code 0}.
+     * Parses a duration such as {@code 10ms}, {@code 30 s}, {@code 5min}, {@code 1h30m} or {@code 0}.
      *
-     * @throws IllegalArgumentException saying what would be valid
+     * @throws IllegalArgumentException if the text is invalid; the message describes valid values
      */
     public static Duration duration(String input) {
         String text = input.strip();
@@ -185,7 +192,7 @@ public final class ValueParsers {
 
     private static Optional<ChronoUnit> timeUnit(String name) {
         if (name.equals("M")) {
-            // A month for some, a minute for others.
+            // Ambiguous: it could mean months or minutes.
             return Optional.empty();
         }
         return switch (name.toLowerCase(Locale.ROOT)) {
@@ -199,7 +206,7 @@ public final class ValueParsers {
         };
     }
 
-    /** In the largest unit that holds it exactly. */
+    /** Formats a duration in the largest unit that represents it exactly. */
     static String formatDuration(Duration duration) {
         if (duration.isZero()) {
             return "0";
@@ -232,7 +239,6 @@ public final class ValueParsers {
         return text;
     }
 
-    /** {@code :8080}, {@code host:8080}, {@code [::1]:8080}. */
     static String dnsName(String text) {
         if (!CertificateNames.isDnsName(text)) {
             throw new IllegalArgumentException("must be a DNS name, such as member.raftkv or *.db.corp");

@@ -4,6 +4,7 @@ import static io.raftkv.config.ConfigKeys.*;
 
 import java.time.Duration;
 
+/** The WAL's group commit, segment and compaction settings. */
 public record WalConfig(
         boolean batchEnabled,
         int batchSize,

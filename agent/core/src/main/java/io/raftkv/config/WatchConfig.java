@@ -5,8 +5,10 @@ import static io.raftkv.config.ConfigKeys.*;
 import java.util.Optional;
 
 /**
- * @param maxStreams empty for as many as the machine bears
- * @param historyBytes 0 switches watches off
+ * The watch settings.
+ *
+ * @param maxStreams empty to derive the limit from the host's resources
+ * @param historyBytes the watch buffer's size; 0 disables watches
  */
 public record WatchConfig(Optional<Integer> maxStreams, long historyBytes) {
     static WatchConfig of(Settings settings) {

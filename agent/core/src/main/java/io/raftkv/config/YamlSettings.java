@@ -34,8 +34,8 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 
 /**
- * Reads a file into settings, each with its line number. Works on composed nodes, so no object is ever created from the
- * file.
+ * Reads a YAML file into settings with line numbers. It uses only the node tree, so the file cannot cause objects to be
+ * instantiated.
  */
 final class YamlSettings {
     private final String file;
@@ -58,7 +58,11 @@ final class YamlSettings {
         }
     }
 
-    /** @param problems gets whatever is wrong with the file */
+    /**
+     * Reads a file and expands its variables.
+     *
+     * @param problems collects the file's errors
+     */
     static Map<String, RawSetting> read(Path file, Map<String, String> environment, List<ConfigProblem> problems) {
         YamlSettings reading = new YamlSettings(file.toString(), Optional.of(environment), problems);
         try {
@@ -75,7 +79,7 @@ final class YamlSettings {
         return reading.settings;
     }
 
-    /** As written: variables belong to another machine and are not replaced. */
+    /** Reads a file without expanding its variables, which belong to another host. */
     static YamlSettings written(String name, Reader text, List<ConfigProblem> problems) {
         YamlSettings reading = new YamlSettings(name, Optional.empty(), problems);
         try {
@@ -94,7 +98,7 @@ final class YamlSettings {
         return settings;
     }
 
-    /** Keys whose values stand in variables. */
+    /** Returns the keys whose values contain unexpanded variables. */
     Set<String> unexpanded() {
         return unexpanded;
     }
@@ -215,14 +219,13 @@ final class YamlSettings {
         return file + ":" + (node.getStartMark().getLine() + 1);
     }
 
-    /** {@code ${NAME}} in a value stands for a variable of the environment; {@code $${NAME}} is literal. */
+    /** Expands {@code ${NAME}} references to environment variables. {@code $${NAME}} is an escaped literal. */
     static final class VariableExpander {
         private static final Pattern REFERENCE = Pattern.compile("(\\$?)\\$\\{([^}]*)}");
         private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
 
         private VariableExpander() {}
 
-        /** Whether it refers to one. */
         static boolean containsReference(String text) {
             return REFERENCE
                     .matcher(text)
@@ -231,8 +234,10 @@ final class YamlSettings {
         }
 
         /**
-         * @param transform what becomes of the value of a variable
-         * @throws IllegalArgumentException naming the variable that is not set
+         * Expands all references in the text.
+         *
+         * @param transform the transformation applied to each variable's value
+         * @throws IllegalArgumentException if a variable is not set
          */
         static String expand(String text, Map<String, String> environment, UnaryOperator<String> transform) {
             Matcher matcher = REFERENCE.matcher(text);

@@ -1,10 +1,10 @@
 /**
- * The agent's configuration: records with defaults, the YAML file, the environment, and what is wrong with them.
+ * Loads and validates the agent's configuration.
  *
- * <p>Precedence is flag, environment, file, default. Keys are strict: an unknown one is an error that names the
- * nearest valid key, and all problems are reported at once with file and line. {@code ConfigKeys} is the one table
- * from which parsing, defaults, proposals and {@code agent/docs/configuration.md} come. Loading binds no port and
- * touches no data, so {@code raftkvctl} validates files with it too. Not safe for use by many threads while loading;
- * what it yields is immutable. Of the agent it uses only {@code disk}, to read text, and {@code pem}.
+ * <p>The order of precedence is flag, environment, file, default. An unknown key is an error that suggests the nearest
+ * valid key, and all problems are reported at once with file and line. Parsing, defaults, suggestions and
+ * {@code agent/docs/configuration.md} are all derived from {@code ConfigKeys}. Loading binds no port and touches no
+ * data, so {@code raftkvctl} also uses it to validate files. Loading is not thread-safe, but the result is immutable.
+ * Within the agent, the package uses only {@code disk}, to read text, and {@code pem}.
  */
 package io.raftkv.config;

@@ -7,27 +7,27 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
 
 /**
- * The place of a data directory, whose content is moved in and out as a whole. After an interruption, and once {@link
- * #recover} was called, it is in the state either before such a move or after it.
+ * Moves a data directory's contents in and out atomically. After an interruption, {@link #recover} leaves the directory
+ * in the state either before or after the move.
  */
 interface DataDirectorySlot {
     static DataDirectorySlot of(LocalFiles files, MovableDataDirectory now) {
         return now.location().isMounted() ? new MountSlot(files, now) : new DirectorySlot(files, now);
     }
 
-    /** Makes the directory that holds what lies beside the data meanwhile. */
+    /** Creates the parent of the operation's working directories. */
     void createWorkDirectory() throws IOException;
 
-    /** Ends a move that was interrupted. */
+    /** Recovers from an interrupted move. */
     void recover() throws IOException;
 
-    /** @param to does not exist; replaced is nothing */
+    /** @param to must not exist; nothing is overwritten */
     void moveOut(Path to) throws IOException;
 
-    /** @param from is gone afterwards */
+    /** @param from no longer exists afterward */
     void moveIn(Path from) throws IOException;
 
-    /** A data directory that can be renamed, which the file system does as a whole or not at all. */
+    /** A data directory that can be moved with an atomic rename. */
     record DirectorySlot(LocalFiles files, MovableDataDirectory now) implements DataDirectorySlot {
         private Path data() {
             return now.location().data();
@@ -56,10 +56,10 @@ interface DataDirectorySlot {
     }
 
     /**
-     * A data directory that is the root of a file system, and so cannot be renamed. What is in it moves instead, piece
-     * by piece, through {@code set-aside/moving/}: what that holds belongs into the data directory, whichever way it
-     * was going, and no agent starts while it exists ({@code agent/docs/data-directory.md}). It comes and goes by
-     * a rename, and so does the whole.
+     * A data directory that is a mount point and cannot be renamed. Its entries move individually through
+     * {@code set-aside/moving/}. Anything in that directory belongs in the data directory, regardless of the move's
+     * direction, and no agent starts while it exists ({@code agent/docs/data-directory.md}). A single rename of that
+     * directory commits the move.
      */
     record MountSlot(LocalFiles files, MovableDataDirectory now) implements DataDirectorySlot {
         private Path data() {
@@ -70,7 +70,7 @@ interface DataDirectorySlot {
             return now.location().moving();
         }
 
-        /** An agent sets aside there, too, and has to be able to. */
+        /** Creates the directory for the data directory's owner, because the agent also sets data aside there. */
         @Override
         public void createWorkDirectory() throws IOException {
             requireMounted();
@@ -90,7 +90,9 @@ interface DataDirectorySlot {
             }
         }
 
-        /** After a reboot it may not be: what is asked and done here would be asked and done on another disk. */
+        /**
+         * Requires the directory to be mounted. After a reboot it may not be, and the move would act on the wrong disk.
+         */
         private void requireMounted() throws IOException {
             if (!files.isMountPoint(data())) {
                 throw new OfflineException(
@@ -100,7 +102,7 @@ interface DataDirectorySlot {
             }
         }
 
-        /** Also takes along what a failure of {@link #moveIn} left half way. */
+        /** Moves the contents out, including any that a failed {@link #moveIn} left in transit. */
         @Override
         public void moveOut(Path to) throws IOException {
             createWorkDirectory();

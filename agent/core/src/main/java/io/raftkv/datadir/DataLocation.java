@@ -4,37 +4,42 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * One data directory that an operation works on, and what lies beside it meanwhile: on the same file system, so that a
- * rename is enough. For a directory that is a mount point that is within it.
+ * The paths of a data directory and of an operation's working directories. These are siblings on the same file system,
+ * so that a rename suffices. If the data directory is a mount point, they are inside it.
  *
  * @param data the data directory
- * @param aside where the data from before goes; empty when there was none
- * @param operation id of the operation, so that no other one's remains are mistaken for its own
+ * @param aside the destination of the previous data, or empty if there was none
+ * @param operation the operation's ID, which distinguishes its files from other operations' leftovers
  */
 public record DataLocation(Path data, Optional<Path> aside, String operation) {
-    /** In the name of what a member had that was removed. */
+    /** Appears in the directory name of a removed member's data. */
     static final String REMOVED = ".removed.";
 
     private static final String STAGING = ".restoring-";
     private static final String SET_ASIDE = "set-aside";
 
-    /** Where things are put that lie beside any other data directory, when it is the root of a file system. */
+    /** Returns the parent of the working directories for a data directory that is a mount point. */
     static Path setAsideRoot(Path data) {
         return data.resolve(SET_ASIDE);
     }
 
-    /** Whether an operation may ever delete it: what restores unpack, and what nobody is to have any more. */
+    /**
+     * Returns whether an operation may delete the directory. Only restore staging directories and removed members' data
+     * qualify.
+     */
     static boolean mayBeDeleted(Path directory) {
         String name = directory.getFileName().toString();
         return name.contains(STAGING) || name.contains(REMOVED);
     }
 
-    /** Whether the data directory cannot be renamed, so that what is in it has to move. */
+    /**
+     * Returns whether the data directory is a mount point, whose contents must be moved because it cannot be renamed.
+     */
     boolean isMounted() {
         return aside.filter(path -> path.startsWith(data)).isPresent();
     }
 
-    /** Where all this lies. */
+    /** Returns the parent of the operation's working directories. */
     public Path workDirectory() {
         return aside.map(Path::getParent).orElseGet(data::getParent);
     }
@@ -43,32 +48,35 @@ public record DataLocation(Path data, Optional<Path> aside, String operation) {
         return workDirectory().resolve(data.getFileName() + suffix);
     }
 
-    /** There once an archive is unpacked, whole and forced, until the operation is over. */
+    /**
+     * Returns the staging directory, which exists from when an archive is fully unpacked and fsynced until the
+     * operation ends.
+     */
     public Path staging() {
         return sibling(STAGING + operation);
     }
 
-    /** What becomes {@link #staging}; only half of it may be there. */
+    /** Returns the possibly incomplete directory that is later renamed to {@link #staging}. */
     Path partial() {
         return sibling(STAGING + operation + ".partial");
     }
 
-    /** Where an archive is unpacked; not there until that begins. */
+    /** Returns the directory into which an archive is unpacked. It does not exist until unpacking starts. */
     public Path unpacking() {
         return partial().resolve(unpacked().getFileName());
     }
 
-    /** The new data directory, until it is put in place. */
+    /** Returns the path of the new data directory before it is installed. */
     public Path unpacked() {
         return staging().resolve("unpacked");
     }
 
-    /** Where a directory goes that an agent has worked with when the operation is taken back. */
+    /** Returns the path at which a rollback preserves a directory that an agent has used. */
     public Path aborted() {
         return sibling(".aborted-" + operation);
     }
 
-    /** What holds the content of a mounted data directory while that moves, whichever way it was going. */
+    /** Returns the directory that holds a mounted data directory's contents during a move in either direction. */
     Path moving() {
         return setAsideRoot(data).resolve("moving");
     }

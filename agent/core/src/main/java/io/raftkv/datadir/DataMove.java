@@ -1,32 +1,32 @@
 package io.raftkv.datadir;
 
-/** What can be done with a data directory, under its lock and forced to the disk when it is over. */
+/** An action on a data directory, performed under the directory's lock and synced to disk on completion. */
 public enum DataMove {
     /** Moves nothing, and fails if an agent is using the directory. */
     REQUIRE_UNUSED,
-    /** Makes a private place beside the data, where an archive can be unpacked. */
+    /** Creates a private directory next to the data for unpacking an archive. */
     BEGIN_UNPACKING,
-    /** Gives what was unpacked to whom the data directory belongs, and its name. */
+    /** Applies the data directory's ownership to the unpacked files and renames their directory to its staging name. */
     END_UNPACKING,
-    /** Deletes what was unpacked, or is half unpacked, and was never used. */
+    /** Deletes fully or partially unpacked data that was never used. */
     DISCARD,
-    /** Sets the old data aside and puts the unpacked directory into its place. */
+    /** Sets the old data aside and installs the unpacked directory. */
     PUT_IN_PLACE,
-    /** Takes that back; a directory that an agent has worked with is kept. */
+    /** Reverts {@link #PUT_IN_PLACE}, preserving a directory that an agent has used. */
     TAKE_OUT,
     /** Sets the data aside, so that the node starts as a new one. */
     SET_ASIDE,
-    /** Takes that back. */
+    /** Reverts {@link #SET_ASIDE}. */
     PUT_BACK,
     /** Sets the data of a removed member aside, and deletes it. */
     DELETE,
     /**
-     * Clears the name of the data directory of what an agent wrote there since the data was set aside: it may hold what
-     * clients have stored, so it is kept under another name. What was put in place and never used stays.
+     * Preserves under another name any data that an agent wrote after the old data was set aside, because it may
+     * contain client writes. Installed data that was never used stays in place.
      */
     KEEP,
-    /** Creates the data directory if there is none, for whom the old one belonged to, else for the service. */
+    /** Creates the data directory if it is missing, owned by the previous owner or else by the service account. */
     PROVIDE,
-    /** Removes the empty directory that only the proofs needed. */
+    /** Removes the empty staging directory, which was needed only to check progress. */
     TIDY
 }

@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Carries moves out where the data lies. */
+/** Executes moves on the host that holds the data. */
 @FunctionalInterface
 public interface DataMover {
-    /** @return where data is kept that an agent has written since, if any was in the way */
+    /** @return the path of any newer agent data that had to be moved away and preserved */
     Optional<Path> move(DataMove move, DataLocation location) throws IOException;
 }

@@ -5,23 +5,23 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
 
-/** What can be seen of the files of one machine, from there or from elsewhere. Nothing is changed. */
+/** A read-only view of a local or remote host's files. */
 public interface FileView {
-    /** @throws IOException when that cannot be told */
+    /** @throws IOException if existence cannot be determined */
     boolean exists(Path path) throws IOException;
 
-    /** Whether something is mounted there: such a directory cannot be renamed. */
+    /** Returns whether the directory is a mount point, which cannot be renamed. */
     boolean isMountPoint(Path directory) throws IOException;
 
-    /** Where a symbolic link leads, by way of others too; empty for anything else. */
+    /** Returns a symbolic link's final target, or empty if the path is not a link. */
     Optional<Path> linkTarget(Path path) throws IOException;
 
-    /** Bytes that can still be written where a path lies, or will lie once it is created. */
+    /** Returns the available bytes on the file system that holds the path, or would hold it once created. */
     long usableBytes(Path path) throws IOException;
 
-    /** What a directory takes on the disk; 0 where there is none. What an agent deletes meanwhile does not matter. */
+    /** Returns a directory's disk usage, or 0 if it does not exist. Tolerates concurrent deletions by an agent. */
     long usedBytes(Path directory) throws IOException;
 
-    /** @param except names that do not count */
+    /** @param except the names to ignore */
     boolean hasContents(Path directory, Set<String> except) throws IOException;
 }

@@ -9,9 +9,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Carries out the moves of one operation on one data directory of this machine. */
+/** Executes one operation's moves on a local data directory. */
 public final class LocalDataMover {
-    /** Of this machine, with the rights of this user. */
+    /** The local file system, accessed as the current user. */
     public static final LocalFiles FILES = new LocalFiles(new LocalDisk());
 
     private final LocalFiles files;
@@ -45,7 +45,7 @@ public final class LocalDataMover {
         return Optional.empty();
     }
 
-    /** Keeps every agent off the directory, and first ends what was interrupted there. */
+    /** Executes a move while holding the directory's lock against agents, after recovering any interrupted move. */
     private Optional<Path> executeLocked(DataMove move) throws IOException {
         try (Closeable ignored = files.lock(location.data())) {
             slot.recover();
@@ -95,7 +95,7 @@ public final class LocalDataMover {
 
     private void install() throws IOException {
         if (state.isInstalled()) {
-            return; // all that was missing was the end of a move
+            return; // only an interrupted move had to be completed
         }
         moveAside();
         try {

@@ -29,7 +29,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The files of this machine, with the rights of this user. What is created, renamed or deleted is forced to the disk when
+ * Performs file operations on this host as the current user. Creations, renames and deletions are synced to disk before
  * a method returns.
  */
 public class LocalFiles implements FileView {
@@ -66,7 +66,7 @@ public class LocalFiles implements FileView {
         return disk.usableBytes(existing);
     }
 
-    /** Whatever the umask is, the user of the service can enter them. */
+    /** Creates directories that the service user can enter, regardless of the umask. */
     void createDirectories(Path directory) throws IOException {
         List<Path> missing = new ArrayList<>();
         for (Path ancestor = directory.toAbsolutePath();
@@ -84,16 +84,17 @@ public class LocalFiles implements FileView {
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(mode));
     }
 
-    /** Creates one that nobody else may look into. */
+    /** Creates a directory that only its owner can access. */
     void createPrivateDirectory(Path directory) throws IOException {
         disk.createDirectories(directory);
         setMode(directory, "rwx------");
     }
 
     /**
-     * Renames a directory and replaces nothing.
+     * Renames a directory without overwriting anything.
      *
-     * @throws IOException if it cannot be renamed, as a mount point; then nothing was changed
+     * @throws IOException if it cannot be renamed, for example because it is a mount point; nothing is changed in that
+     *     case
      */
     void rename(Path from, Path to) throws IOException {
         if (disk.exists(to)) {
@@ -127,10 +128,10 @@ public class LocalFiles implements FileView {
     }
 
     /**
-     * Moves what is in one directory into another one of the same file system, one after the other, and replaces
-     * nothing. After a failure some are here and some there; repeated, it moves the rest.
+     * Moves a directory's entries one by one to another directory on the same file system, without overwriting
+     * anything. After a partial failure, calling it again moves the rest.
      *
-     * @param excluded names that stay
+     * @param excluded the names to leave in place
      */
     void moveContents(Path from, Path to, Set<String> excluded) throws IOException {
         for (Path path : contents(from, excluded)) {
@@ -144,13 +145,13 @@ public class LocalFiles implements FileView {
         disk.syncDirectory(from);
     }
 
-    /** @throws IOException if something is in it */
+    /** @throws IOException if the directory is not empty */
     void removeEmpty(Path directory) throws IOException {
         disk.delete(directory);
         disk.syncDirectory(directory.getParent());
     }
 
-    /** Deletes what an operation may delete, if it exists. */
+    /** Deletes a directory tree if it exists. The directory must satisfy {@link DataLocation#mayBeDeleted}. */
     void deleteTree(Path directory) throws IOException {
         Check.argument(DataLocation.mayBeDeleted(directory), "an operation must not delete %s", directory);
         disk.deleteTree(directory);
@@ -160,8 +161,8 @@ public class LocalFiles implements FileView {
     }
 
     /**
-     * Gives a new tree to whom the data directory belongs, with its mode; where there is none, to the service's account
-     * if there is one.
+     * Applies the data directory's owner and mode to a new tree. If there is no data directory, the service account
+     * becomes the owner, provided that it exists.
      */
     void copyOwnership(Path dataDirectory, Path tree) throws IOException {
         Ownership.forDirectory(dataDirectory).applyTo(tree);
@@ -169,9 +170,10 @@ public class LocalFiles implements FileView {
     }
 
     /**
-     * Keeps every agent off a data directory until that is closed. Nothing is created in it, and it need not exist.
+     * Locks a data directory against agents until the result is closed. Creates no files, and the directory need not
+     * exist.
      *
-     * @throws OfflineException if an agent is using it
+     * @throws OfflineException if an agent is using the directory
      */
     Closeable lock(Path dataDirectory) throws IOException {
         Path file = dataDirectory.resolve(LOCK_FILE);
@@ -197,11 +199,14 @@ public class LocalFiles implements FileView {
         }
     }
 
-    /** Whom restored files belong to: an agent that cannot write its files does not start. */
+    /** The owner and group of restored files. An agent that cannot write its files does not start. */
     record Ownership(UserPrincipal user, GroupPrincipal group) {
         private static final String SERVICE_ACCOUNT = "raftkv";
 
-        /** That of the directory as it was; of a new one the service's account if there is one, else the parent's. */
+        /**
+         * Returns an existing directory's ownership. For a new directory, returns the service account if it exists,
+         * otherwise the parent's ownership.
+         */
         static Ownership forDirectory(Path directory) throws IOException {
             if (Files.exists(directory)) {
                 return of(directory);
@@ -216,7 +221,7 @@ public class LocalFiles implements FileView {
             }
         }
 
-        /** A directory that replaces another one gets the same permissions. */
+        /** Returns the permissions for a directory that replaces the given one. */
         static Set<PosixFilePermission> modeFor(Path directory) throws IOException {
             return Files.exists(directory)
                     ? Files.getPosixFilePermissions(directory)
@@ -228,7 +233,7 @@ public class LocalFiles implements FileView {
             return new Ownership(attributes.owner(), attributes.group());
         }
 
-        /** @throws IOException if this user may not give files away and they would belong to the wrong one */
+        /** @throws IOException if the ownership must change and the current user may not change it */
         void applyTo(Path tree) throws IOException {
             try (Stream<Path> paths = Files.walk(tree)) {
                 for (Path path : (Iterable<Path>) paths::iterator) {

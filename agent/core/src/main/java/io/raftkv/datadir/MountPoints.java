@@ -7,8 +7,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Where file systems are mounted, from {@code /proc/self/mountinfo} (proc(5)). The device of a directory does not tell:
- * one that is bound to another place has the same device, and cannot be renamed either.
+ * The mount points listed in {@code /proc/self/mountinfo} (proc(5)). Comparing device numbers is not enough, because a
+ * bind mount has the same device but cannot be renamed either.
  */
 public record MountPoints(Set<Path> paths) {
     public static final String FILE = "/proc/self/mountinfo";
@@ -26,14 +26,14 @@ public record MountPoints(Set<Path> paths) {
                 .collect(Collectors.toUnmodifiableSet()));
     }
 
-    /** Blanks, line ends and backslashes stand there as three octal digits. */
+    /** Decodes the three-digit octal escapes for spaces, newlines and backslashes. */
     private static String unescape(String field) {
         return ESCAPE.matcher(field)
                 .replaceAll(escape ->
                         Matcher.quoteReplacement(String.valueOf((char) Integer.parseInt(escape.group(1), OCTAL))));
     }
 
-    /** @param directory without links on the way */
+    /** @param directory a path without symbolic links */
     public boolean contains(Path directory) {
         return paths.contains(directory);
     }

@@ -11,15 +11,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The data directory of one stopped node, as an operation moves it. Each move can be interrupted anywhere and repeated;
- * for each, a method tells whether it has happened, and it is looked at from anywhere. Nothing that an agent wrote is ever
- * deleted.
+ * A stopped node's data directory while an operation moves it. Every move can be interrupted at any point and retried,
+ * and its completion can be checked locally or remotely. Data that an agent wrote is deleted only for a removed member.
  */
 public final class MovableDataDirectory {
     private static final DateTimeFormatter SUFFIX =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
 
-    /** What belongs to a mounted directory or its file system, and not to the data in it. */
+    /** The entries that belong to a mounted directory or its file system rather than to the data. */
     static final Set<String> NON_DATA_ENTRIES = Set.of("set-aside", LocalFiles.LOCK_FILE, "lost+found");
 
     static final Set<String> NO_EXCLUSIONS = Set.of();
@@ -28,7 +27,7 @@ public final class MovableDataDirectory {
     private final DataMover mover;
     private final DataLocation location;
 
-    /** @param files on the machine where the directory lies, as is what the mover moves */
+    /** @param files the files of the directory's host, on which the mover must also operate */
     public MovableDataDirectory(FileView files, DataMover mover, DataLocation location) {
         this.files = files;
         this.mover = mover;
@@ -39,26 +38,26 @@ public final class MovableDataDirectory {
         return location;
     }
 
-    /** @return where data is kept that an agent has written since, if any was in the way */
+    /** @return the path of any newer agent data that had to be moved away and preserved */
     public Optional<Path> move(DataMove move) throws IOException {
         return mover.move(move, location);
     }
 
     /**
-     * The name that the runbook gives to data that is replaced; a number more where two operations meet in one second.
-     * Within the directory when that is a mount point.
+     * Returns the path for replaced data, named as in the runbook. A number is appended if two operations run in the
+     * same second. For a mount point, the path is inside the directory.
      *
-     * @return empty when there is nothing to set aside
-     * @throws OfflineException for a link to a directory that can be renamed: the new data would come to lie beside the link,
-     *     perhaps on a smaller disk
+     * @return empty if there is nothing to set aside
+     * @throws OfflineException if the path is a link to a renamable directory, because the new data would be placed
+     *     next to the link, possibly on a smaller disk
      */
     public static Optional<Path> setAsidePath(FileView files, Path data, Instant now) throws IOException {
         return setAsidePath(files, data, ".backup.", now);
     }
 
     /**
-     * The same, for the data of a member that the cluster goes on without. An agent founds no empty cluster beside a
-     * {@code .backup.}; beside this it does.
+     * Returns the set-aside path for a removed member's data. Unlike a {@code .backup.} directory, it does not prevent
+     * an agent from bootstrapping an empty cluster.
      */
     public static Optional<Path> setAsidePathForRemoved(FileView files, Path data, Instant now) throws IOException {
         return setAsidePath(files, data, DataLocation.REMOVED, now);
@@ -87,21 +86,21 @@ public final class MovableDataDirectory {
         return Optional.of(aside);
     }
 
-    /** Whether there is anything in the data directory that could be lost or get in the way. */
+    /** Returns whether the data directory contains anything that could be lost or block a move. */
     public boolean isOccupied() throws IOException {
         if (location.isMounted()) {
             return !isSettled() || files.hasContents(location.data(), NON_DATA_ENTRIES);
         }
-        // An empty directory is as good as none; it may be all that its agent is allowed to have there.
+        // An empty directory counts as absent. It may be the only location there that the agent may use.
         return files.exists(location.data()) && files.hasContents(location.data(), NO_EXCLUSIONS);
     }
 
-    /** Whether no move of a mounted directory's content was interrupted. */
+    /** Returns true unless a move of a mounted directory's contents was interrupted. */
     boolean isSettled() throws IOException {
         return !location.isMounted() || !files.exists(location.moving());
     }
 
-    /** Also after the unpacked directory was put in place. */
+    /** Returns whether the archive was unpacked. Remains true after the unpacked directory is installed. */
     public boolean isUnpacked() throws IOException {
         return files.exists(location.staging());
     }
@@ -110,19 +109,22 @@ public final class MovableDataDirectory {
         return isUnpacked() && !files.exists(location.unpacked()) && isSettled();
     }
 
-    /** Whether what is at the data directory's name is not the data from before: that is aside, or never was. */
+    /** Returns whether the previous data has been set aside or never existed. */
     public boolean isSetAside() throws IOException {
         return location.aside().isEmpty() || files.exists(location.aside().get());
     }
 
-    /** Whether an agent has worked there since the old data was set aside: it may have a vote in the new epoch. */
+    /**
+     * Returns whether an agent has used the directory since the old data was set aside. If so, it may have a vote in
+     * the new epoch.
+     */
     public boolean wasOpenedAfterSetAside() throws IOException {
         return isSetAside() && wasOpened(location.data());
     }
 
     /**
-     * Whether an agent ever worked with it: what it wrote there may exist nowhere else. One that only looked and refused
-     * to start leaves neither.
+     * Returns whether an agent has ever used the directory, which may then hold the only copy of some data. An agent
+     * that refused to start creates neither subdirectory.
      */
     boolean wasOpened(Path directory) throws IOException {
         return files.exists(directory.resolve("raft")) || files.exists(directory.resolve("audit"));

@@ -11,15 +11,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One move as a program of its own. It needs nothing but the packages that this one uses, so that {@code raftkvctl} can
- * also bring it to a machine whose agent does not know it.
+ * A standalone program that executes one move. It needs only this package's dependencies, so that {@code raftkvctl} can
+ * copy it to a host whose agent does not include it.
  */
 public final class MoveProgram {
     private static final int ARGUMENTS_MIN = 3;
 
     private MoveProgram() {}
 
-    /** What {@link #run} understands. */
+    /** Builds the arguments for {@link #run}. */
     public static List<String> arguments(DataMove move, DataLocation location) {
         List<String> arguments =
                 List.of(move.name(), location.operation(), location.data().toString());
@@ -35,9 +35,8 @@ public final class MoveProgram {
     }
 
     /**
-     * @param arguments the move, the id of its operation, the data directory, and where the data from before goes, if there
-     *     was any
-     * @param out gets the path of data that is kept, if an agent had written any
+     * @param arguments the move, the operation ID, the data directory and, if there was previous data, its destination
+     * @param out receives the path of any preserved data that an agent had written
      */
     public static AgentExitCode run(List<String> arguments, PrintWriter out, PrintWriter err) {
         if (arguments.size() < ARGUMENTS_MIN) {

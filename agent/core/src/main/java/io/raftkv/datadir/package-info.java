@@ -1,5 +1,5 @@
 /**
- * How an operation moves the data directory of a stopped node: out of the way, back, or what replaces it into its place.
- * {@code raftkvctl} uses it here, and {@code raftkv-agent offline move} on the machines of the nodes.
+ * Sets aside, restores or replaces a stopped node's data directory during an operation. Used locally by
+ * {@code raftkvctl}, and on the nodes' hosts by {@code raftkv-agent offline move}.
  */
 package io.raftkv.datadir;

@@ -8,11 +8,11 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * A small file that is replaced as a whole: after a crash it holds the old content or the new one, never a mixture.
- * One writer at a time.
+ * A small file that is replaced atomically: after a crash, it has either the old or the new content. Supports one
+ * writer at a time.
  */
 public final class AtomicFile {
-    /** Such files are read into memory as a whole, so a larger file is an error. */
+    /** The maximum file size, which is limited because the entire file is read into memory. */
     public static final int SIZE_BYTES_MAX = 64 << 20;
 
     private static final String TEMPORARY_SUFFIX = ".tmp";
@@ -30,10 +30,10 @@ public final class AtomicFile {
     }
 
     /**
-     * Replaces the content; durable when this returns. The directory must exist.
+     * Replaces the content durably. The directory must exist.
      *
-     * @throws IOException if any step failed. The old content is then still there. Only if the last force of the
-     *     directory failed, a crash may leave either content: stop, and do not try again
+     * @throws IOException if any step fails, which leaves the old content in place. The exception is a failure of the
+     *     final directory fsync, after which a crash may leave either content; the caller must then stop and not retry
      */
     public void write(byte[] content) throws IOException {
         Check.argument(content.length <= SIZE_BYTES_MAX, "%s bytes are too many for %s", content.length, file);
@@ -50,10 +50,10 @@ public final class AtomicFile {
     }
 
     /**
-     * Forces the directory first. A process that was killed in {@link #write} may have left the name only in the page
-     * cache, and callers act on what they read.
+     * Fsyncs the directory and then reads the file. A process killed during {@link #write} may have left the rename
+     * only in the page cache, and callers act on what they read.
      *
-     * @return the content, durable; empty when the file does not exist
+     * @return the durable content; empty if the file does not exist
      */
     public Optional<byte[]> read() throws IOException {
         if (!disk.exists(file)) {
@@ -63,7 +63,10 @@ public final class AtomicFile {
         return readWithoutSync();
     }
 
-    /** As {@link #read}, but a power cut may take back what is found: for those who look often and keep nothing. */
+    /**
+     * Reads like {@link #read} but without the fsync, so a power failure may revert the content. Intended for callers
+     * that poll frequently and persist nothing.
+     */
     public Optional<byte[]> readWithoutSync() throws IOException {
         try (DiskFile opened = disk.openForReading(file)) {
             long size = opened.size();
@@ -83,8 +86,8 @@ public final class AtomicFile {
     }
 
     /**
-     * Deletes the file if it exists. Durable when this returns, even if a killed process had deleted it without a
-     * force.
+     * Deletes the file if it exists. The deletion is durable on return, even if a killed process had deleted the file
+     * without an fsync.
      */
     public void delete() throws IOException {
         if (disk.exists(file)) {

@@ -5,9 +5,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 
-/** A file system. Implementations are safe for use by many threads; a single {@code DiskFile} has its own rules. */
+/** A file system abstraction. Implementations are thread-safe; {@link DiskFile} has its own concurrency rules. */
 public interface Disk {
-    /** Creates a file that must not exist yet, for reading and writing. Durable only after a directory force. */
+    /** Creates a new file for reading and writing. It is durable only after a directory fsync. */
     DiskFile create(Path file) throws IOException;
 
     /** Opens an existing file for reading and writing. */
@@ -19,41 +19,43 @@ public interface Disk {
     boolean exists(Path path) throws IOException;
 
     /**
-     * Creates a directory and its missing parents. All their names are durable when this returns, even if a killed
-     * process had created some of them without a force.
+     * Creates a directory and any missing parents. All are durable on return, even if a killed process had created some
+     * without an fsync.
      */
     void createDirectories(Path directory) throws IOException;
 
-    /** The direct children of a directory, sorted by name; empty when the directory does not exist. */
+    /** Returns a directory's direct children sorted by name, or an empty list if it does not exist. */
     List<Path> list(Path directory) throws IOException;
 
     boolean isDirectory(Path path) throws IOException;
 
-    /** When the content of a file, or the entries of a directory, last changed. */
+    /** Returns the time at which a file's content or a directory's entries last changed. */
     FileTime lastModified(Path path) throws IOException;
 
-    /** Whether both names lead to one file. Both must exist. */
+    /** Returns whether two existing paths refer to the same file. */
     boolean isSameFile(Path one, Path other) throws IOException;
 
-    /** Renames atomically, replacing an existing target. Durable only after forcing the directories of both. */
+    /**
+     * Renames atomically, replacing an existing target. The rename is durable only after both directories are fsynced.
+     */
     void rename(Path from, Path to) throws IOException;
 
-    /** Gives an existing file a second name. Durable only after a directory force. */
+    /** Creates a hard link. It is durable only after a directory fsync. */
     void link(Path existing, Path link) throws IOException;
 
-    /** Deletes a file or an empty directory. Durable only after a directory force. */
+    /** Deletes a file or an empty directory. The deletion is durable only after a directory fsync. */
     void delete(Path path) throws IOException;
 
-    /** Deletes a directory with all that is in it, if it exists; symbolic links are removed, never followed. */
+    /** Deletes a directory recursively, if it exists. Symbolic links are removed, never followed. */
     void deleteTree(Path directory) throws IOException;
 
     /**
-     * Forces the entries of a directory: what was created, renamed or deleted in it.
+     * Fsyncs a directory, making the creations, renames and deletions in it durable.
      *
-     * @throws FsyncFailedException if that failed; final, as for {@link DiskFile#sync}
+     * @throws FsyncFailedException if the fsync fails; it must not be retried, as with {@link DiskFile#sync}
      */
     void syncDirectory(Path directory) throws IOException;
 
-    /** Bytes that this process may still write on the file system that holds {@code path}. */
+    /** Returns the bytes available to this process on the file system that contains {@code path}. */
     long usableBytes(Path path) throws IOException;
 }

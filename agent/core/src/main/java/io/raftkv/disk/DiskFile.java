@@ -4,7 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** An open file. Positioned reads may run beside each other and beside one writer. */
+/** An open file. Positional reads may run concurrently with each other and with one writer. */
 public interface DiskFile extends Closeable {
     /** Reads into {@code target} from {@code position}; returns the bytes read, -1 at the end of the file. */
     int read(ByteBuffer target, long position) throws IOException;
@@ -13,9 +13,9 @@ public interface DiskFile extends Closeable {
     void write(ByteBuffer source, long position) throws IOException;
 
     /**
-     * Forces content and size to stable storage (fdatasync).
+     * Syncs the content and size to stable storage (fdatasync).
      *
-     * @throws FsyncFailedException if that failed; final: the caller must stop using the file
+     * @throws FsyncFailedException if the sync fails, after which the caller must stop using the file
      */
     void sync() throws IOException;
 

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The file system of this machine. A directory is forced through a channel opened on it, which Linux allows. */
+/** The local file system. Directories are fsynced through a channel opened on them, which Linux allows. */
 public final class LocalDisk implements Disk {
     @Override
     public DiskFile create(Path file) throws IOException {
@@ -42,8 +42,8 @@ public final class LocalDisk implements Disk {
     }
 
     /**
-     * A directory that we may not read must not count as empty, or a node would found a new cluster next to existing
-     * data.
+     * Throws if the path is inaccessible. Treating an unreadable directory as empty could make a node bootstrap a new
+     * cluster next to existing data.
      */
     @Override
     public boolean exists(Path path) throws IOException {
@@ -73,8 +73,8 @@ public final class LocalDisk implements Disk {
     }
 
     /**
-     * For a directory that already existed. A killed process may have created it without forcing its name. That cannot
-     * be so if it is a mount point, or if this process may not even read the parent directory.
+     * Fsyncs an existing directory's parent, because a killed process may have created the directory without doing so.
+     * This is unnecessary if the directory is a mount point or the parent is not readable.
      */
     private void syncParentOf(Path directory) throws IOException {
         Path parent = directory.getParent();
@@ -164,10 +164,10 @@ public final class LocalDisk implements Disk {
     }
 
     /**
-     * A file of this machine behind a {@link FileChannel}.
+     * A local file backed by a {@link FileChannel}.
      *
-     * <p>An interrupt that arrives inside a call still closes the channel: a reader then opens it again, for itself and
-     * the others; a writer fails, as after any disk error.
+     * <p>An interrupt that arrives during a call still closes the channel. A reader then reopens it for all threads; a
+     * writer fails, as after any disk error.
      */
     static final class LocalFile implements DiskFile {
         private final Path path;
@@ -183,7 +183,7 @@ public final class LocalDisk implements Disk {
             this.writable = optionSet.contains(StandardOpenOption.WRITE);
             this.channel = Uninterruptibly.call(() -> FileChannel.open(path, optionSet));
             this.sizeBytes = size();
-            // We do not know who wrote to it before, and whether that was forced.
+            // A previous writer may have left unsynced changes.
             this.sizeChanged = writable;
         }
 
@@ -238,7 +238,7 @@ public final class LocalDisk implements Disk {
             }
         }
 
-        /** If the disk is full or read-only, the error does not name the file, so we add it for the operator. */
+        /** Writes once and adds the path to any error, because errors for a full or read-only disk omit it. */
         private int writeSome(ByteBuffer source, long position) throws IOException {
             try {
                 return channel.write(source, position);
@@ -252,7 +252,7 @@ public final class LocalDisk implements Disk {
             }
         }
 
-        /** Within existing blocks, only the data is forced; a new size also needs the inode. */
+        /** Syncs only the data, unless the size has changed and the inode must be synced too. */
         @Override
         public void sync() throws IOException {
             Uninterruptibly.call(() -> {
@@ -292,8 +292,8 @@ public final class LocalDisk implements Disk {
     }
 
     /**
-     * Hides a pending interrupt of the thread during a call on a channel, and restores it afterwards. A channel that
-     * sees an interrupt closes itself, also for all other threads.
+     * Clears the thread's interrupt status during a channel call and restores it afterward. An interrupt would
+     * otherwise close the channel for all threads.
      */
     static final class Uninterruptibly {
         interface Call<T> {

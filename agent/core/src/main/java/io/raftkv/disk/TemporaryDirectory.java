@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * A temporary directory. It is deleted when this is closed, or when the process ends before that, for example by
+ * A temporary directory that is deleted on close, or by a shutdown hook if the process exits first, for example on
  * Ctrl-C.
  */
 public final class TemporaryDirectory implements Closeable {
@@ -20,17 +20,17 @@ public final class TemporaryDirectory implements Closeable {
         Runtime.getRuntime().addShutdownHook(shutdownHook);
     }
 
-    /** In the system's directory for such. */
+    /** Creates a directory in the system's temporary directory. */
     public static TemporaryDirectory create(Disk disk, String prefix) throws IOException {
         return new TemporaryDirectory(disk, Files.createTempDirectory(prefix));
     }
 
-    /** @param parent exists */
+    /** Creates a directory in {@code parent}, which must exist. */
     public static TemporaryDirectory createIn(Path parent, Disk disk, String prefix) throws IOException {
         return new TemporaryDirectory(disk, Files.createTempDirectory(parent, prefix));
     }
 
-    /** Open to nobody but this user. */
+    /** Returns the directory, which only the current user can access. */
     public Path path() {
         return path;
     }
@@ -41,7 +41,7 @@ public final class TemporaryDirectory implements Closeable {
         try {
             Runtime.getRuntime().removeShutdownHook(shutdownHook);
         } catch (IllegalStateException shuttingDown) {
-            // It runs already, and finds nothing.
+            // Shutdown has begun, and the hook will find nothing to delete.
         }
     }
 

@@ -2,7 +2,7 @@ package io.raftkv.disk;
 
 import java.io.IOException;
 
-/** Text that is not in the encoding that it should have. */
+/** Signals that a text file is not validly encoded. */
 public final class TextEncodingException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -21,12 +21,12 @@ public final class TextEncodingException extends IOException {
         return file;
     }
 
-    /** Counted from 1. */
+    /** Returns the one-based line number. */
     public long line() {
         return line;
     }
 
-    /** What is wrong, in which line, and the remedy; for a message that names the file itself. */
+    /** Returns the problem, line number and remedy, for a message that already names the file. */
     public String reason() {
         return reason;
     }

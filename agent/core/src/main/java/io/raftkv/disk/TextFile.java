@@ -16,22 +16,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Text as people save it. A byte order mark is dropped. One of UTF-16 says that the text is in UTF-16; any other text
- * must be UTF-8. Nothing is ever replaced or guessed: what cannot be read is an {@link TextEncodingException}.
+ * Reads user-supplied text files. A byte order mark is dropped. Text is decoded as UTF-16 if it has a UTF-16 mark, and
+ * as UTF-8 otherwise. Invalid input causes an {@link TextEncodingException} and is never replaced or guessed.
  *
- * <p>Line breaks stay as they are. Use this class whenever a user's file is read whole, because it limits the size.
+ * <p>Line breaks are preserved. Use this class to read any user's file into memory, because it limits the size.
  */
 public final class TextFile {
-    /** What {@link #read} takes; larger files are read with {@link #reader}. */
+    /** The size limit of {@link #read}. Use {@link #reader} for larger files. */
     public static final int SMALL_BYTES_MAX = 16 << 20;
 
     private TextFile() {}
 
     /**
-     * The whole text of a small file, such as a configuration. Pipes work too.
+     * Reads all the text from a pipe or a small file, such as a configuration file.
      *
-     * @throws TextEncodingException if it is not text
-     * @throws IOException if it cannot be read, or has more than {@link #SMALL_BYTES_MAX}
+     * @throws TextEncodingException if the content is not valid text
+     * @throws IOException if the file cannot be read or exceeds {@link #SMALL_BYTES_MAX}
      */
     public static String read(Path file) throws IOException {
         return decode(file.toString(), bytes(file));
@@ -74,9 +74,9 @@ public final class TextFile {
     }
 
     /**
-     * Bytes that were read already.
+     * Decodes bytes that are already in memory.
      *
-     * @param name of their file, for messages
+     * @param name the file name to use in messages
      */
     public static String decode(String name, byte[] bytes) throws TextEncodingException {
         try (Reader reader = reader(name, new ByteArrayInputStream(bytes))) {
@@ -94,10 +94,10 @@ public final class TextFile {
     }
 
     /**
-     * The text as it arrives, in constant memory. A fault is thrown when the reader comes to it.
+     * Returns a streaming reader that uses constant memory and throws when it reaches invalid input.
      *
-     * @param name of the file, for messages
-     * @param in is closed with the reader
+     * @param name the file name to use in messages
+     * @param in the source, which is closed with the reader
      */
     public static Reader reader(String name, InputStream in) {
         return new DecodingReader(name, in);
@@ -156,7 +156,7 @@ public final class TextFile {
             }
         }
 
-        /** A character outside the basic plane takes two places, and its halves are never separated in decoding. */
+        /** Reads one char and buffers any low surrogate, because the decoder never splits a surrogate pair. */
         private int readOne(char[] target, int offset) throws IOException {
             char[] pair = new char[2];
             CharBuffer chars = CharBuffer.wrap(pair);
@@ -224,7 +224,7 @@ public final class TextFile {
             bytes.flip();
         }
 
-        /** Ends at a zero character, which no text has. */
+        /** Counts lines and rejects NUL characters, which do not occur in text. */
         private void countLines(char[] text, int offset, int count) throws TextEncodingException {
             for (int i = offset; i < offset + count; i++) {
                 char each = text[i];
@@ -258,7 +258,9 @@ public final class TextFile {
                     start + (windows ? "; it looks like Windows-1252 (Latin-1)" : "") + ": save the file as UTF-8");
         }
 
-        /** Whether the faulty byte is a letter or sign of Windows-1252 that is common in text, and no part of UTF-8. */
+        /**
+         * Returns whether the invalid byte looks like a Windows-1252 character rather than part of a UTF-8 sequence.
+         */
         private boolean isSingleByteText() {
             int first = bytes.get(bytes.position()) & 0xFF;
             int next = bytes.remaining() > 1 ? bytes.get(bytes.position() + 1) & 0xFF : ' ';

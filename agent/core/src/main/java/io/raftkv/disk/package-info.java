@@ -1,12 +1,12 @@
 /**
- * The file system, reduced to what durability needs, so that a test can put a simulated disk in its place that loses
- * whatever was not forced.
+ * A minimal file system abstraction for durable storage, which lets tests substitute a simulated disk that loses
+ * unsynced data.
  *
- * <p>Rules that every caller keeps: force a file before anybody is told about its content; force the directory after
- * creating, renaming or deleting in it; never retry a failed force (after it, the page cache lies); replace a file only
- * by writing a temporary one and renaming it ({@link io.raftkv.disk.AtomicFile}). A leaf: depends on {@code check}
- * only.
+ * <p>Every caller must follow these rules: fsync a file before acknowledging its content; fsync the directory after a
+ * create, rename or delete; never retry a failed fsync, because the page cache is then unreliable; and replace a file
+ * only by writing a temporary file and renaming it ({@link io.raftkv.disk.AtomicFile}). The package depends only on
+ * {@code check}.
  *
- * <p>Text that people wrote is read with {@link io.raftkv.disk.TextFile}, by the agent and by {@code raftkvctl}.
+ * <p>Both the agent and {@code raftkvctl} read user-supplied text with {@link io.raftkv.disk.TextFile}.
  */
 package io.raftkv.disk;

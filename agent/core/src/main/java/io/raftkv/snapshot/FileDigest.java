@@ -10,7 +10,7 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.function.IntConsumer;
 
-/** SHA-256 of files, as 64 lower-case hexadecimal digits. */
+/** Computes SHA-256 digests of files as 64 lowercase hexadecimal digits. */
 public final class FileDigest {
     private static final int BUFFER_BYTES = 256 << 10;
 
@@ -20,7 +20,11 @@ public final class FileDigest {
         return sha256(disk, path, bytes -> {});
     }
 
-    /** @param throttle hears of each piece that was read, and may take its time */
+    /**
+     * Hashes a file with throttling.
+     *
+     * @param throttle receives the size of each chunk read, and may block
+     */
     static String sha256(Disk disk, Path path, IntConsumer throttle) throws IOException {
         MessageDigest digest = Sha256.newDigest();
         try (DiskFile file = disk.openForReading(path)) {

@@ -1,4 +1,4 @@
 package io.raftkv.snapshot;
 
-/** A snapshot that nobody deletes until the hold is closed. */
+/** A snapshot that is protected from pruning until its hold is closed. */
 public record HeldSnapshot(PublishedSnapshot snapshot, SnapshotHold hold) {}

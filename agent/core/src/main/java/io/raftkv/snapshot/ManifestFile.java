@@ -18,14 +18,14 @@ import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads and writes manifests. A manifest may come from an archive made by anybody, so its content is not trusted. */
+/** Reads and writes snapshot manifests. A manifest may come from an arbitrary archive, so its content is untrusted. */
 public final class ManifestFile {
-    /** Far larger than any real manifest, far too small to cause problems. */
+    /** Far larger than any real manifest, but small enough to read safely. */
     private static final long MAX_BYTES = 64 << 20;
 
     /**
-     * The end of a file with a checksum: a CRC32C over every byte before the comma. What stands in front of it is what
-     * readers of version 1 have always read.
+     * Matches the trailing checksum, a CRC32C of all bytes before the comma. The preceding content is compatible with
+     * all version 1 readers.
      */
     private static final Pattern CHECKSUM = Pattern.compile(",\n  \"manifest_crc32c\" : \"([0-9a-f]{8})\"\n\\}\n?$");
 
@@ -42,7 +42,7 @@ public final class ManifestFile {
     public static byte[] encode(SnapshotManifest manifest) {
         try {
             String json = WRITER.writeValueAsString(manifest);
-            // Without the line and the brace that end it.
+            // Strip the final newline and closing brace.
             String body = json.substring(0, json.length() - 2);
             return (body + ",\n  " + CHECKSUM_FIELD + " : \"" + Checksum.of(body) + "\"\n}\n")
                     .getBytes(StandardCharsets.UTF_8);
@@ -52,8 +52,10 @@ public final class ManifestFile {
     }
 
     /**
-     * @param origin where the bytes came from, for the message
-     * @throws SnapshotInvalidException unless they are a manifest of a version that this program reads
+     * Parses and validates a manifest.
+     *
+     * @param origin the source of the bytes, for error messages
+     * @throws SnapshotInvalidException if the bytes are not a manifest of a supported version
      */
     public static SnapshotManifest decode(Path origin, byte[] json) throws SnapshotInvalidException {
         try {
@@ -71,8 +73,8 @@ public final class ManifestFile {
     }
 
     /**
-     * What is wrong with JSON that was to be a manifest, as the end of a sentence. What the parser says helps nobody, unless
-     * it came as far as our own checks.
+     * Describes a parse failure, worded to follow "the manifest". Only validation messages are included, because the
+     * JSON parser's messages are not helpful.
      */
     public static String describeParseFailure(IOException failure) {
         return failure instanceof ValueInstantiationException checked && checked.getCause() != null
@@ -80,7 +82,7 @@ public final class ManifestFile {
                 : "is corrupt";
     }
 
-    /** A manifest of an earlier program has none. */
+    /** Verifies the checksum if there is one. Manifests from earlier versions have none. */
     private static void requireChecksum(Path origin, String text) throws SnapshotInvalidException {
         Matcher end = CHECKSUM.matcher(text);
         if (!end.find()) {
@@ -98,7 +100,11 @@ public final class ManifestFile {
         }
     }
 
-    /** @throws SnapshotInvalidException if {@code snapshot} holds no manifest that this program reads */
+    /**
+     * Reads a snapshot's manifest.
+     *
+     * @throws SnapshotInvalidException if {@code snapshot} has no valid manifest of a supported version
+     */
     public static SnapshotManifest read(Disk disk, Path snapshot) throws IOException {
         return decode(snapshot, readBytes(disk, snapshot));
     }
@@ -122,7 +128,7 @@ public final class ManifestFile {
         }
     }
 
-    /** Writes and forces the manifest; the directory is the caller's to force. */
+    /** Writes and fsyncs the manifest. The caller must fsync the directory. */
     public static void write(Disk disk, Path snapshot, byte[] encoded) throws IOException {
         try (DiskFile file = disk.create(snapshot.resolve(SnapshotManifest.FILE_NAME))) {
             file.write(ByteBuffer.wrap(encoded), 0);

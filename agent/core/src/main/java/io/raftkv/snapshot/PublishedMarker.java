@@ -8,8 +8,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * @param lines one per snapshot that was known
- * @param damage why the file cannot be trusted; then no snapshot counts as known
+ * The content and modification time of the {@code published} file.
+ *
+ * @param lines one line per known snapshot
+ * @param damage the reason why the file cannot be trusted, in which case no snapshot counts as known
  */
 record PublishedMarker(Disk disk, FileTime time, Set<String> lines, Optional<String> damage) {
     boolean isImported(PublishedSnapshot snapshot) throws IOException {

@@ -15,16 +15,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The file {@code published} in the data directory: which {@code snapshots/} this node knew when it last published one.
+ * Maintains the {@code published} file in the data directory, which lists the snapshots that this node knew when it
+ * last published.
  *
- * <p>An operator may restore by copying a backup over {@code snapshots/}, where the node's own, higher snapshots may
- * still be. Two signs show that a snapshot was copied in, and one is enough. Either it is newer than this file ({@code
- * cp} and {@code scp} set the time of the copy). Or this file does not list it with that manifest ({@code tar} and
- * {@code cp -a} keep old times). We use the time of the last modification, not of the last change, because {@code chown
- * -R} after a restore changes the latter on everything.
+ * <p>An operator may restore by copying a backup into {@code snapshots/}, next to the node's own, higher snapshots. A
+ * snapshot counts as imported if it is newer than this file ({@code cp} and {@code scp} set the current time), or if
+ * this file does not list it with the same manifest ({@code tar} and {@code cp -a} preserve times). The check uses
+ * mtime, because {@code chown -R} after a restore updates every ctime.
  *
- * <p>The last line is a checksum of the others. Without it, a lost line would make the node's own older snapshot look
- * like one that an operator copied in, and that would win over all others.
+ * <p>The last line is a checksum. Without it, a lost line would make one of the node's older snapshots look imported,
+ * and that snapshot would take precedence over all others.
  */
 final class PublishedMarkerFile {
     private static final String FILE_NAME = "published";
@@ -38,13 +38,13 @@ final class PublishedMarkerFile {
         this.file = new AtomicFile(disk, dataDirectory.resolve(FILE_NAME));
     }
 
-    /** Lists {@code known} and sets the time of the mark to now. */
+    /** Writes the list of known snapshots, which also updates the file's modification time. */
     void write(Collection<PublishedSnapshot> known) throws IOException {
         String lines = known.stream().map(PublishedMarkerFile::line).sorted().collect(Collectors.joining());
         file.write((lines + "crc32c " + Checksum.of(lines) + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The file as it is now; a node that never published knows no snapshots. */
+    /** Reads the file. The list is empty if the node has never published a snapshot. */
     PublishedMarker read() throws IOException {
         Optional<byte[]> content = file.read();
         if (content.isEmpty()) {

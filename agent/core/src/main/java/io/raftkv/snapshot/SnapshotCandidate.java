@@ -7,18 +7,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A directory {@code snapshot-…} as it was found.
+ * A {@code snapshot-…} directory found on disk, which may be unusable.
  *
- * @param snapshot absent when it must not be used
- * @param problem why not; empty when it may be used
- * @param broughtIn whether an operator, not this node, put it there or changed its files
+ * @param snapshot empty if the snapshot must not be used
+ * @param problem the reason why it is unusable, or an empty string
+ * @param broughtIn whether an operator copied it in or modified its files
  */
 public record SnapshotCandidate(
         Path directory, Optional<PublishedSnapshot> snapshot, String problem, boolean broughtIn) {
-    /** Of at most 18 digits, so that any of them is a number. */
+    /** Allows at most 18 digits, so that the index always fits in a long. */
     private static final Pattern NAME = Pattern.compile("snapshot-([0-9]{1,18})");
 
-    /** Highest first: by epoch, then as Raft compares logs. Unusable ones come last, by name. */
+    /** Orders by descending epoch, term and index. Unusable snapshots come last, by name. */
     static final Comparator<SnapshotCandidate> HIGHEST_FIRST = Comparator.comparing(SnapshotCandidate::isUsable)
             .thenComparing(candidate ->
                     candidate.snapshot.map(s -> s.manifest().epoch()).orElse(0L))
@@ -33,11 +33,7 @@ public record SnapshotCandidate(
         return snapshot.isPresent();
     }
 
-    /**
-     * The index at which it was made, as far as the manifest or the name says.
-     *
-     * @return 0 when neither does
-     */
+    /** Returns the snapshot's index from its manifest or directory name, or 0 if neither has it. */
     public long index() {
         return snapshot.map(published -> published.manifest().index()).orElseGet(this::indexFromName);
     }
@@ -47,7 +43,7 @@ public record SnapshotCandidate(
         return matcher.matches() ? Long.parseLong(matcher.group(1)) : 0;
     }
 
-    /** The same, not to be used. */
+    /** Returns a copy that is marked unusable. */
     public SnapshotCandidate rejected(String reason) {
         return new SnapshotCandidate(directory, Optional.empty(), reason, broughtIn);
     }

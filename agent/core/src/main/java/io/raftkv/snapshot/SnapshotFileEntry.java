@@ -3,7 +3,9 @@ package io.raftkv.snapshot;
 import io.raftkv.util.Check;
 
 /**
- * @param name a plain file name: archives are untrusted, and no entry may leave the directory
+ * A file listed in a snapshot manifest.
+ *
+ * @param name a plain file name, so that an untrusted archive cannot escape the directory
  * @param sha256 64 hexadecimal digits
  */
 public record SnapshotFileEntry(String name, long sizeBytes, String sha256) {

@@ -3,7 +3,7 @@ package io.raftkv.snapshot;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A snapshot that must not be used: something about it is missing, foreign or damaged. */
+/** Signals that a snapshot is incomplete, foreign or damaged, and must not be used. */
 public final class SnapshotInvalidException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -15,7 +15,7 @@ public final class SnapshotInvalidException extends IOException {
         this.reason = reason;
     }
 
-    /** What is wrong, without path and remedy. */
+    /** Returns the cause without the path and remedy. */
     public String reason() {
         return reason;
     }

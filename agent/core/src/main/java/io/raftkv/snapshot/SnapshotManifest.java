@@ -11,15 +11,15 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * {@code MANIFEST.json} of a snapshot, see {@code agent/docs/formats/snapshot.md}.
+ * A snapshot's {@code MANIFEST.json}. See {@code agent/docs/formats/snapshot.md}.
  *
- * @param formatVersion of snapshot and manifest
- * @param epoch of the log that the applied index belongs to
- * @param index the applied index of the data, read from the checkpoint itself
- * @param members of the cluster when it was made: whom a founder asks before it founds
+ * @param formatVersion the format version of the snapshot and manifest
+ * @param epoch the epoch of the log that the applied index belongs to
+ * @param index the applied index, read from the checkpoint
+ * @param members the cluster's members at the snapshot, which a node probes before it bootstraps
  * @param stateHash 32 hexadecimal digits
- * @param files every other file of the snapshot
- * @param createdBy the node and program that made it, for people
+ * @param files all other files in the snapshot
+ * @param createdBy the node and version that created the snapshot, for display
  */
 public record SnapshotManifest(
         int formatVersion,
@@ -36,9 +36,9 @@ public record SnapshotManifest(
         List<SnapshotFileEntry> files,
         long createdMillis,
         String createdBy) {
-    /** Of a state that has never had a key with an end, or a session. */
+    /** The version for a state that has never contained an expiring key or a session. */
     public static final int FORMAT_VERSION_FIRST = 1;
-    /** The same fields; the number keeps programs away that would misread such keys. */
+    /** Has the same fields as version 1, but locks out older releases that would misread expiring keys. */
     public static final int FORMAT_VERSION = 2;
 
     public static final String FILE_NAME = "MANIFEST.json";
@@ -66,7 +66,7 @@ public record SnapshotManifest(
         return new LogPosition(term, index);
     }
 
-    /** The same data, described for a group with this cluster id, epoch and members. */
+    /** Returns a manifest for the same data with another cluster ID, epoch and members. */
     public SnapshotManifest withCluster(UUID newClusterId, long newEpoch, List<SnapshotMember> newMembers) {
         return new SnapshotManifest(
                 formatVersion,
@@ -85,12 +85,12 @@ public record SnapshotManifest(
                 createdBy);
     }
 
-    /** Bytes of all files but the manifest itself. */
+    /** Returns the total size of all files except the manifest. */
     public long sizeBytes() {
         return files.stream().mapToLong(SnapshotFileEntry::sizeBytes).sum();
     }
 
-    /** The first difference between this manifest and the state that it describes, if there is one. */
+    /** Returns the first difference between this manifest and the state's header, if any. */
     public Optional<String> findMismatch(StateHeader header) {
         if (!header.applied().equals(position())) {
             return Optional.of("the manifest says " + position() + ", but the state is at " + header.applied());

@@ -4,8 +4,10 @@ import io.raftkv.util.Check;
 import java.util.Objects;
 
 /**
- * @param http base URL, empty when unknown
- * @param suffrage {@code Voter} or {@code Nonvoter}
+ * A cluster member recorded in a snapshot manifest.
+ *
+ * @param http the base URL, or empty if unknown
+ * @param suffrage {@code VoterLiveness} or {@code Nonvoter}
  */
 public record SnapshotMember(String id, String address, String http, String suffrage) {
     public SnapshotMember {

@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The snapshot that a start uses.
+ * The snapshot selected at startup.
  *
- * @param chosen absent when there is none that may be used; then {@code others} says why
- * @param broughtIn whether an operator put it there, in which case every byte of it was verified
- * @param others the unused ones, with the reason if there is one
+ * @param chosen empty if no snapshot is usable, in which case {@code others} has the reasons
+ * @param broughtIn whether an operator imported the snapshot, in which case it was fully verified
+ * @param others the remaining snapshots, each with its rejection reason, if any
  */
 public record SnapshotSelection(Optional<PublishedSnapshot> chosen, boolean broughtIn, List<SnapshotCandidate> others) {
     public SnapshotSelection {

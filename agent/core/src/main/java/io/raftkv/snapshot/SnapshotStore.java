@@ -17,18 +17,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The directory {@code snapshots/}: which snapshots are published, which one a start uses, and how many are kept.
+ * Manages the {@code snapshots/} directory: publishes snapshots, selects the snapshot for startup and prunes old
+ * snapshots.
  *
- * <p>Safe for any thread. Publishing and pruning exclude each other. To read a snapshot that might be pruned, take a
- * {@link SnapshotHold} first.
+ * <p>Thread-safe. Publishing and pruning are mutually exclusive. Acquire a {@link SnapshotHold} before reading a
+ * snapshot that might be pruned.
  */
 public final class SnapshotStore {
     private static final Logger log = LoggerFactory.getLogger(SnapshotStore.class);
     private static final String PREFIX = "snapshot-";
-    // They start with a dot, so that neither a start nor an operator takes them for snapshots.
+    // The leading dot keeps startup and operators from mistaking these directories for snapshots.
     private static final String STAGING_PREFIX = ".staging-";
     private static final String DISCARDED_PREFIX = ".discarded-";
-    /** What is hidden, and what every ext4 has at its root. */
+    /** Matches hidden files and the directory at the root of every ext4 file system. */
     private static final Pattern IGNORED_NAMES = Pattern.compile("\\..*|lost\\+found");
 
     private final Disk disk;
@@ -37,9 +38,9 @@ public final class SnapshotStore {
     private final boolean verifyDigests;
     private final Map<Path, Integer> holds = new HashMap<>();
     private long stagingCount;
-    /** What the last {@link #prune} was to keep, if it had to leave a held one; else 0. */
+    /** The retention count of the last {@link #prune} if it skipped a held snapshot, otherwise 0. */
     private int deferredKeepCount;
-    /** From a change whose failure could not be reported. The next publication reports it, and the node stops. */
+    /** An fsync failure that could not be reported. The next publication throws it, which stops the node. */
     private IOException fsyncFailure;
 
     public SnapshotStore(Disk disk, Path dataDirectory) {
@@ -53,7 +54,7 @@ public final class SnapshotStore {
         this.markerFile = new PublishedMarkerFile(disk, dataDirectory);
     }
 
-    /** For looking only: a snapshot to build on is verified no further than {@link #candidates} does. */
+    /** Returns a store for inspection only, which never verifies a snapshot further than {@link #candidates} does. */
     public static SnapshotStore withoutDigests(Disk disk, Path dataDirectory) {
         return new SnapshotStore(disk, dataDirectory, false);
     }
@@ -63,9 +64,9 @@ public final class SnapshotStore {
     }
 
     /**
-     * Deletes what an interrupted publication or pruning left, and forces the names of the remaining snapshots. A
-     * killed process may have left the name of a snapshot only in the page cache, and the log is deleted because that
-     * snapshot exists. Call this at the start, before anything else uses the directory.
+     * Deletes the remains of an interrupted publication or pruning, and fsyncs the directory. A killed process may have
+     * left a snapshot's directory entry only in the page cache, and log compaction relies on that snapshot. Call this
+     * at startup, before anything else uses the directory.
      */
     public synchronized void removeLeftovers() throws IOException {
         if (disk.exists(directory)) {
@@ -80,7 +81,10 @@ public final class SnapshotStore {
         }
     }
 
-    /** Every directory {@code snapshot-…}, usable ones first and the highest of them at the top; verified QUICK. */
+    /**
+     * Returns all {@code snapshot-…} directories after a quick verification, with usable snapshots first, in descending
+     * order.
+     */
     public List<SnapshotCandidate> candidates() throws IOException {
         PublishedMarker published = markerFile.read();
         List<SnapshotCandidate> candidates = new ArrayList<>();
@@ -94,10 +98,10 @@ public final class SnapshotStore {
     }
 
     /**
-     * Verifies the snapshot that a start is about to use: every byte if an operator copied it in, and otherwise as much
-     * as {@link SnapshotVerification#START} says.
+     * Verifies the snapshot selected for startup: fully if an operator imported it, and otherwise at the level of
+     * {@link SnapshotVerification#START}.
      *
-     * @return the same, or rejected with what is wrong
+     * @return the candidate, or a rejected copy with the reason
      */
     public SnapshotCandidate verifyForStartup(SnapshotCandidate candidate) throws IOException {
         if (!candidate.isUsable() || !verifyDigests) {
@@ -112,12 +116,12 @@ public final class SnapshotStore {
         }
     }
 
-    /** Why the file {@code published} cannot be trusted, if so. */
+    /** Returns the reason why the {@code published} file cannot be trusted, if any. */
     public Optional<String> markerDamage() throws IOException {
         return markerFile.read().damage();
     }
 
-    /** Files and directories here that are not snapshots, for example a copy that went one level too deep. */
+    /** Returns the directory entries that are not snapshots, such as a copy nested one level too deep. */
     public List<Path> unexpectedFiles() throws IOException {
         List<Path> unexpectedFiles = new ArrayList<>();
         for (Path path : disk.list(directory)) {
@@ -130,15 +134,15 @@ public final class SnapshotStore {
         return unexpectedFiles;
     }
 
-    /** The highest usable snapshot. */
+    /** Returns the highest usable snapshot. */
     public Optional<PublishedSnapshot> newest() throws IOException {
         return usable().findFirst();
     }
 
     /**
-     * The snapshot to start from: the highest one that an operator copied in, with every byte verified. If there are
-     * none, the highest of all. If all copied ones are damaged, none is chosen, because using the node's own snapshot
-     * would silently undo a restore. None is chosen either if the file that distinguishes them is damaged.
+     * Selects the snapshot to start from: the highest imported snapshot, fully verified, or the highest overall if none
+     * was imported. Selects nothing if all imported snapshots are damaged, because the node's own snapshot would
+     * silently undo a restore. Also selects nothing if the marker file is needed to distinguish them and is damaged.
      */
     public SnapshotSelection choose() throws IOException {
         List<SnapshotCandidate> candidates = candidates();
@@ -168,14 +172,14 @@ public final class SnapshotStore {
     }
 
     /**
-     * Declares all snapshots here to be this node's own. Call it after a start has used the copied one and set the
-     * others aside. Publishing does the same.
+     * Marks all snapshots as this node's own, as publishing also does. Call this after startup has used an imported
+     * snapshot and set the others aside.
      */
     public synchronized void markAllPublished() throws IOException {
         markerFile.write(usable().toList());
     }
 
-    /** An unused name in this directory, under which a snapshot can be built. */
+    /** Returns an unused path in which to build a snapshot. */
     public synchronized Path newStaging() throws IOException {
         disk.createDirectories(directory);
         stagingCount++;
@@ -183,11 +187,10 @@ public final class SnapshotStore {
     }
 
     /**
-     * Gives a finished directory its final name. Its files must already be forced to disk; the manifest is written
-     * here.
+     * Writes the manifest and renames a staging directory to its final name. The other files must already be fsynced.
      *
-     * @return the snapshot, or the one that already had this name and content
-     * @throws SnapshotInvalidException if a different or damaged snapshot of that index is in the way
+     * @return the new snapshot, or an existing snapshot with the same name and content
+     * @throws SnapshotInvalidException if a different or damaged snapshot exists at that index
      */
     public synchronized PublishedSnapshot publish(Path staging, SnapshotManifest manifest) throws IOException {
         if (fsyncFailure != null) {
@@ -203,7 +206,7 @@ public final class SnapshotStore {
         ManifestFile.write(disk, staging, encoded);
         disk.syncDirectory(staging);
         PublishedSnapshot published = new PublishedSnapshot(target, manifest, FileDigest.sha256(encoded));
-        // Before the rename. If there is a crash in between, our own snapshot must not look like a copied one.
+        // Write the marker before the rename, so that a crash in between cannot make this snapshot look imported.
         markerFile.write(Stream.concat(usable(), Stream.of(published)).toList());
         disk.rename(staging, target);
         disk.syncDirectory(directory);
@@ -217,7 +220,7 @@ public final class SnapshotStore {
         return () -> release(path);
     }
 
-    /** Finds the lowest usable snapshot from an index on, and protects it. */
+    /** Finds and holds the lowest usable snapshot at or above an index. */
     public synchronized Optional<HeldSnapshot> holdLowest(long indexMin) throws IOException {
         return usable().filter(snapshot -> snapshot.manifest().index() >= indexMin)
                 .min(Comparator.comparingLong(snapshot -> snapshot.manifest().index()))
@@ -237,10 +240,10 @@ public final class SnapshotStore {
     }
 
     /**
-     * Deletes the lowest usable snapshots until {@code keep} are left. Never deletes the newest one, one that is held,
-     * or one that cannot be read, because that is evidence.
+     * Deletes the lowest usable snapshots until {@code keep} remain. Never deletes the latest snapshot, a held snapshot
+     * or an unreadable snapshot, which is kept for diagnosis.
      *
-     * @return how many were deleted
+     * @return the number deleted
      */
     public synchronized int prune(int keep) throws IOException {
         Check.argument(keep >= 1, "at least the newest snapshot is kept: %s", keep);
@@ -251,7 +254,7 @@ public final class SnapshotStore {
                 deferredKeepCount = keep;
                 continue;
             }
-            // If it were deleted under its own name, a crash would leave a damaged snapshot for the next start.
+            // Rename first, so that a crash during deletion does not leave a damaged snapshot for the next start.
             Path discarded =
                     directory.resolve(DISCARDED_PREFIX + snapshot.directory().getFileName());
             disk.rename(snapshot.directory(), discarded);

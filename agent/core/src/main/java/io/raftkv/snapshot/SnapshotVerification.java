@@ -9,18 +9,17 @@ import java.util.List;
 import java.util.function.IntConsumer;
 
 /**
- * Checks that the files of a snapshot match its manifest. Files that the manifest does not name do not belong to it.
+ * The levels at which a snapshot's files are checked against its manifest. Unlisted files are not part of the snapshot.
  */
 public enum SnapshotVerification {
-    /** Manifest, names and sizes: for snapshots that are only listed. */
+    /** Checks the manifest, file names and sizes. Used for listing snapshots. */
     QUICK(0),
     /**
-     * What a start builds on: SHA-256 of every file that RocksDB replaces or appends to, and of tables up to 1 GiB,
-     * some seconds of reading. Damage in the tables beyond is found by RocksDB's checksum of each block when it is
-     * read.
+     * Used at startup. Checks the SHA-256 of all mutable RocksDB files and of up to 1 GiB of tables, which takes a few
+     * seconds. RocksDB's block checksums detect damage in the remaining tables when they are read.
      */
     START(1L << 30),
-    /** SHA-256 of every byte too: when it was published, received, or brought in by an operator. */
+    /** Checks the SHA-256 of every file. Used when a snapshot is published, received or imported by an operator. */
     FULL(Long.MAX_VALUE);
 
     private static final IntConsumer UNTHROTTLED = bytes -> {};
@@ -33,8 +32,9 @@ public enum SnapshotVerification {
     }
 
     /**
-     * @return the manifest
-     * @throws SnapshotInvalidException naming the first thing that is wrong
+     * Verifies a snapshot and returns its manifest.
+     *
+     * @throws SnapshotInvalidException describing the first problem
      */
     public SnapshotManifest verify(Disk disk, Path snapshot) throws IOException {
         SnapshotManifest manifest = ManifestFile.read(disk, snapshot);
@@ -52,7 +52,7 @@ public enum SnapshotVerification {
         verify(disk, snapshot, entry, true, UNTHROTTLED);
     }
 
-    /** The same as a question. */
+    /** Returns whether a snapshot passes verification at this level. */
     public boolean isValid(Disk disk, Path snapshot) throws IOException {
         try {
             verify(disk, snapshot);
@@ -63,16 +63,20 @@ public enum SnapshotVerification {
     }
 
     /**
-     * Everything that is wrong with a snapshot, where {@link #verify} stops at the first.
+     * Returns all of a snapshot's problems, whereas {@link #verify} stops at the first.
      *
-     * @return one text per file; empty for a whole snapshot
+     * @return one message per invalid file; empty for an intact snapshot
      * @throws IOException if a file cannot be read
      */
     public List<String> problems(Disk disk, Path snapshot) throws IOException {
         return problems(disk, snapshot, UNTHROTTLED);
     }
 
-    /** @param throttle hears of each piece that was read, and may take its time */
+    /**
+     * Returns all of a snapshot's problems, with throttled reads.
+     *
+     * @param throttle receives the size of each chunk read, and may block
+     */
     public List<String> problems(Disk disk, Path snapshot, IntConsumer throttle) throws IOException {
         List<String> problems = new ArrayList<>();
         try {

@@ -1,11 +1,13 @@
 /**
- * Published snapshots: {@code snapshots/snapshot-<applied index>/}, a RocksDB checkpoint with a manifest.
+ * Manages published snapshots. Each is a RocksDB checkpoint with a manifest, in
+ * {@code snapshots/snapshot-<applied index>/}.
  *
- * <p>A snapshot exists once its directory has its final name; before that every file, then the manifest, then the
- * directory were forced. The manifest states index, term and state hash <em>read from the checkpoint</em>, never noted
- * beforehand, and the SHA-256 of each file. Bytes are described in {@code agent/docs/formats/snapshot.md}. The format
- * knows nothing of the Raft engine. Neighbours: {@code rocks} makes checkpoints, {@code disk} below; {@code raft},
- * {@code backup} and {@code node} use it. The manifest classes need no RocksDB, so that {@code raftkvctl} can read
- * them.
+ * <p>A snapshot exists once its directory has its final name. Before the rename, the files, the manifest and the
+ * directory are fsynced, in that order. The manifest records each file's SHA-256, and the index, term and state hash
+ * <em>as read from the checkpoint</em>. The format is independent of the Raft engine; see
+ * {@code agent/docs/formats/snapshot.md}.
+ *
+ * <p>This package depends on {@code rocks} and {@code disk}, and is used by {@code raft}, {@code backup} and
+ * {@code node}. The manifest classes do not need RocksDB, so {@code raftkvctl} can use them.
  */
 package io.raftkv.snapshot;

@@ -1,6 +1,9 @@
 package io.raftkv.tls;
 
-/** A reload is rejected if it would introduce a kind of defect that the active certificate does not have. */
+/**
+ * The category of a certificate defect. A reload is rejected if it would introduce a kind of defect that the active
+ * certificate does not have.
+ */
 public enum CertificateDefectKind {
     EXPIRED,
     NOT_YET_VALID,

@@ -1,6 +1,6 @@
 package io.raftkv.tls;
 
-/** The effect on a start and on {@code --validate}. */
+/** A certificate defect's effect on startup and on {@code --validate}. */
 public enum CertificateDefectSeverity {
     /** The node does not start. New checks must not use this, or an upgrade could stop a working node. */
     FATAL,

@@ -29,10 +29,10 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Makes certificates (RFC 5280) with new keys of ECDSA P-256. The JDK has no call for that.
+ * Generates X.509 certificates (RFC 5280) with new ECDSA P-256 keys. The JDK has no public API for this.
  *
- * @param from when they begin to be valid
- * @param until when they expire
+ * @param from the start of the validity period
+ * @param until the end of the validity period
  */
 public record CertificateGenerator(Instant from, Instant until) {
     private static final int INTEGER = 0x02;
@@ -68,7 +68,7 @@ public record CertificateGenerator(Instant from, Instant until) {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuuMMddHHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-    /** A CA, which signs itself. */
+    /** Generates a self-signed CA. */
     public IssuedCertificate authority(String name) {
         KeyPair keys = generateKeyPair();
         return sign(
@@ -82,8 +82,8 @@ public record CertificateGenerator(Instant from, Instant until) {
     }
 
     /**
-     * The name and key of one CA, signed by another: a cross certificate (RFC 5280, section 3.2). Whoever trusts the signer
-     * takes the certificates of that CA, if this one is shown with them.
+     * Generates a cross certificate (RFC 5280, section 3.2): one CA's name and key, signed by another CA. A peer that
+     * trusts the signer accepts the first CA's certificates if the chain includes the cross certificate.
      */
     public X509Certificate crossSign(IssuedCertificate signer, X509Certificate authority) {
         X509Certificate issuer = signer.certificate();
@@ -99,9 +99,9 @@ public record CertificateGenerator(Instant from, Instant until) {
     }
 
     /**
-     * For a server that also calls others.
+     * Issues a certificate for both server and client authentication.
      *
-     * @param hosts names and addresses under which it is reached; each {@link CertificateNames#isHost is a host}
+     * @param hosts the node's DNS names and IP addresses; each must satisfy {@link CertificateNames#isHost}
      */
     public IssuedCertificate issueNode(IssuedCertificate authority, String name, List<String> hosts) {
         Check.argument(!hosts.isEmpty(), "the certificate of %s names no host", name);
@@ -111,7 +111,7 @@ public record CertificateGenerator(Instant from, Instant until) {
                 authority, name, sequence(SERVER_AUTH, CLIENT_AUTH), extension(ALTERNATIVE_NAMES, sequence(names)));
     }
 
-    /** It names no host, and no server can use it. */
+    /** Issues a client-only certificate without host names. */
     public IssuedCertificate issueClient(IssuedCertificate authority, String name) {
         return issueLeaf(authority, name, sequence(CLIENT_AUTH), new byte[0]);
     }
@@ -133,7 +133,10 @@ public record CertificateGenerator(Instant from, Instant until) {
                 names);
     }
 
-    /** Whether an authority is one of ours: others name their key in another way, which ours would not repeat. */
+    /**
+     * Returns whether this class generated the CA. Other tools derive key identifiers differently, so certificates
+     * issued here would not match their CAs.
+     */
     public static boolean isGeneratedCa(X509Certificate authority) {
         return authority.getPublicKey().getAlgorithm().equals("EC")
                 && Arrays.equals(

@@ -14,9 +14,9 @@ import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 
-/** The hosts for which a certificate was made, as clients read them (RFC 6125). */
+/** The host names and addresses that a certificate is valid for, as clients interpret them (RFC 6125). */
 public record CertificateNames(List<String> names) {
-    /** Kinds of names, by their number in RFC 5280. */
+    /** GeneralName tags from RFC 5280. */
     private static final int DNS_NAME = 2;
 
     private static final int IP_ADDRESS = 7;
@@ -54,7 +54,7 @@ public record CertificateNames(List<String> names) {
         return new CertificateNames(names);
     }
 
-    /** The alternative names that are not addresses. */
+    /** Returns the subject alternative names that are DNS names. */
     static List<String> dnsNames(X509Certificate certificate) throws CertificateParsingException {
         Collection<List<?>> alternatives = certificate.getSubjectAlternativeNames();
         return alternatives == null
@@ -79,17 +79,17 @@ public record CertificateNames(List<String> names) {
         return distinguishedName.replaceFirst("^CN=([^=]*)$", "$1");
     }
 
-    /** Whether a certificate can have this as the name of a host, perhaps with {@code *} as its first label. */
+    /** Returns whether the text is a valid DNS name for a certificate. The first label may be {@code *}. */
     public static boolean isDnsName(String text) {
         return NAME.matcher(text).matches();
     }
 
-    /** Whether it is such a name, or an address. */
+    /** Returns whether the text is a valid DNS name or an IP address. */
     public static boolean isHost(String text) {
         return isDnsName(text) || address(text).isPresent();
     }
 
-    /** The address that a text spells out. No name server is asked. */
+    /** Parses an IP address literal without a DNS lookup. */
     public static Optional<InetAddress> address(String text) {
         if (!IPV4.matcher(text).matches() && !text.contains(":")) {
             return Optional.empty();
@@ -102,7 +102,11 @@ public record CertificateNames(List<String> names) {
         }
     }
 
-    /** @param host a name or an address, as in a URL */
+    /**
+     * Returns whether the certificate is valid for a host.
+     *
+     * @param host a name or an address, as in a URL
+     */
     public boolean matches(String host) {
         String normalized = address(host).map(InetAddress::getHostAddress).orElse(host);
         String wildcard = normalized.replaceFirst("^[^.]+", "*");

@@ -16,7 +16,11 @@ final class CertificateReloadValidator {
 
     private CertificateReloadValidator() {}
 
-    /** @throws IOException with the reason why the active credentials must stay */
+    /**
+     * Reads and validates the changed files.
+     *
+     * @throws IOException with the reason why the active credentials must be kept
+     */
     static TlsCredentials read(PortTlsFiles files, TlsCredentials active) throws IOException {
         for (Path file : files.all()) {
             Optional<String> truncation = PemFiles.truncation(file);
@@ -45,7 +49,10 @@ final class CertificateReloadValidator {
         return CertificateValidator.defects(files, credentials.chain(), credentials.authorities());
     }
 
-    /** Clients usually have only the root, even if the node has no CA file or one that includes the intermediate. */
+    /**
+     * Rejects a chain that has lost its intermediate certificate. Clients usually have only the root, even if the node
+     * has no CA file or one that includes the intermediate.
+     */
     private static void requireIntermediate(PortTlsFiles files, TlsCredentials active, TlsCredentials next)
             throws IOException {
         boolean dropped = next.chain().certificates().size() == 1

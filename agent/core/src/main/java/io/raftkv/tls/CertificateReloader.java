@@ -11,12 +11,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The credentials of one port, which follow its files. Every new connection asks for the {@link #current} ones, and open
- * connections go on. Files that cannot be used change nothing. One thread looks; any may ask.
+ * Reloads a port's credentials when its files change. New connections use the {@link #current} credentials, and open
+ * connections are unaffected. Invalid files leave the active credentials in place. One thread polls; any thread may
+ * read.
  */
 public final class CertificateReloader {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateReloader.class);
-    /** Of what a link leads to. {@code ctime} also shows other rights, and a copy that kept its date. */
+    /**
+     * Read from the target of a symbolic link. {@code ctime} also detects a permission change and a copy that preserved
+     * its modification time.
+     */
     private static final String CHANGE_ATTRIBUTES = "unix:dev,ino,size,lastModifiedTime,ctime";
 
     private final String port;
@@ -26,7 +30,12 @@ public final class CertificateReloader {
     private volatile TlsCredentials current;
     private volatile Optional<String> problem = Optional.empty();
 
-    /** @throws IOException if the files cannot be used; the node must then not start, and never without TLS */
+    /**
+     * Loads the initial credentials.
+     *
+     * @throws IOException if the files cannot be used; the node must then fail to start, and never fall back to
+     *     plaintext
+     */
     public CertificateReloader(PortTlsFiles files) throws IOException {
         this.port = files.usage().raftPort() ? "raft" : "http";
         this.files = files;
@@ -36,7 +45,7 @@ public final class CertificateReloader {
         logWarnings();
     }
 
-    /** {@code http} or {@code raft}. */
+    /** Returns {@code http} or {@code raft}. */
     public String port() {
         return port;
     }
@@ -49,14 +58,15 @@ public final class CertificateReloader {
         return current;
     }
 
-    /** Why what is in the files now is not in use. */
+    /** Returns the reason why the files' current content was rejected, if any. */
     public Optional<String> problem() {
         return problem;
     }
 
     /**
-     * Reads files that have changed, once two looks in a row find them the same: somebody may be between two of them.
-     * Refused ones are read again each time, because a certificate becomes valid without a change.
+     * Reloads changed files once two consecutive polls find them identical, because an update of several files may be
+     * in progress. Rejected files are retried on every poll, because a certificate can become valid without a file
+     * change.
      */
     public void reloadIfChanged() {
         List<Map<String, Object>> attributes = readAttributes(files);

@@ -16,7 +16,7 @@ public record CertificateUsage(
         return new CertificateUsage(false, clustered, clustered && clientAuth, Optional.of(host), Optional.empty());
     }
 
-    /** An HTTP port about whose clients nothing is known. */
+    /** Returns the usage of an HTTP port whose clients are unknown. */
     public static CertificateUsage http() {
         return new CertificateUsage(false, false, false, Optional.empty(), Optional.empty());
     }

@@ -2,14 +2,14 @@ package io.raftkv.tls;
 
 import java.io.ByteArrayOutputStream;
 
-/** Writes the encoding that certificates and keys have (DER, ITU-T X.690). */
+/** Encodes ASN.1 elements in DER (ITU-T X.690), the encoding of certificates and keys. */
 final class Der {
     static final int OCTET_STRING = 0x04;
     static final int SEQUENCE = 0x30;
 
     private Der() {}
 
-    /** An element of less than 16 MiB, whose value is these parts one after the other. */
+    /** Encodes an element whose value is the concatenation of the parts. The value must be smaller than 16 MiB. */
     static byte[] element(int tag, byte[]... parts) {
         ByteArrayOutputStream value = new ByteArrayOutputStream();
         for (byte[] part : parts) {

@@ -3,9 +3,9 @@ package io.raftkv.tls;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 
-/** A certificate, and the key that it was made for. */
+/** A certificate and its private key. */
 public record IssuedCertificate(X509Certificate certificate, PrivateKey key) {
-    /** Both in one file, so that they are exchanged at the same moment. */
+    /** Returns the certificate and key as one PEM text, so that they can be replaced atomically. */
     public String pem() {
         return PemFiles.text(certificate) + PemFiles.text(key);
     }

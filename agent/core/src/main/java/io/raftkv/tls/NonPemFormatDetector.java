@@ -13,7 +13,11 @@ final class NonPemFormatDetector {
 
     private NonPemFormatDetector() {}
 
-    /** @throws IOException with the format's name and the conversion, if the format is recognized */
+    /**
+     * Rejects content in a known non-PEM format.
+     *
+     * @throws IOException with the format's name and a conversion command, if the format is recognized
+     */
     static void reject(Path file, byte[] content) throws IOException {
         int length = Math.min(content.length, HEADER_BYTES);
         String header = HexFormat.of().formatHex(content, 0, length);

@@ -10,20 +10,27 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * What tells the certificate of a member from the others of the same CA: {@code raft.tls.peer_name}.
+ * The name that distinguishes members' certificates from other certificates of the same CA
+ * ({@code raft.tls.peer_name}).
  *
- * @param name a DNS name among its alternative names; {@code *.db.corp} stands for any one label in that place
- * @param ownHost by which the others call this node. Where members have a name, they check that one too
+ * @param name a required DNS subject alternative name; in {@code *.db.corp}, the wildcard matches any single label
+ * @param ownHost the host that other members use to reach this node, which they also verify when a peer name is set
  */
 public record PeerName(String name, String ownHost) {
-    /** The common name does not count, and neither does a wildcard that only the certificate has. */
+    /**
+     * Returns whether the certificate has this name. Neither the common name nor a wildcard that appears only in the
+     * certificate counts.
+     */
     public boolean matches(X509Certificate certificate) throws CertificateParsingException {
         return CertificateNames.dnsNames(certificate).stream()
                 .anyMatch(each -> each.equalsIgnoreCase(name)
                         || each.replaceFirst("^[^.]+", "*").equalsIgnoreCase(name));
     }
 
-    /** Why the other members would refuse a node with this certificate, as the end of a sentence about it. */
+    /**
+     * Returns the reason why other members would reject the certificate, worded to follow the certificate's name in a
+     * sentence.
+     */
     public Optional<String> rejectionReason(X509Certificate certificate) {
         try {
             if (!matches(certificate)) {
@@ -37,12 +44,12 @@ public record PeerName(String name, String ownHost) {
         }
     }
 
-    /** Takes those that {@code delegate} takes, if they have this name. */
+    /** Returns a trust manager that requires this name in addition to the checks of {@code delegate}. */
     X509ExtendedTrustManager restrict(X509ExtendedTrustManager delegate) {
         return new PeerNameTrustManager(delegate, this);
     }
 
-    /** Refuses within the handshake, so no byte of a stranger gets further. */
+    /** Rejects non-members during the handshake, so that none of their data reaches the application. */
     private static final class PeerNameTrustManager extends X509ExtendedTrustManager {
         private final X509ExtendedTrustManager delegate;
         private final PeerName peerName;

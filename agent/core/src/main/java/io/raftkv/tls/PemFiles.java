@@ -22,8 +22,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Certificates and private keys in PEM (RFC 7468). What stands around the blocks of a file is passed over. Messages
- * name the file and what would be right.
+ * Reads and writes certificates and private keys in PEM (RFC 7468). Text outside the PEM blocks is ignored. Error
+ * messages name the file and the expected content.
  */
 public final class PemFiles {
     private static final Pattern BLOCK =
@@ -41,7 +41,11 @@ public final class PemFiles {
         return certificates(file, TextFile.bytes(file));
     }
 
-    /** @param content what the file holds, which may be on another machine */
+    /**
+     * Parses the certificates of a file that may be on another host.
+     *
+     * @param content the file's content
+     */
     public static List<X509Certificate> certificates(Path file, byte[] content) throws IOException {
         List<Block> blocks = blocks(file, content);
         List<X509Certificate> certificates = new ArrayList<>();
@@ -72,7 +76,7 @@ public final class PemFiles {
                 .toList();
     }
 
-    /** The first private key of a file: PKCS #8, or the older forms of RSA (PKCS #1) and EC (SEC 1). */
+    /** Reads the file's first private key, in PKCS #8 or the legacy RSA (PKCS #1) or EC (SEC 1) format. */
     public static PrivateKey privateKey(Path file) throws IOException {
         for (Block block : blocks(file, TextFile.bytes(file))) {
             if (!block.label().endsWith("PRIVATE KEY")) {
@@ -120,7 +124,7 @@ public final class PemFiles {
         return text("PRIVATE KEY", key.getEncoded());
     }
 
-    /** The SHA-256 of a certificate, as {@code openssl x509 -fingerprint -sha256} computes it. */
+    /** Returns the certificate's SHA-256 fingerprint, as computed by {@code openssl x509 -fingerprint -sha256}. */
     public static String fingerprint(X509Certificate certificate) {
         return Sha256.of(encoded(certificate));
     }
@@ -138,7 +142,7 @@ public final class PemFiles {
         }
     }
 
-    /** Whether a certificate was made for this key. */
+    /** Returns whether the private key matches the certificate. */
     public static boolean isPair(X509Certificate certificate, PrivateKey key) {
         String algorithm = switch (key.getAlgorithm()) {
             case "RSA" -> "SHA256withRSA";
@@ -155,19 +159,19 @@ public final class PemFiles {
             signature.update(probe);
             return signature.verify(signed);
         } catch (GeneralSecurityException e) {
-            // Keys of different kinds cannot even be compared.
+            // Keys of different algorithms cannot match.
             return false;
         }
     }
 
-    /** Whether one of these authorities signed a certificate. */
+    /** Returns whether any of the CAs signed the certificate. */
     public static boolean isSignedByAny(X509Certificate certificate, List<X509Certificate> authorities) {
         for (X509Certificate authority : authorities) {
             try {
                 certificate.verify(authority.getPublicKey());
                 return true;
             } catch (GeneralSecurityException e) {
-                // Another one may have signed it.
+                // Another CA may have signed it.
                 continue;
             }
         }
@@ -179,7 +183,7 @@ public final class PemFiles {
             try {
                 return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(encoded));
             } catch (GeneralSecurityException e) {
-                // Another algorithm's key: PKCS #8 names it inside, the JDK wants it named outside.
+                // Try the next algorithm. The JDK needs the algorithm up front, although PKCS #8 encodes it.
                 continue;
             }
         }
@@ -193,7 +197,7 @@ public final class PemFiles {
         try {
             text = TextFile.decode(file.toString(), content);
         } catch (TextEncodingException e) {
-            // The blocks are ASCII. Only the notes around them can be in another encoding, and nobody reads those.
+            // PEM blocks are ASCII. Only the surrounding text can have another encoding, and it is ignored.
             text = new String(content, StandardCharsets.ISO_8859_1);
         }
         // Values copied from JSON or an environment variable have escaped line breaks. Base64 has no backslash.
@@ -204,8 +208,10 @@ public final class PemFiles {
     }
 
     /**
-     * @param body between the first and the last line
-     * @param text all of it
+     * A PEM block.
+     *
+     * @param body the text between the BEGIN and END lines
+     * @param text the entire block
      */
     private record Block(String label, String body, String text) {}
 }

@@ -3,7 +3,7 @@ package io.raftkv.tls;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
-/** Private keys of the older forms, put into PKCS #8 (RFC 5208), the only form that the JDK reads. */
+/** Converts legacy private key formats to PKCS #8 (RFC 5208), the only format that the JDK reads. */
 final class Pkcs8 {
     private static final int EC_PARAMETERS = 0xA0;
     private static final byte[] VERSION = HexFormat.of().parseHex("020100");
@@ -12,14 +12,20 @@ final class Pkcs8 {
 
     private Pkcs8() {}
 
-    /** @param key RSAPrivateKey of PKCS #1 (RFC 8017) */
+    /**
+     * Converts an RSA key.
+     *
+     * @param key a PKCS #1 RSAPrivateKey (RFC 8017)
+     */
     static byte[] ofRsa(byte[] key) {
         return Der.sequence(VERSION, RSA, Der.octets(key));
     }
 
     /**
-     * @param key ECPrivateKey of SEC 1 (RFC 5915)
-     * @throws IllegalArgumentException if it is damaged or does not name its curve
+     * Converts an EC key.
+     *
+     * @param key a SEC 1 ECPrivateKey (RFC 5915)
+     * @throws IllegalArgumentException if the key is corrupt or does not name its curve
      */
     static byte[] ofEc(byte[] key) {
         return Der.sequence(VERSION, Der.sequence(EC, curve(key)), Der.octets(key));

@@ -1,10 +1,12 @@
 package io.raftkv.tls;
 
-/** What a port with TLS does about connections without it. Only a cluster that changes over has any. */
+/** Determines how a TLS port treats plaintext connections, which are allowed only during an access migration. */
 public enum PlaintextMode {
     REFUSED,
-    /** The port takes both, and this node calls the others by TLS. */
+    /** The port accepts TLS and plaintext, and outgoing connections use TLS. */
     ACCEPTED,
-    /** The port takes both, and this node calls the others without TLS, because some may not have it. */
+    /**
+     * The port accepts TLS and plaintext, and outgoing connections use plaintext because some members may not have TLS.
+     */
     USED
 }

@@ -1,24 +1,39 @@
 package io.raftkv.util;
 
-/** Checks that are always on. Messages take {@link String#format} arguments, evaluated only on failure. */
+/**
+ * Precondition and invariant checks that are always enabled. Messages use {@link String#format} syntax and are
+ * formatted only on failure.
+ */
 public final class Check {
     private Check() {}
 
-    /** @throws IllegalArgumentException if the caller passed something that the contract forbids */
+    /**
+     * Checks a method argument.
+     *
+     * @throws IllegalArgumentException if the condition is false
+     */
     public static void argument(boolean condition, String message, Object... arguments) {
         if (!condition) {
             throw new IllegalArgumentException(String.format(message, arguments));
         }
     }
 
-    /** @throws IllegalStateException if the object is not in a state that allows this call */
+    /**
+     * Checks that an object's state allows a call.
+     *
+     * @throws IllegalStateException if the condition is false
+     */
     public static void state(boolean condition, String message, Object... arguments) {
         if (!condition) {
             throw new IllegalStateException(String.format(message, arguments));
         }
     }
 
-    /** @throws InvariantViolation if what must always hold does not; nobody catches it, the node stops */
+    /**
+     * Checks an invariant.
+     *
+     * @throws InvariantViolation if the condition is false; the error is not recovered from, and stops the node
+     */
     public static void invariant(boolean condition, String message, Object... arguments) {
         if (!condition) {
             throw new InvariantViolation(String.format(message, arguments));

@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.zip.CRC32C;
 
-/** The CRC32C that guards our small text files, as they write it: eight lower-case hexadecimal digits. */
+/** Computes the CRC32C that protects RaftKV's small text files, as eight lowercase hexadecimal digits. */
 public final class Checksum {
     private Checksum() {}
 

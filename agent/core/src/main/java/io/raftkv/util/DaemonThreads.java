@@ -2,11 +2,11 @@ package io.raftkv.util;
 
 import java.util.concurrent.ThreadFactory;
 
-/** Threads that keep no process alive. */
+/** Creates named daemon threads. */
 public final class DaemonThreads {
     private DaemonThreads() {}
 
-    /** For an executor. */
+    /** Returns a thread factory for an executor. */
     public static ThreadFactory factory(String name) {
         return task -> create(name, task);
     }

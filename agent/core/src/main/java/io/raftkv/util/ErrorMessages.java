@@ -9,8 +9,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 
 /**
- * What went wrong, for people. For some exceptions of the JDK, the message is only a path, and the type gives the
- * reason.
+ * Turns exceptions into human-readable messages. Some JDK exceptions have only a path as their message, and convey the
+ * reason through their type.
  */
 public final class ErrorMessages {
     private static final String UNKNOWN = "unknown error";
@@ -27,7 +27,7 @@ public final class ErrorMessages {
         return problem.getMessage() == null ? UNKNOWN : problem.getMessage();
     }
 
-    /** The same for a message that names the file itself. */
+    /** Returns the reason without the path, for a message that already names the file. */
     public static String reason(Throwable problem) {
         if (!(problem instanceof FileSystemException file)) {
             return of(problem);

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Text that came in as bytes which are no UTF-8. Java puts U+FFFD in place of each such character, so that different keys
- * and files would get the same name.
+ * Detects text that was decoded from invalid UTF-8. Java replaces each invalid sequence with U+FFFD, which would give
+ * different keys or files the same name.
  */
 public final class InvalidUtf8 {
     private static final char REPLACEMENT = '\uFFFD';
@@ -17,9 +17,10 @@ public final class InvalidUtf8 {
     }
 
     /**
-     * Looks at what a program was started with.
+     * Checks command-line arguments.
      *
-     * @return which argument cannot be used and why, without its text, which may be secret; empty if all is well
+     * @return a message that identifies the invalid argument without quoting it, because it may be secret; empty if all
+     *     are valid
      */
     public static Optional<String> checkArguments(List<String> arguments) {
         for (int i = 0; i < arguments.size(); i++) {

@@ -1,6 +1,6 @@
 package io.raftkv.util;
 
-/** Something that must always hold does not: the node stops rather than act on a state it does not understand. */
+/** Signals a violated invariant. The node stops rather than continue in an unknown state. */
 public final class InvariantViolation extends Error {
     private static final long serialVersionUID = 1L;
 

@@ -3,7 +3,7 @@ package io.raftkv.util;
 import java.util.Iterator;
 import java.util.stream.Collectors;
 
-/** Names characters that look like a space or like nothing, which text copied from a web page often contains. */
+/** Detects invisible and space-like characters, which are common in text copied from web pages. */
 public final class InvisibleCharacters {
     private InvisibleCharacters() {}
 

@@ -4,16 +4,23 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
-/** The packaged service may write only to its own directory. To the agent, all other places look like a read-only disk. */
+/**
+ * Diagnoses write failures caused by the systemd sandbox. The packaged service may write only to its state directory;
+ * all other paths appear to be on a read-only file system.
+ */
 public final class ServiceSandbox {
     private ServiceSandbox() {}
 
-    /** What to do about this failure to write there, if it is the service that forbids it. */
+    /** Returns a remedy if the sandbox caused the failure to write to this directory. */
     public static Optional<String> remedy(Path directory, Exception failure) {
         return remedy(directory, failure, System.getenv());
     }
 
-    /** @param environment in which systemd names the service's own directory */
+    /**
+     * Returns the remedy for a given environment.
+     *
+     * @param environment the variables in which systemd passes the state directory
+     */
     static Optional<String> remedy(Path directory, Exception failure, Map<String, String> environment) {
         String stateDirectory = environment.get("STATE_DIRECTORY");
         if (stateDirectory == null

@@ -4,7 +4,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** A SHA-256 being computed over what streams by. */
+/** Computes a SHA-256 digest incrementally. */
 public final class Sha256 {
     private final MessageDigest digest = newDigest();
 
@@ -16,7 +16,7 @@ public final class Sha256 {
         }
     }
 
-    /** 64 lower-case hexadecimal digits. */
+    /** Returns the digest as 64 lowercase hexadecimal digits. */
     public static String of(byte[] bytes) {
         return HexFormat.of().formatHex(newDigest().digest(bytes));
     }
@@ -29,7 +29,7 @@ public final class Sha256 {
         digest.update(bytes, offset, length);
     }
 
-    /** 64 lower-case hexadecimal digits; ends the computation. */
+    /** Completes the digest and returns it as 64 lowercase hexadecimal digits. */
     public String hex() {
         return HexFormat.of().formatHex(digest.digest());
     }

@@ -7,7 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** What each thread of this process does now, a line for each: those that wait for another thread's lock come first. */
+/** Produces a thread dump with one line per thread. Threads blocked on another thread's lock are listed first. */
 public final class ThreadDump {
     private static final int FRAMES_MAX = 40;
 

@@ -1,11 +1,11 @@
 /**
- * Preconditions and invariants that stay on in production.
+ * Precondition and invariant checks that stay enabled in production, unlike Java's {@code assert}.
  *
- * <p>Java's {@code assert} is off where it matters most. A broken precondition is the caller's mistake and throws
- * {@link java.lang.IllegalArgumentException}; a broken invariant means that this process can no longer be trusted and
- * throws {@link io.raftkv.util.InvariantViolation}, which stops the node.
+ * <p>A violated precondition is the caller's error and throws {@link java.lang.IllegalArgumentException}. A violated
+ * invariant means that the process can no longer be trusted; it throws {@link io.raftkv.util.InvariantViolation}, which
+ * stops the node.
  *
- * <p>Also the few small things that every package may need, such as checksums, daemon threads and thread dumps. A leaf: depends
- * on nothing.
+ * <p>The package also holds small shared utilities, such as checksums, daemon threads and thread dumps. It has no
+ * dependencies.
  */
 package io.raftkv.util;

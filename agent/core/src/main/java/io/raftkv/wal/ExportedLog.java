@@ -1,10 +1,10 @@
 package io.raftkv.wal;
 
 /**
- * What a {@link WalExporter} gave out.
+ * The result of a {@link WalExporter}.
  *
- * @param lastIndex of the last entry; where the export began when there was none
- * @param lastStampMillis the latest stamp of the leader; 0 when no entry carries one
- * @param epoch of the last segment; 0 when there was none
+ * @param lastIndex the last exported index, or the starting position if no entry was exported
+ * @param lastStampMillis the latest leader timestamp, or 0 if no entry has one
+ * @param epoch the last segment's epoch, or 0 if there is no segment
  */
 public record ExportedLog(long lastIndex, long lastTerm, long lastStampMillis, long epoch) {}

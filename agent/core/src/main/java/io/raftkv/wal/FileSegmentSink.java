@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * Exported segments as files in a directory, each forced when it is complete; the directory is forced by whoever
- * made it.
+ * Writes exported segments to files in a directory, and fsyncs each completed file. The caller must fsync the
+ * directory.
  */
 public final class FileSegmentSink implements SegmentSink, Closeable {
     private final Disk disk;

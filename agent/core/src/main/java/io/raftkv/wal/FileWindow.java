@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * A file read front to back through a buffer, so that memory does not grow with the file. The buffer is there from
- * the first read until {@link #release}: a log has many files open at a time. One thread.
+ * Reads a file sequentially through a buffer, so that memory use is independent of file size. The buffer exists only
+ * from the first read until {@link #release}, because many segments are open at once. Not thread-safe.
  */
 final class FileWindow {
     private static final int BUFFER_BYTES = 256 << 10;
@@ -28,20 +28,20 @@ final class FileWindow {
         return size;
     }
 
-    /** Of memory, now. */
+    /** Returns the current buffer's size. */
     int heldBytes() {
         return buffer.capacity();
     }
 
-    /** Lets go of the buffer; the next read makes another one. */
+    /** Releases the buffer. The next read allocates another. */
     void release() {
         buffer = NONE;
         bufferStart = 0;
     }
 
     /**
-     * @return the bytes at {@code offset}, position to limit, valid until the next call; fewer than asked only at
-     *     the end of the file
+     * Returns a buffer whose remaining bytes start at {@code offset}. It is valid until the next call, and is shorter
+     * than requested only at the end of the file.
      */
     ByteBuffer read(long offset, int length) throws IOException {
         int wanted = (int) Math.min(length, Math.max(0, size - offset));

@@ -6,7 +6,7 @@ import java.util.function.LongSupplier;
 
 /** Keeps part of the log from being deleted while a backup is in progress. */
 public final class LogHold implements AutoCloseable {
-    /** The lock on the log is not fair. This is long enough for a waiting append to take it. */
+    /** The log's lock is not fair, so this pause lets a waiting append acquire it. */
     private static final long YIELD_NANOS = 1_000_000;
 
     private final WalIndex index;
@@ -16,8 +16,10 @@ public final class LogHold implements AutoCloseable {
     private final Runnable release;
 
     /**
-     * @param requestedFirstIndex the first entry that is needed by others
-     * @param deleteOldest deletes the oldest segment that nobody needs, if there is one
+     * Acquires a hold.
+     *
+     * @param requestedFirstIndex supplies the first index that compaction must keep
+     * @param deleteOldest deletes the oldest unneeded segment, if any
      */
     LogHold(WalIndex index, long firstIndex, LongSupplier requestedFirstIndex, BooleanSupplier deleteOldest) {
         this.index = index;
@@ -27,15 +29,14 @@ public final class LogHold implements AutoCloseable {
         this.release = index.hold(firstIndex);
     }
 
-    /** Bytes on disk that would be free without this hold, unless another hold needs them too. */
+    /** Returns the disk space that releasing this hold would free, unless another hold also needs it. */
     public long retainedBytes() {
         return index.bytesBetween(firstIndex, requestedFirstIndex.getAsLong());
     }
 
     /**
-     * Deletes at once what only this hold had kept. The next truncation comes only with the next snapshot, and the
-     * disk may be full before that. There may be a thousand segments, and each deletion is forced, so appends get a
-     * turn between two of them.
+     * Releases the hold and immediately deletes the segments that only it retained, because the disk may fill before
+     * the next snapshot. There may be a thousand segments, each needing an fsync, so appends may run between deletions.
      */
     @Override
     public void close() {

@@ -1,6 +1,6 @@
 package io.raftkv.wal;
 
-/** Not a header; the position inside it says where it fails. */
+/** Signals an invalid segment header, and gives the defect's offset within it. */
 final class MalformedHeaderException extends Exception {
     private static final long serialVersionUID = 1L;
 

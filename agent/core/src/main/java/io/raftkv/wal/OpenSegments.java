@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** The segments of a directory, all open for reading, with what their names and headers alone give away. */
+/** Opens all WAL segments in a directory for reading, and validates their names and headers. */
 final class OpenSegments implements Closeable {
-    /** A node deletes old segments at any time; each deletion may make one listing stale. */
+    /** A running node may delete old segments at any time, and each deletion can invalidate one listing. */
     private static final int LISTINGS_MAX = 20;
 
     private final List<OpenSegment> live = new ArrayList<>();
@@ -40,7 +40,7 @@ final class OpenSegments implements Closeable {
         }
     }
 
-    /** From the newest backwards: whatever a segment that starts over makes obsolete is not looked at. */
+    /** Opens the segments from newest to oldest, skipping any that a log reset made obsolete. */
     private void openAll(Disk disk, Path directory, SegmentRange range) throws IOException {
         List<Path> files = disk.list(directory).stream()
                 .filter(file -> file.getFileName().toString().endsWith(SegmentName.SUFFIX))
@@ -104,7 +104,7 @@ final class OpenSegments implements Closeable {
         return next < live.size() ? Optional.of(live.get(next).header()) : Optional.empty();
     }
 
-    /** What is wrong with the files as a sequence, before any record was read. */
+    /** Returns the first defect in the sequence of files, without reading any records. */
     Optional<WalVerdict> checkSequence(Optional<UUID> expectedClusterId) {
         if (malformed != null) {
             return Optional.of(malformed);

@@ -3,9 +3,9 @@ package io.raftkv.wal;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** The encoded form of one batch, in memory outside the heap that is used again and again. One thread. */
+/** Encodes a batch of WAL records into a reusable direct buffer. Not thread-safe. */
 final class RecordBuffer {
-    /** A larger batch gets a buffer of its own, so that one big value does not keep its memory for ever. */
+    /** A larger batch uses a temporary buffer, so that one large value does not pin memory permanently. */
     private static final int REUSED_BYTES_MAX = 4 << 20;
 
     private ByteBuffer reusable = ByteBuffer.allocateDirect(256 << 10);
@@ -18,7 +18,7 @@ final class RecordBuffer {
         return bytes;
     }
 
-    /** @return the records, position to limit, valid until the next call */
+    /** Returns a buffer with the encoded records, which is valid until the next call. */
     ByteBuffer encode(List<WalEntry> entries, int encodedBytes, int seed, long offset) {
         ByteBuffer target = bufferFor(encodedBytes);
         for (int batchPosition = 0; batchPosition < entries.size(); batchPosition++) {

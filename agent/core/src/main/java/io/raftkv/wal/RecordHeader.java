@@ -4,11 +4,11 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * The first 40 bytes of a record; see {@code agent/docs/formats/wal.md}.
+ * The 40-byte header of a WAL record. See {@code agent/docs/formats/wal.md}.
  *
- * @param payloadLength bytes, without the zeros that fill up to a multiple of 8
- * @param batchPosition how many records of the same force stand before this one
- * @param typeCode of {@link WalEntryType}, or {@link #TYPE_SEAL}
+ * @param payloadLength the length in bytes, excluding the padding to a multiple of 8
+ * @param batchPosition the number of preceding records in the same fsync batch
+ * @param typeCode an {@link WalEntryType} code, or {@link #TYPE_SEAL}
  */
 record RecordHeader(
         int checksum,
@@ -21,7 +21,7 @@ record RecordHeader(
         boolean reservedIsZero) {
     static final int SIZE_BYTES = 40;
     static final int ALIGNMENT_BYTES = 8;
-    /** Ends a segment that has a successor; its index is the successor's first. */
+    /** Ends a segment that has a successor. The seal's index is the successor's first index. */
     static final int TYPE_SEAL = 255;
 
     static final int PAYLOAD_BYTES_MAX = 256 << 20;
@@ -39,12 +39,14 @@ record RecordHeader(
         return typeCode == TYPE_SEAL;
     }
 
-    /** The first index of the group of entries that was forced together with this one. */
+    /** Returns the first index of the batch that this entry was fsynced with. */
     long batchFirstIndex() {
         return index - batchPosition;
     }
 
-    /** Whether a writer could have produced this; cheap, so that most garbage never reaches the checksum. */
+    /**
+     * Returns whether the fields are in range. This cheap check rejects most garbage before the checksum is computed.
+     */
     boolean isPlausible(long bytesLeft) {
         return payloadLength >= 0
                 && payloadLength <= PAYLOAD_BYTES_MAX
@@ -57,7 +59,7 @@ record RecordHeader(
                 && index > batchPosition;
     }
 
-    /** @param bytes read at its position, which does not move */
+    /** Decodes a header at the buffer's position, without advancing it. */
     static RecordHeader decode(ByteBuffer bytes) {
         int start = bytes.position();
         int typeAndReserved = bytes.getInt(start + 36);
@@ -72,7 +74,7 @@ record RecordHeader(
                 (typeAndReserved & 0xffffff) == 0);
     }
 
-    /** Appends one record to {@code target}, which has room for it. */
+    /** Appends one record to {@code target}, which must have enough capacity. */
     static void encode(ByteBuffer target, int seed, long offset, WalEntry entry, int batchPosition) {
         encode(
                 target,
@@ -112,10 +114,10 @@ record RecordHeader(
     }
 
     /**
-     * CRC32C over the seed of the segment, the offset in the file and the record without its own checksum: a record
-     * that lies elsewhere than where it was written, or in another segment, is not valid.
+     * Computes a CRC32C over the segment's seed, the file offset and the record without its checksum field. A record is
+     * therefore invalid at any other offset or in any other segment.
      *
-     * @param record from its position to its limit
+     * @param record read from its position to its limit
      */
     static int checksum(int seed, long offset, ByteBuffer record) {
         CRC32C checksum = new CRC32C();

@@ -1,4 +1,4 @@
 package io.raftkv.wal;
 
-/** Where an entry lies. */
+/** The location of an entry's record in a segment. */
 record RecordLocation(Segment segment, long offset, int recordBytes) {}

@@ -3,9 +3,9 @@ package io.raftkv.wal;
 import java.util.List;
 
 /**
- * What opening found, and the log to go on with.
+ * An open WAL and the results of its recovery.
  *
- * @param configurations every {@link WalEntryType#CONFIGURATION} entry of the log, oldest first
- * @param tornBytes bytes cut from the end as a torn tail, 0 when it was whole
+ * @param configurations all {@link WalEntryType#CONFIGURATION} entries in the log, oldest first
+ * @param tornBytes the size of the removed torn tail, or 0 if the log was intact
  */
 public record RecoveredWal(Wal wal, List<WalEntry> configurations, long tornBytes) {}

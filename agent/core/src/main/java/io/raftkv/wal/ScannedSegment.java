@@ -2,5 +2,5 @@ package io.raftkv.wal;
 
 import java.nio.file.Path;
 
-/** One segment as recovery needs it. */
+/** A segment and the result of scanning it, as needed by recovery. */
 record ScannedSegment(Path file, SegmentHeader header, long sizeBytes, SegmentScanResult result) {}

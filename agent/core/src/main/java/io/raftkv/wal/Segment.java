@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * One segment of the open log: where each entry lies, four bytes per entry. The index is guarded by the lock of
- * {@link Wal}; {@link #read} needs no lock.
+ * One segment of the open WAL, with an offset index of four bytes per entry. The index is guarded by the lock of
+ * {@link WalIndex}; {@link #read} needs no lock.
  */
 final class Segment {
     private final Path file;
@@ -50,7 +50,7 @@ final class Segment {
         return header.firstIndex() + count - 1;
     }
 
-    /** Where the next record goes. */
+    /** Returns the offset for the next record. */
     long endOffset() {
         return endOffset;
     }
@@ -92,7 +92,11 @@ final class Segment {
         return Math.toIntExact(end - offset(index));
     }
 
-    /** @throws WalCorruptException if the bytes are not what was written */
+    /**
+     * Reads and validates one entry.
+     *
+     * @throws WalCorruptException if the record is truncated or corrupt
+     */
     WalEntry read(long index, long offset, int recordBytes) throws IOException {
         ByteBuffer record = ByteBuffer.allocate(recordBytes);
         while (record.hasRemaining()) {

@@ -1,14 +1,14 @@
 package io.raftkv.wal;
 
-/** How the records of a segment end. */
+/** The ways in which a segment's records can end. */
 enum SegmentEnd {
-    /** With zeros up to the end of the file. */
+    /** Only zeros follow, up to the end of the file. */
     CLEAN,
-    /** With a seal: there is, or was, a successor. */
+    /** A seal follows, so the segment has or had a successor. */
     SEALED,
-    /** With bytes that are no record, and no record of a later force after them. */
+    /** Invalid bytes follow, with no record from a later fsync after them. */
     TORN,
-    /** With bytes that are no record although one of a later force follows. */
+    /** Invalid bytes follow, and a record from a later fsync comes after them. */
     DAMAGED,
     /** The sink asked to stop. */
     STOPPED

@@ -5,17 +5,17 @@ import java.util.UUID;
 import java.util.zip.CRC32C;
 
 /**
- * The first 80 bytes of a segment; see {@code agent/docs/formats/wal.md}.
+ * The 80-byte header of a WAL segment. See {@code agent/docs/formats/wal.md}.
  *
- * @param startsOver whether every segment of a lower sequence is obsolete: written by {@link Wal#reset}
- * @param sequence counts segments from 1, without gaps
- * @param termBefore the term of the entry at {@code firstIndex - 1}; 0 when there is none or it is not known
+ * @param startsOver whether all segments with a lower sequence number are obsolete; set by {@link Wal#reset}
+ * @param sequence the segment number, counted from 1 without gaps
+ * @param termBefore the term of the entry at {@code firstIndex - 1}, or 0 if there is none or it is unknown
  */
 public record SegmentHeader(
         boolean startsOver, UUID clusterId, long epoch, long sequence, long firstIndex, long termBefore) {
     static final int SIZE_BYTES = 80;
     static final int FORMAT_VERSION = 1;
-    /** Where a reader finds what made it refuse. */
+    /** Field offsets, also reported as the locations of defects. */
     static final int CLUSTER_ID_OFFSET = 16;
 
     static final int EPOCH_OFFSET = 32;
@@ -38,14 +38,16 @@ public record SegmentHeader(
         return bytes.flip();
     }
 
-    /** What every record of this segment mixes into its checksum, so that it is valid nowhere else. */
+    /** Returns the seed for this segment's record checksums, which makes the records invalid in any other segment. */
     int seed() {
         return encode().getInt(CHECKSUM_OFFSET);
     }
 
     /**
-     * @param bytes at least {@link #SIZE_BYTES}, read at absolute positions from 0
-     * @throws MalformedHeaderException if this is not a header that some version wrote
+     * Decodes and validates a header.
+     *
+     * @param bytes at least {@link #SIZE_BYTES} bytes, read at absolute positions from 0
+     * @throws MalformedHeaderException if the header is invalid or has an unsupported version
      */
     static SegmentHeader decode(ByteBuffer bytes) throws MalformedHeaderException {
         if (bytes.limit() < SIZE_BYTES) {

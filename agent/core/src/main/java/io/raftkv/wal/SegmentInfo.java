@@ -4,10 +4,10 @@ import java.nio.file.Path;
 import java.util.UUID;
 
 /**
- * One segment file.
+ * Describes one segment file.
  *
- * @param lastIndex {@code firstIndex - 1} when it holds no entry
- * @param sizeBytes on disk, preallocated space included
+ * @param lastIndex {@code firstIndex - 1} if the segment is empty
+ * @param sizeBytes the size on disk, including preallocated space
  */
 public record SegmentInfo(
         Path file, long sequence, long firstIndex, long lastIndex, long sizeBytes, UUID clusterId, long epoch) {}

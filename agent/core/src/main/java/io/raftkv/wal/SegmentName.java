@@ -7,7 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * {@code <sequence>-<first index>.wal}, zero-padded decimals, so that the order of names is the order of the log.
+ * A segment's file name, {@code <sequence>-<first index>.wal}. The decimal numbers are zero-padded, so that names sort
+ * in log order.
  */
 record SegmentName(long sequence, long firstIndex) {
     static final String SUFFIX = ".wal";
@@ -19,7 +20,7 @@ record SegmentName(long sequence, long firstIndex) {
         return new SegmentName(header.sequence(), header.firstIndex());
     }
 
-    /** @return empty when this is not the name of a segment */
+    /** Parses a file name, or returns empty if it is not a segment name. */
     static Optional<SegmentName> parse(Path file) {
         Matcher matcher = PATTERN.matcher(file.getFileName().toString());
         if (!matcher.matches()) {

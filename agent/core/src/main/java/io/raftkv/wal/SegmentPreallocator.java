@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Prepares one file of zeros, written out and forced, for the next segment. A hole would be allocated, and its
- * metadata forced, by the append that first writes there. A spare that fails or comes late only costs speed: the
- * log then allocates as it goes.
+ * Prepares a zero-filled, fsynced spare file for the next segment. With a sparse file, appends would have to allocate
+ * blocks and fsync metadata. A failed or late spare affects only performance, because the WAL then allocates as it
+ * writes.
  */
 final class SegmentPreallocator {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentPreallocator.class);
@@ -24,7 +24,7 @@ final class SegmentPreallocator {
         NONE,
         PREPARING,
         READY,
-        /** Not tried again before the next segment. */
+        /** Preparation failed and is not retried until the next segment. */
         FAILED,
         CLOSED
     }
@@ -43,7 +43,7 @@ final class SegmentPreallocator {
         this.background = background;
     }
 
-    /** Starts preparing one, unless there is one or it is under way. */
+    /** Starts preparing a spare unless one is ready or in progress. */
     void request() {
         synchronized (this) {
             if (state != State.NONE) {
@@ -54,7 +54,7 @@ final class SegmentPreallocator {
         preparation = CompletableFuture.runAsync(this::prepare, background);
     }
 
-    /** @return the spare, which now belongs to the caller; empty when none is ready */
+    /** Transfers the spare to the caller, or returns empty if none is ready. */
     synchronized Optional<Path> take() {
         boolean ready = state == State.READY;
         if (ready || state == State.FAILED) {
@@ -63,7 +63,7 @@ final class SegmentPreallocator {
         return ready ? Optional.of(file) : Optional.empty();
     }
 
-    /** Waits until a preparation under way has noticed, then removes the spare. */
+    /** Waits for any preparation to stop, then deletes the spare. */
     void close() throws IOException {
         synchronized (this) {
             state = State.CLOSED;
@@ -90,7 +90,7 @@ final class SegmentPreallocator {
         }
     }
 
-    /** On a full disk, an unfinished spare would take the remaining space from the log. */
+    /** Deletes an unfinished spare, which on a full disk would take the remaining space from the WAL. */
     private void deletePartialFile() {
         try {
             if (disk.exists(file)) {
@@ -109,7 +109,7 @@ final class SegmentPreallocator {
             ByteBuffer zeros = ByteBuffer.allocateDirect((int) Math.min(CHUNK_BYTES, sizeBytes));
             for (long offset = 0; offset < sizeBytes && !isClosed(); offset += zeros.capacity()) {
                 opened.write(zeros.clear().limit((int) Math.min(zeros.capacity(), sizeBytes - offset)), offset);
-                // In small steps, because a force of the log waits for what the disk is writing.
+                // Fsync in small steps, because the WAL's fsyncs wait behind these writes.
                 opened.sync();
             }
         }

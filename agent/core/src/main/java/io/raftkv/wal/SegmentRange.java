@@ -2,9 +2,9 @@ package io.raftkv.wal;
 
 import java.nio.file.Path;
 
-/** Which segments of a directory are looked at, by sequence. */
+/** An inclusive range of segment sequence numbers to scan. */
 record SegmentRange(long first, long last) {
-    /** All files with the suffix of a segment, those with a wrong name too: they are a fault. */
+    /** Matches all files with the segment suffix, including misnamed files, which are reported as defects. */
     static final SegmentRange ALL = new SegmentRange(Long.MIN_VALUE, Long.MAX_VALUE);
 
     boolean contains(Path file) {

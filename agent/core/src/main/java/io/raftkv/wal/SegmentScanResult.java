@@ -1,10 +1,12 @@
 package io.raftkv.wal;
 
 /**
- * @param lastBatchOffset where the records of the last force begin; {@code endOffset} when there are none
- * @param endOffset where the first byte after the last valid record is
- * @param garbageEnd for {@link SegmentEnd#TORN}: the first byte of the zeros that end the file
- * @param reason for {@link SegmentEnd#DAMAGED}: what is wrong, in words
+ * The result of scanning one segment.
+ *
+ * @param lastBatchOffset the offset of the last fsync batch, or {@code endOffset} if there are no records
+ * @param endOffset the offset just after the last valid record
+ * @param garbageEnd for {@link SegmentEnd#TORN}, the offset of the file's trailing zeros
+ * @param reason for {@link SegmentEnd#DAMAGED}, a description of the damage
  */
 record SegmentScanResult(
         long lastIndex,

@@ -4,15 +4,17 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Reads the records of one segment in order and judges where and how they end. Whether that end is a fault depends on
- * the segments after it; {@link WalScanner} knows those.
+ * Reads one segment's records in order and determines where and how they end. {@link WalScanner} decides whether that
+ * ending is a defect, which depends on the later segments.
  */
 final class SegmentScanner {
-    /** Hears every valid record in order. */
+    /** Receives each valid record in order. */
     interface Sink {
         /**
-         * @param record the whole record, position to limit, valid during the call only
-         * @return whether to go on
+         * Handles one record.
+         *
+         * @param record the entire record, from position to limit; valid only during the call
+         * @return whether to continue
          */
         boolean record(RecordHeader header, long offset, ByteBuffer record) throws IOException;
     }
@@ -62,7 +64,7 @@ final class SegmentScanner {
         }
     }
 
-    /** @return the record that is whole at this offset, or null */
+    /** Returns the header of the intact record at an offset, or {@code null} if there is none. */
     private RecordHeader validRecordAt(long position) throws IOException {
         ByteBuffer start = window.read(position, RecordHeader.SIZE_BYTES);
         if (start.remaining() < RecordHeader.SIZE_BYTES) {
@@ -79,9 +81,9 @@ final class SegmentScanner {
     }
 
     /**
-     * A force that a power cut interrupted may have left any of its sectors behind, in any order, so a whole record
-     * after a bad one proves nothing by itself. Only a record of a <em>later</em> force does: it was written after this
-     * place had been forced, perhaps acknowledged.
+     * Distinguishes a torn tail from corruption. A power loss during an fsync may persist any subset of its sectors, so
+     * an intact record after an invalid record does not prove corruption. Only a record from a <em>later</em> fsync
+     * does, because it was written after the invalid region had been synced and possibly acknowledged.
      */
     private SegmentScanResult classifyEnd() throws IOException {
         long garbageEnd = offset;

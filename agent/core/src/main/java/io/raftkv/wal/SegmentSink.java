@@ -3,14 +3,14 @@ package io.raftkv.wal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Takes segments as they are made: one after the other, each from its first byte to its last. */
+/** Receives exported segments one at a time, each as a sequential stream of bytes. */
 public interface SegmentSink {
-    /** @param fileName of the segment that follows */
+    /** Starts a segment with the given file name. */
     void begin(String fileName) throws IOException;
 
-    /** @param bytes to be taken before this returns */
+    /** Appends bytes, which must be consumed before this method returns. */
     void write(ByteBuffer bytes) throws IOException;
 
-    /** The segment is complete. */
+    /** Completes the current segment. */
     void end() throws IOException;
 }

@@ -8,7 +8,10 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** The file that is appended to. Writes go into blocks that exist, so that a force moves data only. One thread. */
+/**
+ * Appends to the active WAL segment. Writes go to preallocated blocks, so that an fsync does not need to flush
+ * metadata. Not thread-safe.
+ */
 final class SegmentWriter implements Closeable {
     private static final int ALLOCATION_BYTES = 1 << 20;
     private static final String TEMPORARY_NAME = "unnamed" + SegmentName.SPARE_SUFFIX;
@@ -23,16 +26,16 @@ final class SegmentWriter implements Closeable {
         this.allocatedBytes = allocatedBytes;
     }
 
-    /** Goes on in a segment whose end was judged. */
+    /** Opens an existing segment whose tail has been validated. */
     static SegmentWriter open(Disk disk, Path segment) throws IOException {
         DiskFile file = disk.openForWriting(segment);
         return new SegmentWriter(segment, file, file.size());
     }
 
     /**
-     * Makes a segment durable under its final name, header included; before that it exists for no reader.
+     * Durably creates a segment with its header. Readers do not see it until it has its final name.
      *
-     * @param spare a file of zeros to use, if there is one and nobody has deleted it
+     * @param spare a zero-filled file to use, if it still exists
      */
     static SegmentWriter create(Disk disk, Path directory, SegmentHeader header, Optional<Path> spare)
             throws IOException {
@@ -52,7 +55,7 @@ final class SegmentWriter implements Closeable {
         return path;
     }
 
-    /** Writes without forcing; beyond the allocated blocks it allocates ahead, filled with zeros. */
+    /** Writes records without an fsync. A write beyond the allocated blocks also preallocates zero-filled space. */
     void write(ByteBuffer records, long offset, long segmentSizeBytes) throws IOException {
         long end = offset + records.remaining();
         file.write(records, offset);
@@ -67,7 +70,7 @@ final class SegmentWriter implements Closeable {
         file.sync();
     }
 
-    /** Forced. */
+    /** Truncates and fsyncs the file. */
     void truncate(long sizeBytes) throws IOException {
         file.truncate(sizeBytes);
         file.sync();

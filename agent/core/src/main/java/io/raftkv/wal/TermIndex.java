@@ -3,7 +3,8 @@ package io.raftkv.wal;
 import java.util.Arrays;
 
 /**
- * The term of every entry, kept as runs: terms change rarely and never go down. Guarded by the lock of {@link Wal}.
+ * Stores each entry's term, run-length encoded because terms change rarely and never decrease. Guarded by the lock of
+ * {@link WalIndex}.
  */
 final class TermIndex {
     private long[] firstIndexes = new long[8];
@@ -23,7 +24,7 @@ final class TermIndex {
         runs++;
     }
 
-    /** @return the term of an entry that is in the log */
+    /** Returns the term of an entry, which must be in the log. */
     long termAt(long index) {
         int position = Arrays.binarySearch(firstIndexes, 0, runs, index);
         return terms[position >= 0 ? position : -position - 2];

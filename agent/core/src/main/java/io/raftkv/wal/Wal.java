@@ -15,14 +15,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The open log; obtained from {@link WalRecovery} only.
+ * An open write-ahead log, obtained from {@link WalRecovery}.
  *
- * <p>What changes the log ({@link #append}, the truncations, {@link #reset}, {@link #close}) runs one call at a time;
- * reads run beside it and see an entry once it is durable. After a failed write or force every later call that needs
- * the disk throws {@code WalClosedException}; the positions in memory stay readable.
+ * <p>Mutations ({@link #append}, the truncations, {@link #reset} and {@link #close}) are serialized. Reads run
+ * concurrently and see an entry once it is durable. After a failed write or fsync, every call that needs the disk
+ * throws {@code WalClosedException}, but in-memory positions remain readable.
  */
 public final class Wal implements Closeable {
-    /** Of the segments, see {@code agent/docs/formats/wal.md}. */
+    /** The segment format version. See {@code agent/docs/formats/wal.md}. */
     public static final int FORMAT_VERSION = SegmentHeader.FORMAT_VERSION;
 
     private static final Logger LOG = LoggerFactory.getLogger(Wal.class);
@@ -34,22 +34,26 @@ public final class Wal implements Closeable {
     private final WalIndex index;
     private final SegmentPreallocator preallocator;
     private final RecordBuffer buffer = new RecordBuffer();
-    /** One change at a time; guards the fields below. */
+    /** Serializes mutations and guards the fields below. */
     private final ReentrantLock writeLock = new ReentrantLock();
-    /** After every change on disk, and when the log is closed. */
+    /** Signaled after each change on disk, and when the log is closed. */
     private final Condition changed = writeLock.newCondition();
 
     private SegmentWriter writer;
     private boolean rollBeforeAppend;
-    /** The highest that {@link #truncatePrefix} was asked for: holds may still keep what is below. */
+    /** The highest index passed to {@link #truncatePrefix}. Holds may still retain earlier entries. */
     private volatile long requestedFirstIndex;
 
     private volatile WalClosedException closed;
 
-    /** The log went on behind a segment that somebody had deleted. */
+    /** Set if the log rolled over from a segment that had been deleted externally. */
     private volatile boolean lostSegment;
 
-    /** @param background runs the preparation of a spare segment, one at a time */
+    /**
+     * Opens the log for appending.
+     *
+     * @param background preallocates spare segments, one at a time
+     */
     Wal(Disk disk, Path directory, WalOptions options, WalListener listener, WalIndex index, Executor background)
             throws IOException {
         this.disk = disk;
@@ -62,33 +66,35 @@ public final class Wal implements Closeable {
         this.rollBeforeAppend = index.active().header().epoch() != options.epoch();
     }
 
-    /** Index of the first entry; {@code lastIndex() + 1} when the log is empty. */
+    /** Returns the first entry's index, or {@code lastIndex() + 1} if the log is empty. */
     public long firstIndex() {
         return index.firstIndex();
     }
 
-    /** Index of the last entry; {@code firstIndex() - 1} when the log is empty. */
+    /** Returns the last entry's index, or {@code firstIndex() - 1} if the log is empty. */
     public long lastIndex() {
         return index.lastIndex();
     }
 
-    /** The term of an entry, from memory; 0 outside the log. */
+    /** Returns an entry's term from memory, or 0 if the index is outside the log. */
     public long termAt(long entryIndex) {
         return index.termAt(entryIndex);
     }
 
-    /** The term of the last entry, or of the one before the first when there is none; 0 when that is not known. */
+    /**
+     * Returns the last entry's term or, if the log is empty, the preceding entry's term. Returns 0 if it is unknown.
+     */
     public long lastTerm() {
         return index.lastTerm();
     }
 
     /**
-     * Appends entries and forces them before returning: one write, one force, into one segment.
+     * Appends entries to a single segment with one write and one fsync.
      *
-     * @param entries contiguous, the first at {@code lastIndex() + 1}, terms never falling, payloads of at most 256 MiB
-     *     each and 1 GiB together
-     * @return the last index, durable on this disk, not yet committed by a quorum
-     * @throws IOException if write or force failed; this log is then closed for good and the node must stop
+     * @param entries contiguous entries starting at {@code lastIndex() + 1}, with nondecreasing terms and payloads of
+     *     at most 256 MiB each and 1 GiB in total
+     * @return the last index, which is durable locally but not necessarily committed
+     * @throws IOException if the write or fsync fails; the log is then permanently closed and the node must stop
      */
     public long append(List<WalEntry> entries) throws IOException {
         writeLock.lock();
@@ -143,7 +149,7 @@ public final class Wal implements Closeable {
         return holdsEntries && active.endOffset() + bytes > options.segmentSizeBytes();
     }
 
-    /** The successor is durable before the seal says that there is one. */
+    /** Starts a new segment, making it durable before the previous segment's seal refers to it. */
     private void roll() throws IOException {
         Segment last = index.active();
         long nextIndex = index.lastIndex() + 1;
@@ -180,8 +186,9 @@ public final class Wal implements Closeable {
     }
 
     /**
-     * @return the entry, or {@code null} outside {@code [firstIndex, lastIndex]}
-     * @throws WalCorruptException if the bytes on disk are no longer what was written
+     * Returns an entry, or {@code null} outside {@code [firstIndex, lastIndex]}.
+     *
+     * @throws WalCorruptException if the record on disk is corrupt
      */
     public WalEntry read(long entryIndex) throws IOException {
         RecordLocation failedAt = null;
@@ -198,7 +205,7 @@ public final class Wal implements Closeable {
             try {
                 return location.segment().read(entryIndex, location.offset(), location.recordBytes());
             } catch (IOException e) {
-                // The segment may have been dropped since it was looked up: look again before believing the failure.
+                // The segment may have been dropped since the lookup, so retry before reporting the failure.
                 if (location.equals(failedAt)) {
                     listener.readFailed(e);
                     throw e;
@@ -209,9 +216,9 @@ public final class Wal implements Closeable {
     }
 
     /**
-     * Waits until an entry is durable here: a majority of others may have committed it before.
+     * Waits until an entry is durable locally, which may be after other members have committed it.
      *
-     * @return whether the log reaches that far; {@code false} when the time is over or the log was closed
+     * @return {@code false} if the timeout elapses or the log is closed before it reaches the index
      */
     public boolean awaitDurable(long entryIndex, Duration timeout) throws InterruptedException {
         long remainingNanos = timeout.toNanos();
@@ -227,9 +234,8 @@ public final class Wal implements Closeable {
     }
 
     /**
-     * Deletes whole segments below {@code firstIndexKept} that no hold needs. A request, not an order: {@link
-     * #firstIndex} may stay lower. Asked to go beyond the end of the log, it behaves as {@link #reset}: the next entry
-     * is {@code firstIndexKept}.
+     * Deletes whole segments below {@code firstIndexKept} that no hold needs, so {@link #firstIndex} may remain lower.
+     * An index beyond the end of the log has the effect of {@link #reset}, and becomes the next entry's index.
      */
     public void truncatePrefix(long firstIndexKept) throws IOException {
         writeLock.lock();
@@ -265,7 +271,7 @@ public final class Wal implements Closeable {
         }
     }
 
-    /** In order, and each forced, so that a power cut never leaves a gap. */
+    /** Deletes segments in order with a directory fsync after each, so that a power loss never leaves a gap. */
     private void delete(List<Segment> dropped) throws IOException {
         for (Segment segment : dropped) {
             segment.closeReader();
@@ -277,7 +283,7 @@ public final class Wal implements Closeable {
     }
 
     /**
-     * Drops every entry above {@code lastIndexKept}, newest segment first, forced.
+     * Durably removes all entries above {@code lastIndexKept}, newest segment first.
      *
      * @param lastIndexKept at least {@code firstIndex() - 1}
      */
@@ -296,9 +302,9 @@ public final class Wal implements Closeable {
     }
 
     /**
-     * A segment loses its seal before its successor goes, else a crash in between would look like a lost file. The cut
-     * shortens the file: the file system does that in one step, while zeros could reach the disk in any order and leave
-     * a hole between good records. The next append begins a new segment.
+     * Removes each segment's seal before deleting its successor, so that a crash in between does not look like a lost
+     * file. The file is truncated because that is atomic, whereas zeros could reach the disk in any order and leave a
+     * hole between valid records. The next append starts a new segment.
      */
     private void dropSuffix(long lastIndexKept) throws IOException {
         List<Segment> dropped = index.dropSuffix(lastIndexKept);
@@ -311,7 +317,10 @@ public final class Wal implements Closeable {
         rollBeforeAppend = true;
     }
 
-    /** Leaves the writer in that segment. One that has no name needs neither cut nor seal: no start will read it. */
+    /**
+     * Truncates a segment after its last entry and leaves the writer on it. An unlinked segment is skipped, because
+     * recovery will never read it.
+     */
     private void truncateToEntries(Segment segment) throws IOException {
         writer.close();
         if (disk.exists(segment.file())) {
@@ -322,9 +331,9 @@ public final class Wal implements Closeable {
     }
 
     /**
-     * Empties the log so that the next entry has {@code nextIndex}: after a snapshot from a leader that is ahead. After
-     * a crash either the whole old log is found or the empty one. Holds do not prevent it: what they held is no part of
-     * the log any more.
+     * Empties the log so that the next entry has {@code nextIndex}, after a snapshot from a leader that is ahead. A
+     * crash leaves either the entire old log or the empty log. Holds are ignored, because their entries are no longer
+     * part of the log.
      */
     public void reset(long nextIndex) throws IOException {
         writeLock.lock();
@@ -337,7 +346,7 @@ public final class Wal implements Closeable {
         }
     }
 
-    /** The new segment says that the older ones are obsolete; only then do they go. */
+    /** Creates a segment that marks the older segments as obsolete, and only then deletes them. */
     private void resetOnDisk(long nextIndex) throws IOException {
         LOG.info("wal reset nextIndex={} lastIndex={}", nextIndex, index.lastIndex());
         SegmentHeader header = header(true, nextIndex, 0);
@@ -350,14 +359,14 @@ public final class Wal implements Closeable {
     }
 
     /**
-     * Keeps every entry from {@code firstIndex} on until the hold is closed, for a backup in progress. Closing it
-     * deletes what {@link #truncatePrefix} had to leave because of it.
+     * Retains all entries from {@code firstIndex} onward for a backup in progress. Closing the hold deletes the
+     * segments that {@link #truncatePrefix} skipped because of it.
      */
     public LogHold hold(long firstIndex) {
         return new LogHold(index, firstIndex, () -> requestedFirstIndex, this::deleteOldestReleased);
     }
 
-    /** @return whether there was a segment that only a hold had kept */
+    /** Deletes the oldest segment that only a released hold had retained, and returns whether there was one. */
     private boolean deleteOldestReleased() {
         writeLock.lock();
         try {
@@ -368,8 +377,7 @@ public final class Wal implements Closeable {
             runOrClose("truncate prefix", () -> compact(dropped));
             return !dropped.isEmpty();
         } catch (IOException e) {
-            // The caller has finished with the log, so this is not its problem. The log is closed now, and the next
-            // append reports it.
+            // The hold's owner is unaffected. The log is now closed, and the next append reports the failure.
             LOG.error("cannot delete old wal segments path={}", directory, e);
             return false;
         } finally {
@@ -378,8 +386,8 @@ public final class Wal implements Closeable {
     }
 
     /**
-     * Whether a start would find the end of this log. If somebody deletes the segments, the log goes on with the files that it
-     * has open, because they may be the last copy.
+     * Returns whether a restart would find the end of this log. If the segments are deleted externally, the log
+     * continues with its open files, because they may be the last copy.
      */
     public boolean isPresentOnDisk() throws IOException {
         List<SegmentInfo> infos = segments();
@@ -390,12 +398,12 @@ public final class Wal implements Closeable {
         return index.segmentInfos();
     }
 
-    /** Of all segments on disk, preallocated space included, the spare not. */
+    /** Returns the size of all segments, including preallocated space but excluding the spare. */
     public long sizeBytes() {
         return index.sizeBytes();
     }
 
-    /** Of the segments that {@link #truncatePrefix} may delete: all but the one that is being written. */
+    /** Returns the size of the segments that {@link #truncatePrefix} may delete, which excludes the active segment. */
     public long deletableBytes() {
         List<SegmentInfo> infos = segments();
         return infos.stream()
@@ -428,7 +436,7 @@ public final class Wal implements Closeable {
         }
     }
 
-    /** All appended entries are already durable; closing only releases the files. */
+    /** Releases the files. All appended entries are already durable. */
     @Override
     public void close() throws IOException {
         writeLock.lock();
@@ -452,9 +460,9 @@ public final class Wal implements Closeable {
     }
 
     /**
-     * The log takes no more calls: it was closed, or a write or force failed. After such a failure nobody can say what
-     * the disk holds before it is read again, so the log is not repaired in place: the node stops, and opening judges
-     * it anew.
+     * Signals that the log was closed, either explicitly or by a failed write or fsync. After a failure the disk's
+     * content is unknown, so the log is not repaired in place. The node stops, and recovery validates the log at the
+     * next start.
      */
     public static final class WalClosedException extends IOException {
         private static final long serialVersionUID = 1L;

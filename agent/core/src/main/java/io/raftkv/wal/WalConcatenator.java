@@ -7,9 +7,9 @@ import java.nio.file.Path;
 import java.util.UUID;
 
 /**
- * Makes one log, in fresh segments of exactly the size they need, of the entries of one or of several that follow each
- * other. Every record is its own batch, so that damage to any but the last one can be told from a torn tail. The same
- * entries give the same bytes each time. Memory is that of the largest entry.
+ * Concatenates the entries of one or more consecutive logs into new segments without preallocated space. Each record is
+ * its own batch, so damage to any record but the last is distinguishable from a torn tail. The output is deterministic,
+ * and memory use is bounded by the largest entry.
  */
 public final class WalConcatenator {
     private final UUID clusterId;
@@ -23,10 +23,11 @@ public final class WalConcatenator {
     private long offset;
 
     /**
-     * @param clusterId that the new log belongs to; where the sources belong to another one, entries that name the
-     *     members of that cluster are written as empty ones
-     * @param afterIndex the entry before the first one wanted, 0 for the beginning
-     * @param afterTerm its term
+     * Starts a new log.
+     *
+     * @param clusterId the new log's cluster ID; configuration entries from another cluster are replaced with no-ops
+     * @param afterIndex the index before the first entry to copy, or 0 for the beginning
+     * @param afterTerm the term at that index
      */
     public WalConcatenator(UUID clusterId, long afterIndex, long afterTerm, long segmentSizeBytes, SegmentSink target) {
         this.clusterId = clusterId;
@@ -37,14 +38,13 @@ public final class WalConcatenator {
     }
 
     /**
-     * Takes the entries after the last one so far.
+     * Appends the source's entries that follow the last appended entry.
      *
-     * @param source directory of a log, which may be in use
-     * @param sourceClusterId that it must belong to
-     * @param upTo the last entry to take
+     * @param source the directory of a log, which may be in use
+     * @param sourceClusterId the cluster that the source must belong to
+     * @param upTo the last index to append
      * @throws WalCorruptException if the source is damaged at or before {@code upTo}
-     * @throws WalGapException if the source does not reach from the last entry so far to {@code upTo}, or has another
-     *     term there
+     * @throws WalGapException if the source does not cover the range, or has a different term at its start
      */
     public void append(Disk disk, Path source, UUID sourceClusterId, long upTo) throws IOException {
         append(disk, source, sourceClusterId, SegmentRange.ALL, upTo);
@@ -87,7 +87,7 @@ public final class WalConcatenator {
         return new ExportedLog(lastIndex, lastTerm, lastStampMillis, header == null ? 0 : header.epoch());
     }
 
-    /** Hears one source. */
+    /** Copies the entries of one source log. */
     private final class CopyingVisitor implements WalRecordVisitor {
         private final Path source;
         private final boolean foreignCluster;
@@ -103,8 +103,8 @@ public final class WalConcatenator {
         @Override
         public void segment(Path file, SegmentHeader sourceHeader) throws IOException {
             epoch = sourceHeader.epoch();
-            // 0 where the log began with a snapshot: nobody knew the term, also not the segments that followed an empty
-            // one.
+            // The term is 0 (unknown) if the log began at a snapshot, including in segments that follow an empty first
+            // segment.
             boolean hasPreviousTerm = sourceHeader.firstIndex() == afterIndex + 1 && sourceHeader.termBefore() != 0;
             if (hasPreviousTerm) {
                 requireTerm(sourceHeader.termBefore());

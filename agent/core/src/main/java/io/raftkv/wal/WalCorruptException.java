@@ -3,7 +3,7 @@ package io.raftkv.wal;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A record that is not at the end of the log is damaged: cutting there would destroy acknowledged entries. */
+/** Signals corruption before the log's tail, where truncation would destroy acknowledged entries. */
 public final class WalCorruptException extends IOException {
     private static final long serialVersionUID = 1L;
 

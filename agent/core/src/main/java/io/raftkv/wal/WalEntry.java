@@ -3,10 +3,10 @@ package io.raftkv.wal;
 import io.raftkv.util.Check;
 
 /**
- * One entry of the log.
+ * An entry in the WAL.
  *
- * @param stampMillis the leader's stamp for {@link WalEntryType#DATA}, milliseconds since 1970; 0 for other types
- * @param payload shared, not copied: neither side changes it
+ * @param stampMillis the leader's timestamp in epoch milliseconds for {@link WalEntryType#DATA}; 0 for other types
+ * @param payload not copied, and must not be modified
  */
 public record WalEntry(long term, long index, WalEntryType type, long stampMillis, byte[] payload) {
     public WalEntry {

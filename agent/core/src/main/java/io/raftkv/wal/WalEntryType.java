@@ -1,10 +1,10 @@
 package io.raftkv.wal;
 
-/** What an entry of the log is for. The codes stand on disk. */
+/** The type of a WAL entry. The codes are part of the on-disk format. */
 public enum WalEntryType {
-    /** Written by a new leader to commit its term; carries nothing. */
+    /** Written by a new leader to commit its term. Has no payload. */
     NO_OP(1),
-    /** Commands of the state machine. */
+    /** State machine commands. */
     DATA(2),
     /** A Raft configuration: voters and nonvoters, before and after. */
     CONFIGURATION(3);
@@ -19,7 +19,11 @@ public enum WalEntryType {
         return code;
     }
 
-    /** @throws IllegalArgumentException for a code that no version of this format wrote */
+    /**
+     * Returns the type for a code.
+     *
+     * @throws IllegalArgumentException if the code is unknown
+     */
     public static WalEntryType ofCode(int code) {
         for (WalEntryType type : values()) {
             if (type.code == code) {

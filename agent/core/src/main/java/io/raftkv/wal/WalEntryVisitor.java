@@ -3,8 +3,12 @@ package io.raftkv.wal;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Hears every entry in order, before the verdict is known. */
+/** Receives each WAL entry in order, before the scan's verdict is known. */
 public interface WalEntryVisitor {
-    /** @param lengthBytes of the whole record */
+    /**
+     * Visits one entry.
+     *
+     * @param lengthBytes the size of the entire record
+     */
     void entry(WalEntry entry, Path file, long offsetBytes, long lengthBytes) throws IOException;
 }

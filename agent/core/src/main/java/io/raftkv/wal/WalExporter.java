@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.UUID;
 
 /**
- * Exports a range of a log, which may be in use, as new segments, see {@link WalConcatenator}. The same range always gives the
- * same bytes, as long as its entries are committed. So a caller that needs the digests first can export twice.
+ * Exports a range of a log, which may be in use, as new segments (see {@link WalConcatenator}). A range of committed
+ * entries always produces the same bytes, so a caller that needs the digests first can export twice.
  */
 public final class WalExporter {
     private final Disk disk;
@@ -16,7 +16,11 @@ public final class WalExporter {
     private final UUID clusterId;
     private final SegmentRange range;
 
-    /** @param source directory of the log; it must belong to {@code clusterId} */
+    /**
+     * Creates an exporter.
+     *
+     * @param source the log's directory, which must belong to {@code clusterId}
+     */
     public WalExporter(Disk disk, Path source, UUID clusterId) {
         this(disk, source, clusterId, SegmentRange.ALL);
     }
@@ -29,12 +33,12 @@ public final class WalExporter {
     }
 
     /**
-     * Makes sure that the log contains exactly the entry that another backup ends with, so that a new one can continue
-     * there.
+     * Verifies that the log contains the entry that a parent backup ends with, so that an incremental backup can
+     * continue from it.
      *
-     * @return the epoch that it was written in
-     * @throws WalCorruptException if the source is damaged there
-     * @throws WalGapException if the source does not have it, or has another one there
+     * @return the epoch in which the entry was written
+     * @throws WalCorruptException if the source is damaged at that entry
+     * @throws WalGapException if the entry is missing or has a different term
      */
     public long requireEntry(long index, long term) throws IOException {
         EntryFinder finder = new EntryFinder(index);
@@ -83,11 +87,10 @@ public final class WalExporter {
     /**
      * Exports the entries after a position.
      *
-     * @param afterTerm term of the entry {@code afterIndex}, as a snapshot states it
-     * @param lastIndex last entry to export: of a log in use at most what its node reported as applied
+     * @param afterTerm the term of entry {@code afterIndex}, according to the snapshot
+     * @param lastIndex the last entry to export; for a log in use, at most the node's reported applied index
      * @throws WalCorruptException if the source is damaged at or before {@code lastIndex}
-     * @throws WalGapException if the source does not reach from the position to {@code lastIndex}, or has another term
-     *     there
+     * @throws WalGapException if the source does not cover the range, or has a different term at the position
      */
     public ExportedLog export(
             long afterIndex, long afterTerm, long lastIndex, long segmentSizeBytes, SegmentSink target)

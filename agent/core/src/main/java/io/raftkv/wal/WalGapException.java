@@ -3,7 +3,7 @@ package io.raftkv.wal;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A log is whole but does not have the entries that were asked for. */
+/** Signals that a log is intact but lacks the requested entries. */
 public final class WalGapException extends IOException {
     private static final long serialVersionUID = 1L;
 

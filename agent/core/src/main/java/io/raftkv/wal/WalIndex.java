@@ -7,11 +7,11 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
 
 /**
- * What is in the log and where: the segments in order, the term of each entry, the newest entries themselves. Safe for
- * any thread; its lock is held for moments, never while the disk works, so that readers do not wait for a force.
+ * The WAL's in-memory index: its segments in order, each entry's term and a cache of the latest entries. Thread-safe.
+ * The lock is never held during disk I/O, so readers do not wait for an fsync.
  */
 final class WalIndex {
-    /** Of all records of one append together. */
+    /** Maximum total size of the records in one append. */
     private static final long BATCH_BYTES_MAX = 1L << 30;
 
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
@@ -21,7 +21,11 @@ final class WalIndex {
     private final List<RetentionHold> holds = new ArrayList<>();
     private long lastIndex;
 
-    /** @param segments in order, at least one */
+    /**
+     * Creates an index.
+     *
+     * @param segments at least one segment, in order
+     */
     WalIndex(List<Segment> segments, TermIndex terms) {
         this.segments.addAll(segments);
         this.terms = terms;
@@ -36,17 +40,19 @@ final class WalIndex {
         return withReadLock(() -> lastIndex);
     }
 
-    /** The segment that is appended to. */
+    /** Returns the segment that receives appends. */
     Segment active() {
         return withReadLock(() -> segments.get(segments.size() - 1));
     }
 
-    /** @return 0 outside the log */
+    /** Returns an entry's term, or 0 if the index is outside the log. */
     long termAt(long index) {
         return withReadLock(() -> contains(index) ? terms.termAt(index) : 0);
     }
 
-    /** The term of the last entry, or of the one before the first when there is none; 0 when that is not known. */
+    /**
+     * Returns the last entry's term or, if the log is empty, the preceding entry's term. Returns 0 if it is unknown.
+     */
     long lastTerm() {
         return withReadLock(() -> contains(lastIndex)
                 ? terms.termAt(lastIndex)
@@ -57,7 +63,7 @@ final class WalIndex {
         return withReadLock(() -> recent.get(index));
     }
 
-    /** @return null outside the log */
+    /** Returns an entry's location, or {@code null} if the index is outside the log. */
     RecordLocation locate(long index) {
         return withReadLock(() -> {
             if (!contains(index)) {
@@ -95,7 +101,11 @@ final class WalIndex {
                 () -> segments.stream().mapToLong(Segment::sizeBytes).sum());
     }
 
-    /** @throws IllegalArgumentException if they do not follow the last entry, or are too large */
+    /**
+     * Validates entries before an append.
+     *
+     * @throws IllegalArgumentException if they do not follow the last entry, or are too large
+     */
     void requireAppendable(List<WalEntry> entries) {
         long expected = lastIndex() + 1;
         long term = lastTerm();
@@ -133,12 +143,15 @@ final class WalIndex {
         withWriteLock(() -> segment.sizeBytes(sizeBytes));
     }
 
-    /** @return the segments that lie wholly below the index and every hold, oldest first; never the active one */
+    /**
+     * Removes and returns the segments that are entirely below the index and all holds, oldest first. The active
+     * segment is always kept.
+     */
     List<Segment> dropPrefix(long firstIndexKept) {
         return dropPrefix(firstIndexKept, Integer.MAX_VALUE);
     }
 
-    /** The same, so many at most. */
+    /** Like {@link #dropPrefix(long)}, but removes at most {@code segmentsMax} segments. */
     List<Segment> dropPrefix(long firstIndexKept, int segmentsMax) {
         List<Segment> dropped = new ArrayList<>();
         withWriteLock(() -> {
@@ -155,10 +168,9 @@ final class WalIndex {
     }
 
     /**
-     * Hides what is above the index. The last remaining segment still knows where its hidden entries lie, until
-     * {@link #truncateActive}.
+     * Hides the entries above an index. The last remaining segment keeps their offsets until {@link #truncateActive}.
      *
-     * @return the segments that lie wholly above it, newest first; never the oldest one
+     * @return the segments entirely above the index, newest first; never the oldest segment
      */
     List<Segment> dropSuffix(long lastIndexKept) {
         List<Segment> dropped = new ArrayList<>();
@@ -173,7 +185,10 @@ final class WalIndex {
         return dropped;
     }
 
-    /** Bytes of the segments that have an entry from the one index on, and none from the other one on. */
+    /**
+     * Returns the size of the sealed segments whose last index is at least {@code firstIndex} and below
+     * {@code firstIndexKept}.
+     */
     long bytesBetween(long firstIndex, long firstIndexKept) {
         return withReadLock(() -> segments.subList(0, segments.size() - 1).stream()
                 .filter(segment -> segment.lastIndex() >= firstIndex && segment.lastIndex() < firstIndexKept)
@@ -185,7 +200,7 @@ final class WalIndex {
         withWriteLock(() -> segments.get(segments.size() - 1).dropAfter(lastIndex));
     }
 
-    /** @return what was there before, oldest first */
+    /** Replaces all segments with one segment and returns the previous segments, oldest first. */
     List<Segment> reset(Segment segment) {
         List<Segment> obsolete = new ArrayList<>();
         withWriteLock(() -> {
@@ -199,7 +214,7 @@ final class WalIndex {
         return obsolete;
     }
 
-    /** @return what ends it */
+    /** Protects the entries from an index onward against compaction, and returns an action that releases the hold. */
     Runnable hold(long firstIndex) {
         RetentionHold hold = new RetentionHold(firstIndex);
         withWriteLock(() -> holds.add(hold));
@@ -228,7 +243,7 @@ final class WalIndex {
         return withReadLock(() -> List.copyOf(segments));
     }
 
-    /** Compared by identity: two backups may hold the same index. */
+    /** A hold on the log. Compared by identity, because two backups may hold the same index. */
     private static final class RetentionHold {
         private final long firstIndex;
 
@@ -242,13 +257,13 @@ final class WalIndex {
     }
 
     /**
-     * The newest entries in memory: replicators read them right after they were written. Bounded by bytes. Guarded by
-     * the lock of {@link Wal}.
+     * Caches the latest entries, which replicators read soon after they are written. Bounded by size and guarded by the
+     * lock of {@link WalIndex}.
      */
     static final class RecentEntries {
         static final long BYTES_MAX = 8L << 20;
 
-        /** What an entry costs beside its payload: two object headers, five fields, a slot of the ring. */
+        /** Memory per entry in addition to its payload: two object headers, five fields and a ring slot. */
         private static final int OVERHEAD_BYTES = 80;
 
         private WalEntry[] ring = new WalEntry[64];

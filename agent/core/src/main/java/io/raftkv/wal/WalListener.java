@@ -2,22 +2,25 @@ package io.raftkv.wal;
 
 import java.io.IOException;
 
-/** Is told what the log does, for metrics. Called on the thread that did it: be quick, never throw. */
+/**
+ * Observes WAL operations for metrics. Callbacks run on the operation's thread, and must return quickly without
+ * throwing.
+ */
 public interface WalListener {
     WalListener NONE = new WalListener() {};
 
-    /** One group commit: written and forced. */
+    /** Called after a batch is written and fsynced. */
     default void appended(int entries, long bytes, long fsyncNanos) {}
 
-    /** Segments that a snapshot made superfluous were deleted. */
+    /** Called after segments covered by a snapshot are deleted. */
     default void compacted(long bytes, long nanos) {}
 
-    /** Such segments could not be deleted; {@link #failed} follows. */
+    /** Called before {@link #failed} if compaction cannot delete a segment. */
     default void compactionFailed() {}
 
-    /** A write or force failed; the log is closed for good. */
+    /** Called when a write or fsync fails, which closes the log permanently. */
     default void failed(String operation, Exception cause) {}
 
-    /** An entry could not be read back. */
+    /** Called when an entry cannot be read. */
     default void readFailed(IOException cause) {}
 }

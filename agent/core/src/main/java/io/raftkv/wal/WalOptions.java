@@ -4,9 +4,11 @@ import io.raftkv.util.Check;
 import java.util.UUID;
 
 /**
- * @param segmentSizeBytes size at which a segment is closed; the last record may exceed it
- * @param clusterId written into the header of every new segment
- * @param epoch at creation of a segment, written into its header
+ * The settings for new WAL segments.
+ *
+ * @param segmentSizeBytes the size at which a segment is closed; the last record may exceed it
+ * @param clusterId the cluster ID for each new segment's header
+ * @param epoch the epoch for each new segment's header
  */
 public record WalOptions(long segmentSizeBytes, UUID clusterId, long epoch) {
     public WalOptions {

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
-/** The same without copying payloads, and with the segments: for recovery. */
+/** Receives each segment and raw record in order, without copying payloads. Used by recovery. */
 interface WalRecordVisitor {
     void segment(Path file, SegmentHeader header) throws IOException;
 

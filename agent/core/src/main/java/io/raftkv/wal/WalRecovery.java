@@ -14,7 +14,7 @@ import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Opens a log directory: judges every record, cuts a torn tail, refuses damage before the end. */
+/** Opens a WAL directory: validates every record, removes a torn tail and rejects corruption before the tail. */
 public final class WalRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(WalRecovery.class);
     private static final int ZEROS_BYTES = 64 << 10;
@@ -23,18 +23,22 @@ public final class WalRecovery {
     private WalRecovery() {}
 
     /**
-     * Opens the log of a directory, which is created if it does not exist; an empty one begins with index 1.
+     * Opens the log, creating its directory if necessary. An empty log starts at index 1.
      *
-     * @throws WalCorruptException if a record before the end is damaged, a segment is missing, or one belongs to
-     *     another cluster or a later epoch; nothing was changed
-     * @throws IOException if the files cannot be read, or the torn tail could not be cut and forced
+     * @throws WalCorruptException if a record before the tail is damaged, or a segment is missing or belongs to another
+     *     cluster or a later epoch; nothing is modified
+     * @throws IOException if the files cannot be read, or the torn tail cannot be durably removed
      */
     public static RecoveredWal open(Disk disk, Path directory, WalOptions options, WalListener listener)
             throws IOException {
         return open(disk, directory, options, listener, task -> DaemonThreads.start("wal-spare", task));
     }
 
-    /** As above. @param background runs the preparation of a spare segment, one at a time */
+    /**
+     * Opens the log with a custom background executor.
+     *
+     * @param background preallocates spare segments, one at a time
+     */
     public static RecoveredWal open(
             Disk disk, Path directory, WalOptions options, WalListener listener, Executor background)
             throws IOException {
@@ -85,9 +89,9 @@ public final class WalRecovery {
     }
 
     /**
-     * Brings the files to what the scan promised, forced.
+     * Durably repairs the files to match the scan's result.
      *
-     * @return how many bytes of a torn tail were cut
+     * @return the number of torn tail bytes removed
      */
     private static long repair(Disk disk, Path directory, WalScanResult scan) throws IOException {
         List<Path> disposable = new ArrayList<>(scan.obsolete());
@@ -107,7 +111,10 @@ public final class WalRecovery {
         return segments.isEmpty() ? 0 : repairTail(disk, last(segments));
     }
 
-    /** The crash came between making the successor and sealing, or after a suffix was dropped. */
+    /**
+     * Writes a seal that is missing because of a crash between creating the successor and sealing, or after a suffix
+     * truncation.
+     */
     private static void seal(Disk disk, ScannedSegment segment) throws IOException {
         SegmentScanResult result = segment.result();
         ByteBuffer seal = RecordHeader.encodeSeal(
@@ -119,10 +126,9 @@ public final class WalRecovery {
     }
 
     /**
-     * Cuts a torn tail, and forces what stays in any case: a process that was killed may have left entries in the page
-     * cache only, and whoever reads them from now on takes them for durable. The last batch is written again before: if
-     * the process ended because a force failed, the kernel counts those pages as written, and a force alone would pass
-     * over them.
+     * Removes any torn tail and always fsyncs the segment, because a killed process may have left entries only in the
+     * page cache and readers assume that they are durable. The last batch is rewritten first: after a failed fsync, the
+     * kernel marks its pages clean, and another fsync would skip them.
      */
     private static long repairTail(Disk disk, ScannedSegment last) throws IOException {
         SegmentScanResult result = last.result();
@@ -170,9 +176,9 @@ public final class WalRecovery {
         }
     }
 
-    /** What recovery keeps of the records that pass by: where they lie, their terms, the configurations. */
+    /** Collects record offsets, terms and configuration entries during the recovery scan. */
     static final class IndexBuilder implements WalRecordVisitor {
-        /** Makes the segment that a log without any begins with. */
+        /** Creates the first segment of an empty log. */
         interface FirstSegmentFactory {
             Segment create() throws IOException;
         }
@@ -200,7 +206,7 @@ public final class WalRecovery {
             }
         }
 
-        /** To be called once the files will not change any more before the log is open. */
+        /** Builds the index. Call this after all repairs to the files are complete. */
         WalIndex build(FirstSegmentFactory firstSegment) throws IOException {
             if (segments.isEmpty()) {
                 segments.add(firstSegment.create());

@@ -3,13 +3,13 @@ package io.raftkv.wal;
 import java.util.List;
 
 /**
- * What {@link WalScanner} found. With an unusable verdict the range covers what stands before the fault.
+ * The report of a {@link WalScanner}. If the log is unusable, the range covers the entries before the defect.
  *
- * @param segments in order, without obsolete ones
- * @param firstIndex of the first entry, {@code lastIndex + 1} when there is none
- * @param termBefore the term of entry {@code firstIndex - 1}; 0 when there was none or it is not known
- * @param lastTerm {@code termBefore} when there is no entry
- * @param lastStampMillis the latest stamp of the leader; 0 when no entry carries one
+ * @param segments the segments in order, excluding obsolete segments
+ * @param firstIndex the first entry's index, or {@code lastIndex + 1} if the log is empty
+ * @param termBefore the term of entry {@code firstIndex - 1}, or 0 if there is none or it is unknown
+ * @param lastTerm the last entry's term, or {@code termBefore} if the log is empty
+ * @param lastStampMillis the latest leader timestamp, or 0 if no entry has one
  */
 public record WalReport(
         List<SegmentInfo> segments,

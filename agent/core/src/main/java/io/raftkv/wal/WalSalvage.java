@@ -11,9 +11,8 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * What can be saved from a damaged log: the entries after a position that a snapshot reached, up to the first fault
- * after it. A fault in segments that the snapshot covers does not matter. Nothing after a fault is ever used, because a
- * log with a gap is not a log.
+ * Salvages the entries of a damaged log from a snapshot's position up to the next defect. Defects in segments that the
+ * snapshot covers are ignored. Entries after a defect are never used, because the log must be contiguous.
  */
 public final class WalSalvage {
     private final Disk disk;
@@ -38,10 +37,10 @@ public final class WalSalvage {
     }
 
     /**
-     * Reads what could be saved; changes nothing.
+     * Determines which entries can be salvaged, without modifying anything.
      *
-     * @param afterIndex index of the snapshot, 0 for the beginning of the log
-     * @param afterTerm term of that entry
+     * @param afterIndex the snapshot's index, or 0 for the beginning of the log
+     * @param afterTerm the term at that index
      * @throws IOException if a file cannot be read
      */
     public static WalSalvage after(Disk disk, Path directory, UUID clusterId, long afterIndex, long afterTerm)
@@ -54,7 +53,7 @@ public final class WalSalvage {
         return salvage;
     }
 
-    /** Of the last entry that can be saved; the position's where there is none. */
+    /** Returns the last salvageable index, or the snapshot's index if there is none. */
     public long lastIndex() {
         return lastIndex;
     }
@@ -63,15 +62,15 @@ public final class WalSalvage {
         return lastTerm;
     }
 
-    /** Leader's time of the last entry that carries one, milliseconds since 1970; 0 where none does. */
+    /** Returns the latest leader timestamp in epoch milliseconds, or 0 if no entry has one. */
     public long lastStampMillis() {
         return lastStampMillis;
     }
 
     /**
-     * Writes what can be saved as a whole log of its own, forced and read back.
+     * Writes the salvaged entries as a new log, fsyncs it and verifies it by reading it back.
      *
-     * @param target an empty directory, forced too when this returns
+     * @param target an empty directory, which is also fsynced
      */
     public void copyTo(Path target, long segmentSizeBytes) throws IOException {
         if (range == null) {
@@ -90,7 +89,7 @@ public final class WalSalvage {
                 copied.verdict().describe());
     }
 
-    /** The segments from the one on that holds the first entry wanted, as long as each follows the one before. */
+    /** Returns the contiguous segments, starting with the segment that contains the first required entry. */
     private List<SegmentHeader> contiguousSegments() throws IOException {
         List<SegmentHeader> contiguousSegments = new ArrayList<>();
         for (Path file : disk.list(directory)) {
@@ -121,7 +120,7 @@ public final class WalSalvage {
                 && next.firstIndex() >= before.firstIndex();
     }
 
-    /** @return empty for whatever is no segment of this cluster under its own name */
+    /** Returns the file's header, or empty unless the file is a correctly named segment of this cluster. */
     private Optional<SegmentHeader> header(Path file) throws IOException {
         try (DiskFile opened = disk.openForReading(file)) {
             SegmentHeader header = SegmentHeader.decode(

@@ -3,5 +3,5 @@ package io.raftkv.wal;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The full result: what the report leaves out is of use to recovery only. */
+/** A WAL scan's report, with the additional details that only recovery needs. */
 record WalScanResult(List<ScannedSegment> segments, List<Path> obsolete, WalReport report) {}

@@ -10,12 +10,11 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Reads a directory of segments and judges it without changing anything, beside a running node too: all files are
- * opened before the first is read, so that deletions by the node do not matter. What a node is writing at this moment
- * looks like a torn tail or worse: beside a running node bound the scan with {@link #upTo}, by an index that the node
- * itself has reported as applied.
+ * Reads and validates a directory of WAL segments without modifying it. It is safe on a running node, because all files
+ * are opened first and later deletions have no effect. A write in progress looks like a torn tail or corruption, so on
+ * a running node use {@link #upTo} with an index that the node has reported as applied.
  *
- * <p>This is the one reader of the format: recovery, start rules, {@code raftkvctl} and backup all go through it.
+ * <p>Recovery, the startup rules, {@code raftkvctl} and backups all read the format through this class.
  */
 public final class WalScanner {
 
@@ -39,22 +38,25 @@ public final class WalScanner {
         this.upTo = upTo;
     }
 
-    /** Segments of any other cluster are foreign; without this, those that differ from the first one are. */
+    /**
+     * Returns a scan that rejects segments from any other cluster. By default, the first segment determines the
+     * cluster.
+     */
     public WalScanner expecting(UUID expectedClusterId) {
         return new WalScanner(disk, directory, Optional.of(expectedClusterId), range, from, upTo);
     }
 
-    /** Neither visits nor judges anything above this index. */
+    /** Returns a scan that neither visits nor validates entries above an index. */
     public WalScanner upTo(long lastIndex) {
         return new WalScanner(disk, directory, clusterId, range, from, lastIndex);
     }
 
-    /** Does not read the records of segments that lie wholly below this index. */
+    /** Returns a scan that skips the records of segments entirely below an index. */
     public WalScanner from(long firstIndex) {
         return new WalScanner(disk, directory, clusterId, range, firstIndex, upTo);
     }
 
-    /** Looks at these segments only, as if they were the log. */
+    /** Returns a scan that treats the given segments as the entire log. */
     WalScanner within(SegmentRange segments) {
         return new WalScanner(disk, directory, clusterId, segments, from, upTo);
     }
@@ -63,7 +65,11 @@ public final class WalScanner {
         return run((entry, file, offset, length) -> {});
     }
 
-    /** @throws IOException if a file cannot be read, or from the visitor; damage is a verdict, not an exception */
+    /**
+     * Scans the log. Corruption is reported in the verdict and does not throw.
+     *
+     * @throws IOException if a file cannot be read or the visitor fails
+     */
     public WalReport run(WalEntryVisitor visitor) throws IOException {
         WalRecordVisitor copying = new WalRecordVisitor() {
             @Override
@@ -129,7 +135,10 @@ public final class WalScanner {
                 : checkTail(segment, result);
     }
 
-    /** A segment with a successor was forced to its end before the successor was made, all but its seal. */
+    /**
+     * Checks a segment against its successor. Everything except the seal was fsynced before the successor was created,
+     * so only the seal may be torn.
+     */
     static Optional<WalVerdict> checkAgainstSuccessor(
             SegmentHeader successor, OpenSegment segment, SegmentScanResult result) {
         long missing = successor.firstIndex() - result.lastIndex() - 1;

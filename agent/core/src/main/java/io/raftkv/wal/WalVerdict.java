@@ -3,17 +3,17 @@ package io.raftkv.wal;
 import java.nio.file.Path;
 import java.util.UUID;
 
-/** What a scan makes of the files of a log. */
+/** The outcome of validating a WAL's files. */
 public sealed interface WalVerdict {
-    /** One line for an operator; a fault is named with file and offset. */
+    /** Returns a one-line description for operators, with the file and offset of any defect. */
     String describe();
 
-    /** Whether the entries that were reported can be trusted: the log is whole, or only its end is torn. */
+    /** Returns whether the reported entries can be trusted, meaning that the log is intact or has only a torn tail. */
     default boolean usable() {
         return !(this instanceof Fault);
     }
 
-    /** Every entry is there. */
+    /** The log is intact. */
     record Whole() implements WalVerdict {
         @Override
         public String describe() {
@@ -21,7 +21,7 @@ public sealed interface WalVerdict {
         }
     }
 
-    /** The last force did not complete: what it wrote was never acknowledged. Opening cuts it. */
+    /** The last fsync did not complete, so its entries were never acknowledged. Recovery removes them. */
     record TornTail(Path file, long offsetBytes, long lengthBytes) implements WalVerdict {
         @Override
         public String describe() {
@@ -29,7 +29,7 @@ public sealed interface WalVerdict {
         }
     }
 
-    /** The log must not be opened: cutting at the fault would destroy acknowledged entries. */
+    /** The log must not be opened, because truncating at the defect would destroy acknowledged entries. */
     sealed interface Fault extends WalVerdict {
         Path file();
 
@@ -47,13 +47,13 @@ public sealed interface WalVerdict {
         }
     }
 
-    /** Bytes before the end are not what was written. */
+    /** Data before the tail is corrupt. */
     record Damaged(Path file, long offsetBytes, String reason) implements Fault {}
 
-    /** Each file may be whole, but together they are no log: one is missing, renamed or from elsewhere. */
+    /** The segments do not form a contiguous log, because a file is missing, renamed or from another log. */
     record NotContiguous(Path file, long offsetBytes, String reason) implements Fault {}
 
-    /** A segment of another cluster. */
+    /** A segment belongs to another cluster. */
     record ForeignCluster(Path file, UUID expected, UUID found) implements Fault {
         @Override
         public long offsetBytes() {

@@ -11,17 +11,17 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Finds everything that is wrong with the log of a stopped node, where {@link WalScanner} stops at the first fault: a bad
- * disk rarely damages one file only. Reads every byte and changes nothing.
+ * Finds all defects in a stopped node's WAL, because a bad disk rarely damages only one file. {@link WalScanner} stops
+ * at the first defect. Reads every byte and modifies nothing.
  *
- * <p>A segment is read up to its first bad record; what stands after it in the same segment cannot be told from
- * garbage. The segments after it are read all the same.
+ * <p>Each segment is read up to its first invalid record, after which its content is indistinguishable from garbage.
+ * Later segments are still read.
  */
 public final class WalVerifier implements Closeable {
     private final Disk disk;
     private final List<WalVerdict> verdicts = new ArrayList<>();
     private final List<DiskFile> opened = new ArrayList<>();
-    /** {@code null} stands for a file that is no segment, so that its neighbours are not compared with each other. */
+    /** Contains {@code null} for an invalid segment file, so that its neighbors are not compared with each other. */
     private final List<OpenSegment> segments = new ArrayList<>();
 
     private WalVerifier(Disk disk) {
@@ -29,9 +29,11 @@ public final class WalVerifier implements Closeable {
     }
 
     /**
-     * @param expected cluster of the node; that of the first segment counts when it is empty
-     * @return every fault, and the torn tail if there is one, in the order of the log; empty for a whole log
-     * @throws IOException if the directory cannot be listed; a file that cannot be read is a fault
+     * Verifies a WAL directory.
+     *
+     * @param expected the node's cluster ID; if empty, the first segment's ID is used
+     * @return all defects and any torn tail, in log order; empty for an intact log
+     * @throws IOException if the directory cannot be listed; an unreadable file is reported as a defect
      */
     public static List<WalVerdict> verify(Disk disk, Path directory, Optional<UUID> expected) throws IOException {
         try (WalVerifier examination = new WalVerifier(disk)) {
@@ -43,7 +45,7 @@ public final class WalVerifier implements Closeable {
         }
     }
 
-    /** From the newest backwards: what a segment that starts over made obsolete does not matter any more. */
+    /** Opens the segments from newest to oldest, skipping any that a log reset made obsolete. */
     private void openSegments(List<Path> files) {
         for (int position = files.size() - 1; position >= 0; position--) {
             OpenSegment segment = openOne(files.get(position));
@@ -122,7 +124,7 @@ public final class WalVerifier implements Closeable {
         }
     }
 
-    /** Otherwise the neighbour has its own fault, which says all there is to say. */
+    /** Returns whether the next segment is a valid successor. If it is not, its own defect is reported instead. */
     private static boolean follows(OpenSegment next, OpenSegment segment) {
         return next != null
                 && OpenSegments.checkContinuity(segment.header(), next).isEmpty();

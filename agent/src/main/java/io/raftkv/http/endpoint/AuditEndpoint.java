@@ -18,12 +18,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 
-/** {@code GET /admin/audit}: the audit trail of this node. */
+/** Serves this node's audit log at {@code GET /admin/audit}. */
 public final class AuditEndpoint {
     private static final int LIMIT = 100;
     private static final int LIMIT_MAX = 1000;
     private static final int READERS_MAX = 2;
-    /** Lines may be out of order by this much. */
+    /** The maximum time by which lines may be out of order. */
     private static final Duration CLOCK_STEP_MAX = Duration.ofHours(1);
 
     private final String nodeId;
@@ -59,8 +59,8 @@ public final class AuditEndpoint {
     }
 
     /**
-     * Lines are in the order in which they were written. That is the order of their times, except for small differences
-     * and changes of the clock.
+     * Collects the entries in a time range. Lines are in write order, which matches timestamp order except for small
+     * differences and clock changes.
      */
     private static final class EntryCollector {
         private final int limit;

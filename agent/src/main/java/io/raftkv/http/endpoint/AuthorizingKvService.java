@@ -26,19 +26,19 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The only way from an endpoint to the keys: nothing reaches one without naming who asks. Rights are checked before a key is
- * looked up, so a refusal says nothing about it: these calls throw {@link ApiException} FORBIDDEN.
+ * Authorizes every key access by an endpoint. Permissions are checked before a key is looked up, so a denial reveals
+ * nothing about the key. A denied call throws {@link ApiException} FORBIDDEN.
  */
 public final class AuthorizingKvService {
     static final String WATCHES_DISABLED = "watches and waiting requests are disabled on this node: watch.history is 0";
-    /** To watch when only the time matters. There is no key in it, so everybody may. */
+    /** The range for watches that only wait for a timeout. It contains no key, so any caller may watch it. */
     static final KeyRange NO_KEY = KeyRange.only(Bytes.EMPTY);
 
     private final KvService kv;
     private final SessionService sessions;
     private final Optional<WatchHub> watches;
 
-    /** @param watches empty if they are switched off */
+    /** @param watches empty if watches are disabled */
     public AuthorizingKvService(KvService kv, SessionService sessions, Optional<WatchHub> watches) {
         this.kv = kv;
         this.sessions = sessions;
@@ -70,7 +70,9 @@ public final class AuthorizingKvService {
                 });
     }
 
-    /** A condition tells whether its key exists, so it is a read. */
+    /**
+     * Requires write access for the mutations and read access for the conditions, which reveal whether a key exists.
+     */
     void requireWritable(Caller caller, List<Condition> conditions, List<Mutation> mutations) {
         if (caller.hasRole(Role.WRITE)) {
             return;
@@ -97,13 +99,17 @@ public final class AuthorizingKvService {
         return sessions.millisUntil(deadline);
     }
 
-    /** See {@link WatchHub#revision}. @throws ApiException BAD_REQUEST if watches are switched off */
+    /**
+     * See {@link WatchHub#revision}.
+     *
+     * @throws ApiException BAD_REQUEST if watches are disabled
+     */
     long watchedRevision() {
         return watches.orElseThrow(() -> QueryParameters.badRequest(WATCHES_DISABLED))
                 .revision();
     }
 
-    /** @throws ApiException UNKNOWN_PATH if watches are off */
+    /** @throws ApiException UNKNOWN_PATH if watches are disabled */
     WatchSubscription watch(Caller caller, WatchRequest request, WatchSink watchSink) {
         if (!request.subject().range().equals(NO_KEY)) {
             requireReadable(caller, request.subject().range(), "watch");
@@ -117,7 +123,10 @@ public final class AuthorizingKvService {
                 || caller.prefixesOf(role).stream().anyMatch(prefix -> key.startsWith(Bytes.utf8(prefix)));
     }
 
-    /** A range is never filtered: one that silently lacks keys would be taken for whole. */
+    /**
+     * Requires read access to the entire range. Ranges are never filtered, because a partial result would appear
+     * complete.
+     */
     private static void requireReadable(Caller caller, KeyRange range, String verb) {
         if (caller.hasRole(Role.READ)) {
             return;

@@ -43,15 +43,20 @@ import org.eclipse.jetty.util.Callback;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** {@code GET /admin/backup}: only a few at a time, each on its own thread, which waits for its client. */
+/**
+ * Serves {@code GET /admin/backup}. A limited number of backups stream concurrently, each on its own thread, which
+ * blocks on the client.
+ */
 public final class BackupEndpoint implements AutoCloseable {
-    /** Each backup reads the disk as fast as its client accepts data, in competition with normal requests. */
+    /**
+     * Kept low because each backup reads the disk as fast as its client accepts data, competing with normal requests.
+     */
     static final int STREAMS_MAX = 2;
 
     static final String NAME = "X-Raftkv-Backup-Name";
     static final String LAST = "X-Raftkv-Backup-Last-Index";
     static final String CONTENT_BYTES = "X-Raftkv-Backup-Content-Bytes";
-    /** In the trailer: the digest of every byte of the body. */
+    /** The trailer that carries the digest of the entire body. */
     static final String SHA256 = "X-Raftkv-Backup-SHA256";
 
     private static final String FROM = "from";
@@ -96,7 +101,7 @@ public final class BackupEndpoint implements AutoCloseable {
         }
     }
 
-    /** Makes what was asked for; takes its time. */
+    /** Prepares the requested backup, which may be slow. */
     private interface Source {
         OutgoingBackup prepare() throws IOException;
     }
@@ -135,7 +140,7 @@ public final class BackupEndpoint implements AutoCloseable {
                         new StreamingResponseBody(response, exchange::disconnect, stallTimeout, bytesPerSecond));
             }
         } catch (IOException | RuntimeException e) {
-            // Nothing was sent yet: an answer can still say why.
+            // Nothing has been sent yet, so an error response is still possible.
             metrics.failed();
             exchange.fail(e);
         }
@@ -146,7 +151,7 @@ public final class BackupEndpoint implements AutoCloseable {
         MessageDigest digest = Sha256.newDigest();
         response.setTrailersSupplier(() -> HttpFields.build()
                 .put(SHA256, HexFormat.of().formatHex(copy(digest).digest())));
-        // From here to its end, the body itself limits how long a client may stop reading.
+        // The body stream enforces its own stall timeout until it ends.
         long idleMillis = exchange.setIdleTimeout(0);
         try {
             DigestOutputStream digested = new DigestOutputStream(body, digest);
@@ -178,7 +183,7 @@ public final class BackupEndpoint implements AutoCloseable {
         exchange.succeeded();
     }
 
-    /** The supplier may be asked more than once. */
+    /** Clones the digest, because the trailer supplier may be called more than once. */
     private static MessageDigest copy(MessageDigest digest) {
         try {
             return (MessageDigest) digest.clone();
@@ -193,7 +198,10 @@ public final class BackupEndpoint implements AutoCloseable {
         threads.shutdownNow();
     }
 
-    /** The query parameters of {@code GET /admin/backup} that name the backup to continue: all of them, or none. */
+    /**
+     * Parses the query parameters of {@code GET /admin/backup} that identify the parent backup. Either all or none must
+     * be present.
+     */
     static final class IncrementalBackupParameters {
         private static final String PARENT = "parent";
         private static final String CLUSTER_ID = "cluster_id";
@@ -237,8 +245,8 @@ public final class BackupEndpoint implements AutoCloseable {
     }
 
     /**
-     * The body of an answer whose size nobody knows, written by a thread of its own that may wait for the client. Two
-     * buffers, whatever the size: one fills while the client takes the other.
+     * A response body of unknown length, written by a dedicated thread that may block on the client. It uses two fixed
+     * buffers: one is filled while the other is sent.
      */
     static final class StreamingResponseBody extends OutputStream {
         static final int CHUNK_BYTES = 64 << 10;
@@ -255,9 +263,9 @@ public final class BackupEndpoint implements AutoCloseable {
         private CompletableFuture<Void> pendingWrite = CompletableFuture.completedFuture(null);
 
         /**
-         * @param disconnect ends the connection, and with it a write that waits
-         * @param stallTimeout a client that does not take {@link #CHUNK_BYTES} in this time is given up
-         * @param bytesPerSecond 0 for as fast as it goes
+         * @param disconnect closes the connection, which aborts a pending write
+         * @param stallTimeout the time within which the client must read {@link #CHUNK_BYTES} or be disconnected
+         * @param bytesPerSecond the rate limit, or 0 for none
          */
         StreamingResponseBody(Response response, Runnable disconnect, Duration stallTimeout, long bytesPerSecond) {
             this.response = response;
@@ -289,7 +297,10 @@ public final class BackupEndpoint implements AutoCloseable {
             }
         }
 
-        /** Sends what is left and ends the answer; until then the client can tell that it is not whole. */
+        /**
+         * Sends the remaining bytes and ends the response. Until then, the client can detect that the body is
+         * incomplete.
+         */
         void finish() throws IOException {
             send(true);
             awaitPendingWrite();

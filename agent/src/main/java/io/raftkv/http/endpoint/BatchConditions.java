@@ -14,19 +14,28 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The conditions of one batch. The state machine compares no values: a key whose value is named is read first, and the batch
- * then asks for the revision that was read.
+ * The conditions of one batch. The state machine does not compare values, so a value condition is resolved by reading
+ * the key first and then requiring the revision that was read.
  */
 final class BatchConditions {
-    /** Each of them costs a read of its whole value. */
+    /** The maximum number of value conditions. Each requires reading an entire value. */
     static final int VALUES_MAX = 128;
 
     private final List<ParsedCondition> parsedConditions = new ArrayList<>();
 
-    /** @param value {@code null} unless the key must have this one; {@code condition} is then a part of that */
+    /**
+     * A validated condition.
+     *
+     * @param value the required value, or {@code null} if there is none; if set, {@code condition} is only part of the
+     *     check
+     */
     private record ParsedCondition(String name, Condition condition, Bytes value) {}
 
-    /** @param unmet the first value that is another one; the conditions then mean nothing */
+    /**
+     * Conditions that the state machine can evaluate.
+     *
+     * @param unmet the first value mismatch; if present, the conditions are meaningless
+     */
     record ResolvedConditions(List<Condition> conditions, Optional<UnmetBatchCondition> unmet) {}
 
     BatchConditions(List<BatchCondition> requested, int keySizeBytesMax) {
@@ -61,12 +70,12 @@ final class BatchConditions {
         return new ParsedCondition(requested.key(), condition, null);
     }
 
-    /** All but the values. */
+    /** Returns the conditions without their value comparisons. */
     List<Condition> withoutValues() {
         return parsedConditions.stream().map(ParsedCondition::condition).toList();
     }
 
-    /** With the revisions that the named values have now. */
+    /** Reads the compared values and replaces each value condition with the key's current revision. */
     CompletableFuture<ResolvedConditions> resolve(Function<Bytes, CompletableFuture<Optional<StoredValue>>> read) {
         List<Condition> conditions = new ArrayList<>(withoutValues());
         CompletableFuture<Optional<UnmetBatchCondition>> firstUnmet =

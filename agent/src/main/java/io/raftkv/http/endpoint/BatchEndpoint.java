@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** {@code POST /batch}: many changes in one log entry, all or none. */
+/** Serves {@code POST /batch}, which applies several changes atomically in one log entry. */
 public final class BatchEndpoint {
     private final AuthorizingKvService kv;
     private final int keySizeBytesMax;
@@ -72,7 +72,7 @@ public final class BatchEndpoint {
         }
         batch.exchange().unmarkSubmitted();
         if (batch.conditions().comparesValue(failed.index())) {
-            attempt(batch, attempt + 1); // it was written since it was read, but perhaps with the same value
+            attempt(batch, attempt + 1); // the key was written after the read, but possibly with the same value
         } else {
             reject(batch, new UnmetBatchCondition(failed.index(), failed.actualRevision()));
         }
@@ -95,7 +95,7 @@ public final class BatchEndpoint {
                                 .orElse(null)));
     }
 
-    /** With a trace of its own, because several run at once. */
+    /** Reads a key with a separate trace, because several reads run concurrently. */
     private CompletableFuture<Optional<StoredValue>> read(Exchange exchange, Bytes key) {
         return kv.get(exchange.caller(), key, ReadConsistency.LINEARIZABLE, new RequestTrace());
     }

@@ -15,7 +15,7 @@ import java.net.URISyntaxException;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** {@code /cluster/*}: who belongs to the cluster, and who leads. */
+/** Serves the membership and leadership endpoints under {@code /cluster/*}. */
 public final class ClusterEndpoints {
     private final ClusterService cluster;
 
@@ -54,7 +54,10 @@ public final class ClusterEndpoints {
         }
     }
 
-    /** Clients that follow the list of members would take their credentials there. */
+    /**
+     * Returns whether the join moves a member to another host. Clients that follow the member list would send their
+     * credentials there.
+     */
     private boolean changesMemberHost(JoinRequest request) {
         return hostOf(request.http())
                 .filter(host -> cluster.nodes().nodes().stream()
@@ -92,7 +95,7 @@ public final class ClusterEndpoints {
     }
 
     void transfer(Exchange exchange) {
-        // The only body that may be omitted: then any voter may become leader.
+        // This is the only optional body. Without it, any voter may become leader.
         TransferRequest request =
                 exchange.body().length == 0 ? new TransferRequest(null) : exchange.json(TransferRequest.class);
         OptionalLong lease = LeaseEndpoints.leaseFromHeader(exchange);

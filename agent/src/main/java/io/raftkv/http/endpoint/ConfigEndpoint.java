@@ -4,7 +4,7 @@ import io.raftkv.api.node.ConfigResponse;
 import io.raftkv.config.LoadedConfig;
 import io.raftkv.http.Exchange;
 
-/** {@code GET /admin/config}: fixed from start to stop, so it is made once. */
+/** Serves {@code GET /admin/config}. The configuration is fixed while the agent runs, so the response is built once. */
 public final class ConfigEndpoint {
     private final ConfigResponse response;
 

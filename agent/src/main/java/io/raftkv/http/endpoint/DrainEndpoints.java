@@ -13,10 +13,11 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * {@code /admin/drain} and {@code /admin/undrain}. A drain is answered when the last data request has been answered.
+ * Serves {@code /admin/drain} and {@code /admin/undrain}. A drain request completes after the last in-flight data
+ * request.
  */
 public final class DrainEndpoints {
-    /** Longer than any data request may take. */
+    /** Exceeds the timeout of any data request. */
     static final Duration WAIT_MAX = Duration.ofSeconds(30);
 
     private final NodeService node;
@@ -34,14 +35,17 @@ public final class DrainEndpoints {
         this.nextPoll = new DelayedPoll(timer, this::poll);
     }
 
-    /** Data requests that came after {@code closedNanos} were refused, so there is no need to wait for them. */
+    /**
+     * A request that waits for the drain. Data requests that arrived after {@code closedNanos} were rejected and need
+     * not be awaited.
+     */
     private record DrainWaiter(Exchange exchange, long closedNanos) {}
 
     /**
-     * A drain that was not ended yet.
+     * A drain that is in effect.
      *
-     * @param nanos data requests that started before this are waited for
-     * @param closed whether the node has done its part: it refuses requests, and has transferred leadership or tried to
+     * @param nanos the drain waits for data requests that started before this time
+     * @param closed whether the node rejects requests and has completed or attempted a leadership transfer
      */
     private record ActiveDrain(long nanos, boolean closed) {}
 
@@ -59,15 +63,16 @@ public final class DrainEndpoints {
         }
     }
 
-    /** @return the time since which data requests are certainly refused */
+    /** @return the time from which data requests are guaranteed to be rejected */
     private synchronized long markClosed() {
         if (activeDrain != null && !activeDrain.closed()) {
             activeDrain = new ActiveDrain(System.nanoTime(), true);
         }
-        return activeDrain == null ? System.nanoTime() : activeDrain.nanos(); // no longer asked: ended while it began
+        // Null if the drain was canceled while starting.
+        return activeDrain == null ? System.nanoTime() : activeDrain.nanos();
     }
 
-    /** How far a drain has got, for everybody who waits for it. */
+    /** Responds with the drain's progress. */
     void state(Exchange exchange) {
         ActiveDrain current = activeDrain;
         if (current == null) {
@@ -89,7 +94,7 @@ public final class DrainEndpoints {
         respond(exchange, DrainResponse.SERVING, 0);
     }
 
-    /** Answers callers that have waited long enough. */
+    /** Responds to waiters whose drain has completed or timed out. */
     private void poll() {
         waiters.removeIf(waiter -> {
             int remaining = inFlight.dataRequestsBefore(waiter.closedNanos());

@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Runs the node's health check on its own thread, and does not wait for it longer than an operator would. A node
- * that hangs in its own health check is degraded, and the caller learns this within two seconds.
+ * Runs the node's health check on a dedicated thread with a timeout. A node whose check hangs is reported as degraded
+ * within two seconds.
  */
 public final class HealthCheckRunner implements AutoCloseable {
     static final long TIMEOUT_MILLIS = 1500;
@@ -23,17 +23,16 @@ public final class HealthCheckRunner implements AutoCloseable {
     private final ExecutorService thread;
     private CompletableFuture<HealthResponse> running = CompletableFuture.completedFuture(null);
 
-    /** @param stuckStatus what to report when the check does not return */
+    /** @param stuckStatus the status to report if the check does not return */
     public HealthCheckRunner(String name, Supplier<HealthResponse> check, String stuckStatus) {
         this.check = check;
         this.stuckStatus = stuckStatus;
-        // The queue never has more than one check, because a check is only handed over when the previous one has
-        // finished.
+        // The queue holds at most one check, because a check is submitted only after the previous one has finished.
         this.thread = new ThreadPoolExecutor(
                 1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(1), DaemonThreads.factory("http-" + name));
     }
 
-    /** Callers that arrive during a check share its result, so a check that hangs is started only once. */
+    /** Starts a check or joins the running one, so that a hung check is started only once. */
     synchronized CompletableFuture<HealthResponse> checkAsync() {
         if (running.isDone()) {
             CompletableFuture<HealthResponse> next = new CompletableFuture<>();

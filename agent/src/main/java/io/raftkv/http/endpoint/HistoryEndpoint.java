@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 
-/** {@code GET /admin/history}: what this node remembers of itself. */
+/** Serves this node's recorded metrics and events at {@code GET /admin/history}. */
 public record HistoryEndpoint(HistoryRecorder chronicle) {
     private static final Duration DEFAULT_RANGE = Duration.ofDays(1);
 

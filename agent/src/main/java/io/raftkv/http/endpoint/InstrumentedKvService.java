@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** Measures the operations on the key space. Requests that go to another node are counted there. */
+/** Records metrics for key-value operations. Forwarded requests are counted on the node that serves them. */
 public final class InstrumentedKvService implements KvService {
     private final KvService kv;
     private final StorageMetrics storage;
@@ -155,7 +155,7 @@ public final class InstrumentedKvService implements KvService {
                 case APPLY -> raft.recordApplyLatency(nanos);
                 case READ_INDEX -> raft.recordReadIndexLatency(nanos);
                 default -> {
-                    // The other parts have histograms where they happen, one observation per group commit.
+                    // The other parts are recorded at their source, once per group commit.
                 }
             }
         });

@@ -27,9 +27,9 @@ import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
 
-/** {@code /keys/{key}}: one value, as raw bytes. */
+/** Serves {@code /keys/{key}}, which reads, writes or deletes one value as raw bytes. */
 public final class KeyEndpoints {
-    /** How often a write is repeated if its key changed between reading the revision and writing. */
+    /** The maximum number of attempts for a write whose key changes between reading the revision and writing. */
     static final int ATTEMPTS_MAX = 8;
 
     private final AuthorizingKvService kv;
@@ -87,7 +87,7 @@ public final class KeyEndpoints {
                 : new HttpField(SessionApi.EXPIRES_IN, Long.toString((kv.millisUntil(expiry.number()) + 999) / 1000));
     }
 
-    /** No type that a browser would run or show as a page can be asked for. */
+    /** Returns the requested content type. Types that a browser would execute or render as a page are not offered. */
     private static HttpField contentType(Exchange exchange) {
         Optional<String> type = exchange.parameters().text("type");
         if (type.isPresent() && !type.get().equals("json")) {
@@ -110,7 +110,7 @@ public final class KeyEndpoints {
                 put,
                 written -> exchange.respond(201, null, Exchange.EMPTY, ApiHeaders.etag(written.revision())));
         Optional<Duration> waitTimeout = exchange.parameters().waitTimeout();
-        // One that waits already comes here again if this node was elected while it was on its way to the leader.
+        // An already waiting request returns here if this node became leader while the request was being forwarded.
         if (waitTimeout.isEmpty() || exchange.isWaiting()) {
             write.run();
             return;
@@ -125,7 +125,10 @@ public final class KeyEndpoints {
         lockWaitQueue.add(exchange, key, waitTimeout.get(), write);
     }
 
-    /** Of these, the value would be the wrapping. A plain form stays: {@code curl --data} says that it sends one. */
+    /**
+     * Rejects multipart and encoded bodies, whose encoding would be stored as the value. URL-encoded forms are
+     * accepted, because {@code curl --data} declares that type.
+     */
     private static void requirePlainBody(Exchange exchange) {
         String type = exchange.header(HttpHeader.CONTENT_TYPE);
         String encoding = exchange.header(HttpHeader.CONTENT_ENCODING);
@@ -173,7 +176,10 @@ public final class KeyEndpoints {
                         1));
     }
 
-    /** A condition such as "one of these revisions" becomes "exactly the current one", if that is one of them. */
+    /**
+     * Checks the preconditions against the current revision, then writes on the condition that this revision is
+     * unchanged.
+     */
     private void writeAt(ConditionalWrite write, long revision, int attempt) {
         Exchange exchange = write.exchange();
         if (!write.preconditions().hold(revision)) {
@@ -253,7 +259,7 @@ public final class KeyEndpoints {
         return key;
     }
 
-    /** The conditions of one request on the current revision of its key; both headers must agree when both are sent. */
+    /** A request's conditions on its key's current revision. If both headers are present, both must hold. */
     record Preconditions(Optional<EntityTags> ifMatch, Optional<EntityTags> ifNoneMatch) {
         private static final Preconditions NONE = new Preconditions(Optional.empty(), Optional.empty());
 
@@ -275,12 +281,12 @@ public final class KeyEndpoints {
             return ifMatch.isEmpty() && ifNoneMatch.isEmpty();
         }
 
-        /** @param revision the key's, 0 when it is absent */
+        /** @param revision the key's revision, or 0 if the key is absent */
         boolean hold(long revision) {
             return ifMatchHolds(revision) && ifNoneMatchHolds(revision);
         }
 
-        /** Whether a read would say what its client knows: 304, or 404 to one that names no revision. */
+        /** Returns whether a read would give the client nothing new: 304, or 404 if the client sent no revision. */
         boolean isUnchanged(long revision) {
             return ifMatchHolds(revision) && (revision == 0 ? ifNoneMatch.isEmpty() : !ifNoneMatchHolds(revision));
         }
@@ -296,7 +302,7 @@ public final class KeyEndpoints {
                     .orElse(true);
         }
 
-        /** The same condition in a form that the state machine can check, if there is one. */
+        /** Converts these preconditions to state machine conditions, or returns empty if there is no equivalent. */
         Optional<List<Condition>> asConditions(Bytes key) {
             if (isNone()) {
                 return Optional.of(List.of());
@@ -332,20 +338,24 @@ public final class KeyEndpoints {
             tags = List.copyOf(tags);
         }
 
-        /** @param revision 0 if the tag is not one of ours */
+        /**
+         * An entity tag.
+         *
+         * @param revision 0 if the tag is not a revision
+         */
         record Tag(boolean weak, long revision) {}
 
-        /** Whether a tag equals {@code revision} and neither is weak; ours never are. */
+        /** Returns whether a strong tag equals {@code revision}. This server issues only strong tags. */
         boolean matchStrongly(long revision) {
             return tags.stream().anyMatch(tag -> !tag.weak() && tag.revision() == revision);
         }
 
-        /** Whether a tag equals {@code revision}, weak or not. */
+        /** Returns whether any tag, weak or strong, equals {@code revision}. */
         boolean matchWeakly(long revision) {
             return tags.stream().anyMatch(tag -> tag.revision() == revision);
         }
 
-        /** @throws ApiException BAD_REQUEST for what is no list of entity tags */
+        /** @throws ApiException BAD_REQUEST if the value is not a list of entity tags */
         static EntityTags parse(String expiryHeader, String value) {
             String text = value.trim();
             if (text.equals("*")) {

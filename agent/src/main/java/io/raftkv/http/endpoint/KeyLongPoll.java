@@ -19,9 +19,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
-/** {@code GET /keys/{key}?wait=}: reads the key, and while that tells nothing new, watches it and reads again. */
+/** Serves {@code GET /keys/{key}?wait=}. Reads the key and, while it is unchanged, watches it and reads again. */
 final class KeyLongPoll implements WatchSink {
-    /** That something happened is all that is needed. */
+    /** Encodes no payload, because only the notification matters. */
     private static final WatchEncoder EMPTY_FORMAT = new WatchEncoder() {
         @Override
         public byte[] encode(WatchResponse watchResponse, boolean values) {
@@ -41,11 +41,11 @@ final class KeyLongPoll implements WatchSink {
     private final LongPredicate isUnchanged;
     private final Consumer<Optional<StoredValue>> responder;
 
-    // Both under the lock of this object.
+    // The next two fields are guarded by this.
     private long deadlineNanos;
     private WatchSubscription activeWatch;
 
-    /** @param isUnchanged of the key's revision, which is 0 while it is absent */
+    /** @param isUnchanged tests the key's revision, which is 0 while the key is absent */
     KeyLongPoll(
             Exchange exchange,
             AuthorizingKvService kv,
@@ -61,7 +61,7 @@ final class KeyLongPoll implements WatchSink {
         this.responder = responder;
     }
 
-    /** One delivery without words: at the first change after this revision, or when the time is over. */
+    /** Returns a watch request for one empty delivery, at the first change after the given revision or on timeout. */
     static WatchRequest untilChange(KeyRange range, long after, long nanos) {
         return new WatchRequest(
                 new WatchSpec(range, false, EMPTY_FORMAT),
@@ -86,7 +86,7 @@ final class KeyLongPoll implements WatchSink {
     }
 
     private void read(ReadConsistency consistency) {
-        // Taken before the read: a change in between then costs one more read, but is not missed.
+        // Captured before the read, so that a change in between costs an extra read but is not missed.
         long startRevision = kv.watchedRevision();
         exchange.respondWhen(kv.get(exchange.caller(), key, consistency, exchange.trace()), stored -> {
             if (!isUnchanged.test(stored.map(StoredValue::revision).orElse(0L)) || !watchAfter(startRevision)) {
@@ -95,7 +95,7 @@ final class KeyLongPoll implements WatchSink {
         });
     }
 
-    /** @return false if the time is over */
+    /** @return false if the deadline has passed */
     private synchronized boolean watchAfter(long revision) {
         long remainingNanos = deadlineNanos - System.nanoTime();
         if (remainingNanos > 0) {
@@ -109,7 +109,10 @@ final class KeyLongPoll implements WatchSink {
         return exchange.isStillAuthorized();
     }
 
-    /** What this node has is recent enough: it has just applied the change, or a round has proven the silence. */
+    /**
+     * Rereads the key locally. A stale read suffices, because this node has just applied the change or a read-index
+     * round has confirmed that nothing changed.
+     */
     @Override
     public void send(WatchDelivery delivery, WatchSubscription subscription) {
         subscription.close();
@@ -128,7 +131,7 @@ final class KeyLongPoll implements WatchSink {
         });
     }
 
-    /** It never has a write under way, so the node is stopping. */
+    /** Reports that the node is stopping, the only possible cause because this receiver never has a pending write. */
     @Override
     public void disconnect() {
         exchange.error(ErrorCode.DRAINING, WatchEndpoint.STOPPING, null);

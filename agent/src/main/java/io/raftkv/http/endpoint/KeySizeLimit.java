@@ -4,7 +4,7 @@ import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.command.Bytes;
 
-/** The limit on keys, which holds wherever a key enters. */
+/** Enforces the maximum key size wherever a key is accepted. */
 final class KeySizeLimit {
     private KeySizeLimit() {}
 

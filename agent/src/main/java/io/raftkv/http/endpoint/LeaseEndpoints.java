@@ -8,7 +8,7 @@ import io.raftkv.http.Exchange;
 import io.raftkv.node.cluster.LeaseService;
 import java.util.OptionalLong;
 
-/** {@code /admin/lease}: who may change the cluster. */
+/** Serves {@code /admin/lease}, the operation lease that determines which caller may change the cluster. */
 public final class LeaseEndpoints {
 
     private final LeaseService leases;
@@ -48,7 +48,7 @@ public final class LeaseEndpoints {
                         () -> new ApiException(ErrorCode.BAD_REQUEST, "header " + ApiHeaders.LEASE + " is missing"));
     }
 
-    /** The lease that a request names, empty when it names none. */
+    /** Returns the lease number in the request, or empty if there is none. */
     static OptionalLong leaseFromHeader(Exchange exchange) {
         String text = exchange.request().getHeaders().get(ApiHeaders.LEASE);
         if (text == null) {

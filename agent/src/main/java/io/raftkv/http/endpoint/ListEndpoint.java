@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
-/** {@code GET /keys}: keys in order, page by page. */
+/** Serves {@code GET /keys}, which lists keys in order with pagination. */
 public final class ListEndpoint {
     static final int LIMIT_DEFAULT = 1000;
     static final int LIMIT_MAX = 10_000;
@@ -51,7 +51,7 @@ public final class ListEndpoint {
                 page -> exchange.respond(200, Exchange.JSON, page(page, reverse, values)));
     }
 
-    /** What {@code prefix}, {@code start} and {@code end} select together. */
+    /** Returns the intersection of the ranges that {@code prefix}, {@code start} and {@code end} select. */
     static KeyRange range(QueryParameters parameters) {
         return KeyRange.prefix(parameters.bytes("prefix").orElse(Bytes.EMPTY))
                 .intersect(new KeyRange(
@@ -81,8 +81,8 @@ public final class ListEndpoint {
     }
 
     /**
-     * The page as JSON. It ends when the JSON reaches {@link #PAGE_BYTES_MAX}, even if the values themselves are
-     * smaller: control characters take six bytes each.
+     * Serializes a page. The page ends when its JSON reaches {@link #PAGE_BYTES_MAX}, even if the raw values are
+     * smaller, because each control character takes six bytes.
      */
     private byte[] page(ListPage page, boolean reverse, boolean values) {
         List<ListItem> items = page.items();
@@ -110,7 +110,7 @@ public final class ListEndpoint {
                         "next_cursor",
                         new Cursor(reverse, items.get(written - 1).key()).encode());
             }
-            if (page.revision() > 0) { // no state was read for a range that cannot hold a key
+            if (page.revision() > 0) { // no state is read for an empty range
                 json.writeNumberField("revision", page.revision());
             }
             if (!percentEncoded.isEmpty()) {
@@ -134,7 +134,7 @@ public final class ListEndpoint {
         return text.isPresent();
     }
 
-    /** One key as an object, as a page with values has it. */
+    /** Serializes one key as a JSON object, in the format of a listing with values. */
     static String item(ListItem item, AuthorizingKvService kv) {
         StringWriter text = new StringWriter();
         try (JsonGenerator json = Json.mapper().createGenerator(text)) {
@@ -165,8 +165,8 @@ public final class ListEndpoint {
     }
 
     /**
-     * Where a page ended. Opaque to clients: version, direction, the last key, and a checksum, in Base64 for URLs. It
-     * holds no snapshot, so a page taken later sees the keys of later.
+     * An opaque pagination cursor: the version, direction, last key and a checksum in URL-safe Base64. It pins no
+     * snapshot, so each page reflects the state at the time it is read.
      */
     record Cursor(boolean reverse, Bytes lastKey) {
         private static final byte VERSION = 1;
@@ -179,7 +179,7 @@ public final class ListEndpoint {
             return Base64.getUrlEncoder().withoutPadding().encodeToString(buffer.array());
         }
 
-        /** @throws IllegalArgumentException unless {@code text} is a whole cursor of this version */
+        /** @throws IllegalArgumentException unless {@code text} is a complete cursor of this version */
         static Cursor decode(String text) {
             byte[] bytes = Base64.getUrlDecoder().decode(text);
             int keyEnd = bytes.length - Integer.BYTES;

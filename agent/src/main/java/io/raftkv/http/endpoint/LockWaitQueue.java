@@ -24,10 +24,12 @@ import java.util.TreeSet;
 import org.eclipse.jetty.http.HttpHeader;
 
 /**
- * {@code PUT /keys/{key}?wait=} with {@code If-None-Match: *}: a lock. The requests for one key stand in a line on the node that
- * they came to. Only the first watches the key, and tries its write when the key is gone, so a release wakes no herd.
+ * Queues lock requests: {@code PUT /keys/{key}?wait=} with {@code If-None-Match: *}. Requests for a key queue on the
+ * node that received them. Only the first waiter watches the key and attempts its write after a deletion, which avoids
+ * a thundering herd.
  *
- * <p>The log knows nothing of these lines: a waiter that died would hold up all others there. So nodes compete with each other.
+ * <p>The queues are not replicated, because a dead waiter in the log would block all others. Nodes therefore compete
+ * with each other for a lock.
  */
 final class LockWaitQueue {
     private static final int SAVED_POSITIONS_MAX = 1024;
@@ -36,9 +38,12 @@ final class LockWaitQueue {
 
     private final AuthorizingKvService kv;
     private final WatchWriteScheduler writeScheduler;
-    /** {@code watch.max_streams} bounds all of them together. */
+    /** The total number of waiters is bounded by {@code watch.max_streams}. */
     private final Map<Bytes, Set<Waiter>> queues = new HashMap<>();
-    /** The places of the latest requests that timed out. Clients repeat short waits, because proxies cut off long ones. */
+    /**
+     * The queue positions of recently timed-out requests. Clients repeat short waits, because proxies cut off long
+     * ones.
+     */
     private final Map<Contender, Long> savedPositions = new LinkedHashMap<>();
 
     private long arrivals;
@@ -50,7 +55,7 @@ final class LockWaitQueue {
         this.writeScheduler = writeScheduler;
     }
 
-    /** @param write tries it once, as a request without {@code wait} would */
+    /** @param write attempts the write once, like a request without {@code wait} */
     void add(Exchange exchange, Bytes key, Duration timeout, Runnable write) {
         Waiter waiter = new Waiter(exchange, key, timeout, write, kv.watchedRevision());
         exchange.setWaitingWrite(waiter);
@@ -89,7 +94,10 @@ final class LockWaitQueue {
         }
     }
 
-    /** All that happens to it is passed to the thread of its socket, which alone touches its fields. */
+    /**
+     * A queued lock request. All callbacks run on the connection's selector thread, to which the mutable state is
+     * confined.
+     */
     private final class Waiter implements WaitingWrite, WatchSink {
         private final Exchange exchange;
         private final Bytes key;
@@ -98,18 +106,18 @@ final class LockWaitQueue {
         /** Empty for a request without a session. */
         private final Optional<Contender> contender;
 
-        // Both are set once, before the waiter enters its line.
+        // Both are set once, before the waiter is enqueued.
         private long arrival;
         private long position;
-        /** The key was last looked at in a state with this revision, or a later one. */
+        /** The key was last checked at this revision or later. */
         private long checkedRevision;
 
         private WatchSubscription activeWatch;
-        /** A read or a write is under way. */
+        /** True while a read or write is in progress. */
         private boolean busy;
 
         private boolean abandoned;
-        /** Whether the write under way is the last, whose answer the client gets in any case. */
+        /** True if the current write is the final attempt, whose result is always returned to the client. */
         private volatile boolean finalAttempt;
 
         Waiter(Exchange exchange, Bytes key, Duration timeout, Runnable write, long checkedRevision) {
@@ -121,7 +129,7 @@ final class LockWaitQueue {
             this.checkedRevision = checkedRevision;
         }
 
-        /** Notes an event, and then looks what to do next. */
+        /** Applies an event and then determines the next step. */
         void handleEvent(Runnable event) {
             runOnSelector(() -> {
                 event.run();
@@ -131,11 +139,15 @@ final class LockWaitQueue {
             });
         }
 
-        /** It is the first now. @param grantedRevision the revision with which the one before it got the key, if it did */
+        /**
+         * Called when this waiter reaches the head of the queue.
+         *
+         * @param grantedRevision the revision at which its predecessor acquired the key, if it did
+         */
         void becomeFirst(OptionalLong grantedRevision) {
             runOnSelector(() -> {
                 if (!busy) {
-                    // A follower may not have that revision yet, and a look would find the key free.
+                    // A follower may not have applied that revision yet, so a read would find the key free.
                     grantedRevision.ifPresent(revision -> checkedRevision = revision);
                     proceed(grantedRevision.isPresent() ? this::watchKey : this::checkKey);
                 }
@@ -159,7 +171,7 @@ final class LockWaitQueue {
             });
         }
 
-        /** Does this, unless there is a reason to wait no longer. */
+        /** Runs the step unless the wait must end. */
         private void proceed(Runnable step) {
             busy = false;
             stopWatching();
@@ -167,7 +179,7 @@ final class LockWaitQueue {
                 return;
             }
             if (abandoned) {
-                // Its client has probably left, and must not become the holder.
+                // The client has probably disconnected and must not become the lock holder.
                 exchange.error(ErrorCode.TIMEOUT, "the client stopped waiting: nothing was written", null);
             } else if (!exchange.isStillAuthorized()) {
                 exchange.error(ErrorCode.UNAUTHENTICATED, AuthException.INVALID_TOKEN, null);
@@ -180,7 +192,10 @@ final class LockWaitQueue {
             }
         }
 
-        /** What this node has is enough: a watch makes up for what it lacks, and the leader checks the condition. */
+        /**
+         * Checks whether the key is free. A stale read suffices, because the watch delivers missed changes and the
+         * leader checks the condition.
+         */
         private void checkKey() {
             checkedRevision = kv.watchedRevision();
             if (!isFirst(this)) {
@@ -217,7 +232,7 @@ final class LockWaitQueue {
             }
         }
 
-        /** Somebody else was faster, in a change that this node had not seen when it looked. */
+        /** Resumes waiting after another client acquired the key in a change that this node had not yet seen. */
         @Override
         public boolean continueWaiting() {
             if (finalAttempt) {
@@ -249,7 +264,7 @@ final class LockWaitQueue {
         public void end(WatchTermination watchTermination, WatchSubscription subscription) {
             subscription.close();
             handleEvent(() -> {
-                // An earlier watch may end while the write is under way, which "no effect" would not be true of.
+                // Ignore an earlier watch that ends during the write, because reporting "no effect" would be wrong.
                 if (activeWatch == subscription && watchTermination.code() != ErrorCode.COMPACTED) {
                     exchange.error(watchTermination.code(), watchTermination.message(), null);
                 }

@@ -10,15 +10,17 @@ import java.util.Locale;
 import java.util.Optional;
 import org.slf4j.LoggerFactory;
 
-/** {@code /admin/log-level}: how much the agent logs, changed while it runs and until it stops. */
+/** Serves {@code /admin/log-level}, which changes the log level at runtime. Changes last until the agent stops. */
 public final class LogLevelEndpoint {
     private static final org.slf4j.Logger LOG = LoggerFactory.getLogger(LogLevelEndpoint.class);
     private static final String ROOT = "io.raftkv";
     private static final List<String> LEVELS = List.of("trace", "debug", "info", "warn", "error");
 
     /**
+     * A logger's level.
+     *
      * @param level one of trace, debug, info, warn, error
-     * @param logger a name below {@code io.raftkv}, or absent for all of the agent
+     * @param logger a name under {@code io.raftkv}, or absent for the entire agent
      */
     record LogLevel(String level, String logger) {}
 

@@ -10,7 +10,7 @@ import java.util.concurrent.RejectedExecutionException;
 import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpHeader;
 
-/** {@code GET /metrics}, in the format that the scraper accepts. */
+/** Serves {@code GET /metrics} in a format that the scraper accepts. */
 public final class MetricsEndpoint implements RouteHandler {
     private static final int TYPICAL_BYTES = 128 * 1024;
 
@@ -25,7 +25,7 @@ public final class MetricsEndpoint implements RouteHandler {
         try {
             exchange.context().pool().execute(() -> scrape(exchange));
         } catch (RejectedExecutionException e) {
-            // Metrics matter most when no other request gets a thread.
+            // Scrape inline, because metrics matter most when the pool is exhausted.
             scrape(exchange);
         }
     }

@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.http.MimeTypes;
 
-/** This node: its health, its figures, its snapshots. */
+/** Serves this node's health, statistics and maintenance endpoints. */
 public final class NodeEndpoints {
     private final NodeService node;
     private final HealthCheckRunner health;
@@ -24,7 +24,7 @@ public final class NodeEndpoints {
         this.snapshots = snapshots;
     }
 
-    /** 200 as long as the agent can answer at all. Load balancers should use {@link #ready}. */
+    /** Responds with 200 as long as the agent is responsive. Load balancers should use {@link #ready}. */
     void health(Exchange exchange) {
         exchange.respondWhen(health.checkAsync(), status -> exchange.respondJson(200, status));
     }

@@ -13,16 +13,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Every route of the agent, once. {@code agent/docs/api.md} describes each. */
+/** Defines all of the agent's routes, which are documented in {@code agent/docs/api.md}. */
 public final class Routes {
 
-    /** Membership changes catch a node up or wait for one to go; a client waits with them. */
+    /** A membership change blocks until a node has caught up or left. */
     private static final Duration MEMBERSHIP_CHANGE_TIMEOUT = Duration.ofSeconds(60);
 
-    /** Probes answer by themselves in less; a short {@code limits.request_timeout} must not turn them into errors. */
+    /**
+     * Probes have a shorter timeout of their own. A low {@code limits.request_timeout} must not turn them into errors.
+     */
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(10);
 
-    /** A snapshot of a large state, forced to disk. */
+    /** Long enough to write and fsync a snapshot of a large state. */
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofMinutes(10);
 
     /** A compaction may rewrite all data. */
@@ -40,9 +42,8 @@ public final class Routes {
                                 .withParameters("ttl", "session", "wait")
                                 .withBody()
                                 .writing(),
-                        // A body means nothing here, but one that is cut or no HTTP means that this is not what the
-                        // client
-                        // meant.
+                        // The body is unused, but a truncated or malformed body indicates that the request is not what
+                        // the client intended.
                         Route.of("DELETE", "/keys/{key}", Role.WRITE, keys::delete)
                                 .withBody()
                                 .writing(),

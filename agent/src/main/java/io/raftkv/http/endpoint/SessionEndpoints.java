@@ -18,7 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code /sessions}. The leader serves all of it: only it knows when a session was renewed. */
+/** Serves {@code /sessions}. The leader handles every request, because only it knows when a session was renewed. */
 public final class SessionEndpoints {
     private static final int KEYS_MAX = 1000;
 

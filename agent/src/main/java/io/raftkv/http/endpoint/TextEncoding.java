@@ -7,14 +7,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
 
-/** Bytes in JSON: as text where they are UTF-8, else in Base64 (RFC 4648, section 4). */
+/** Encodes bytes for JSON: as text if they are valid UTF-8, otherwise as Base64 (RFC 4648, section 4). */
 final class TextEncoding {
     static final String UTF8 = "utf8";
     static final String BASE64 = "base64";
 
     private TextEncoding() {}
 
-    /** The text that these bytes are, if they are UTF-8. */
+    /** Decodes the bytes, or returns empty if they are not valid UTF-8. */
     static Optional<String> text(Bytes bytes) {
         byte[] array = bytes.unsafeArray();
         for (byte b : array) {
@@ -36,7 +36,10 @@ final class TextEncoding {
         }
     }
 
-    /** Half a surrogate pair, which JSON can spell and UTF-8 cannot, would otherwise become a question mark. */
+    /**
+     * Encodes text as UTF-8. Rejects unpaired surrogates, which JSON allows and which would otherwise become question
+     * marks.
+     */
     private static Bytes encodeUtf8(String text) {
         for (int i = 0; i < text.length(); i++) {
             if (Character.isSurrogate(text.charAt(i))) {
@@ -55,7 +58,7 @@ final class TextEncoding {
 
     /**
      * @param encoding {@code utf8}, {@code base64}, or {@code null} for {@code utf8}
-     * @throws IllegalArgumentException for another encoding, or text that is not in it
+     * @throws IllegalArgumentException if the encoding is unknown or the text is invalid for it
      */
     static Bytes bytes(String text, String encoding) {
         if (encoding == null || encoding.replace("-", "").equalsIgnoreCase(UTF8)) {

@@ -17,9 +17,9 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** {@code /admin/tokens} and {@code /whoami}. */
+/** Serves {@code /admin/tokens} and {@code /whoami}. */
 public final class TokenEndpoints {
-    /** A token that nobody has used for this long may expire without a warning. */
+    /** A token that has been unused for this long may expire without a warning. */
     private static final Duration RECENT_USE_WINDOW = Duration.ofDays(30);
 
     private final TokenService tokens;
@@ -65,8 +65,9 @@ public final class TokenEndpoints {
     }
 
     /**
-     * Else a stranger could leave a token in an open cluster, and keep it when the cluster is closed. To revoke one leaves
-     * nothing behind, and is the way back to a version without tokens.
+     * Requires authentication to be enabled. Otherwise, any client could create a token in an unsecured cluster and
+     * keep it after the cluster is secured. Revoking a token is exempt: it leaves nothing behind and enables a
+     * downgrade to a version without tokens.
      */
     private static void requireAccessControl(Exchange exchange) {
         if (exchange.caller().kind() == CallerKind.NONE) {
@@ -89,7 +90,9 @@ public final class TokenEndpoints {
         }
     }
 
-    /** When the first of the tokens that this node's clients use will expire, in seconds since 1970; 0 for none. */
+    /**
+     * Returns the earliest expiry of the tokens that this node's clients use, in Unix seconds, or 0 if there is none.
+     */
     public long earliestExpirySeconds() {
         long usedSince = System.currentTimeMillis() - RECENT_USE_WINDOW.toMillis();
         return tokens.list(false).tokens().stream()

@@ -7,19 +7,19 @@ import io.raftkv.http.QueryParameters;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Reads {@code ttl} and {@code session}, which are written alike in a query and in a batch. */
+/** Parses {@code ttl} and {@code session}, which have the same syntax in a query and in a batch. */
 final class TtlParameters {
     static final String TTL = "ttl";
     static final String SESSION = "session";
 
     private TtlParameters() {}
 
-    /** @return {@code null} if the query asks for none */
+    /** @return {@code null} if the query has neither parameter */
     static ExpiryPolicy of(QueryParameters query) {
         return of(query.text(TTL), query.text(SESSION), "query parameter '%s'");
     }
 
-    /** @param nameTemplate how a message names one of the two, which stands for {@code %s} */
+    /** @param nameTemplate the template that names the parameter in error messages, with {@code %s} for its name */
     static ExpiryPolicy of(Optional<String> ttl, Optional<String> session, String nameTemplate) {
         if (ttl.isPresent() && session.isPresent()) {
             throw QueryParameters.badRequest(nameTemplate.replace("%s", TTL)

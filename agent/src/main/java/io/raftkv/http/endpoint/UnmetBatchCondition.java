@@ -1,4 +1,9 @@
 package io.raftkv.http.endpoint;
 
-/** @param index of the condition. @param revision of its key, 0 if that is absent */
+/**
+ * A batch condition that does not hold.
+ *
+ * @param index the condition's index
+ * @param revision the key's revision, or 0 if the key is absent
+ */
 record UnmetBatchCondition(int index, long revision) {}

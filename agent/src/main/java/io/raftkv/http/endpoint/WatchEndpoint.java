@@ -16,7 +16,10 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** {@code GET /watch}: a stream of changes, or with {@code wait} a long poll. Always served by the node that is asked. */
+/**
+ * Serves {@code GET /watch} as a stream of changes, or as a long poll if {@code wait} is given. Watches are never
+ * forwarded.
+ */
 public final class WatchEndpoint {
     static final String STOPPING = "this node is stopping: use another one";
 
@@ -76,7 +79,7 @@ public final class WatchEndpoint {
         return KeyRange.only(key.get());
     }
 
-    /** Its one delivery is an ordinary answer, with the limits of those. */
+    /** Sends a single delivery as a regular response, subject to the usual response limits. */
     private final class LongPoll implements WatchSink {
         private final Exchange exchange;
 
@@ -106,7 +109,7 @@ public final class WatchEndpoint {
             });
         }
 
-        /** Its answer is in line already, unless the node is stopping. */
+        /** Reports that the node is stopping. In any other case, a response is already queued. */
         @Override
         public void disconnect() {
             writeScheduler.execute(exchange, () -> exchange.error(ErrorCode.DRAINING, STOPPING, null));

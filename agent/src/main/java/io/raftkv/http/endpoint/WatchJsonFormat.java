@@ -18,9 +18,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 
-/** News as {@link WatchLine} describes them, written without a mapper. */
+/** Encodes watch responses in the {@link WatchLine} format without an object mapper. */
 enum WatchJsonFormat implements WatchEncoder {
-    /** A stream: a line for each command, and lines of their own for a reset and for a bookmark without changes. */
+    /**
+     * The streaming format: one line per command, with separate lines for a reset and for a bookmark without changes.
+     */
     LINES {
         @Override
         void write(Output out, WatchResponse watchResponse) throws IOException {
@@ -43,7 +45,7 @@ enum WatchJsonFormat implements WatchEncoder {
             }
         }
     },
-    /** A long poll. */
+    /** The long-poll format: a single object. */
     OBJECT {
         @Override
         void write(Output out, WatchResponse watchResponse) throws IOException {
@@ -79,7 +81,7 @@ enum WatchJsonFormat implements WatchEncoder {
     }
 
     record Output(JsonGenerator json, ByteArrayOutputStream bytes, boolean values) {
-        /** @param changes {@code null} for no such field */
+        /** @param changes {@code null} to omit the field */
         void writeLine(Optional<Long> bookmark, boolean reset, List<KeyChangeEvent> changes) throws IOException {
             json.writeStartObject();
             if (bookmark.isPresent()) {

@@ -22,14 +22,14 @@ import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.util.thread.Invocable.InvocationType;
 
 /**
- * One answer of {@code GET /watch} that stays open. It begins with the first delivery, so whatever ends the watch before
- * that is an ordinary error with its status. Writes begin on the thread of the socket.
+ * A streaming response to {@code GET /watch}. The stream starts with the first delivery, so an earlier failure is a
+ * regular error response. Writes start on the connection's selector thread.
  */
 final class WatchStream implements WatchSink {
     private static final HttpField NDJSON = new PreEncodedHttpField(HttpHeader.CONTENT_TYPE, "application/x-ndjson");
-    /** Or nginx would collect the lines until its buffer is full. */
+    /** Prevents nginx from holding back lines until its buffer is full. */
     private static final HttpField NO_BUFFERING = new PreEncodedHttpField("X-Accel-Buffering", "no");
-    /** When a stream ends, its client is to go elsewhere, and must not keep this node from stopping. */
+    /** When a stream ends, its client should use another node and must not delay this node's shutdown. */
     private static final HttpField CONNECTION_CLOSE = new PreEncodedHttpField(HttpHeader.CONNECTION, "close");
     /**
      * This class frames the chunks itself. Jetty sends the CRLF that ends a chunk only with the next chunk, and clients such as
@@ -76,7 +76,7 @@ final class WatchStream implements WatchSink {
         });
     }
 
-    /** @return false if the request is answered otherwise */
+    /** @return false if the request received a different response */
     private boolean begin() {
         exchange.responseHeader(NO_BUFFERING);
         if (exchange.method().equals("HEAD")) {
@@ -118,9 +118,9 @@ final class WatchStream implements WatchSink {
         writeScheduler.execute(exchange, () -> abort(StreamEndReason.SLOW));
     }
 
-    /** A client has nothing to say during a stream, so whatever comes from it means that it has left. */
+    /** Ends the stream on any client input. Clients send nothing during a stream, so input indicates a disconnect. */
     void onClientDisconnect(WatchSubscription subscription) {
-        // An answer other than the stream leaves the connection to the next request.
+        // After a non-streaming response, the connection stays open for the next request.
         if (response != null || !exchange.hasResponded()) {
             subscription.close();
             abort(StreamEndReason.CLIENT);
@@ -162,7 +162,7 @@ final class WatchStream implements WatchSink {
         }
     }
 
-    /** @return whether the caller is the one to end the exchange */
+    /** @return true if this is the first call, whose caller must complete the exchange */
     private boolean finish(StreamEndReason endReason) {
         boolean first = finished.compareAndSet(false, true);
         if (first) {

@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.eclipse.jetty.io.ManagedSelector;
 
 /**
- * Writes to watchers on the threads of their sockets, a few at a time. One change may be due to thousands of them, and
- * the requests of other clients on the same thread must not wait for all that.
+ * Schedules writes to watchers on their selector threads in small batches. One change may fan out to thousands of
+ * watchers, which must not delay other requests on the same thread.
  */
 public final class WatchWriteScheduler {
     private static final int TASKS_PER_BATCH = 64;
@@ -25,7 +25,9 @@ public final class WatchWriteScheduler {
 
     private record Task(ClientSocket socket, Runnable work) {}
 
-    /** A watcher has one write under way, so {@code watch.max_streams} bounds it. */
+    /**
+     * The pending writes of one selector. Bounded by {@code watch.max_streams}, because each watcher has at most one.
+     */
     private static final class TaskQueue {
         private final Queue<Task> tasks = new ConcurrentLinkedQueue<>();
         private final AtomicBoolean scheduled = new AtomicBoolean();

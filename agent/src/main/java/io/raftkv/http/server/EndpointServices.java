@@ -11,9 +11,9 @@ import io.raftkv.node.watch.WatchHub;
 import java.util.Optional;
 
 /**
- * What the node does for requests.
+ * The node's services that the HTTP endpoints call.
  *
- * @param watches empty if they are switched off
+ * @param watches empty if watches are disabled
  */
 public record EndpointServices(
         KvService kv,

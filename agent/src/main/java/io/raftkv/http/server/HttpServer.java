@@ -27,7 +27,7 @@ public final class HttpServer implements AutoCloseable {
     }
 
     /**
-     * Listens on {@code server.http_addr}; port 0 takes a free one.
+     * Listens on {@code server.http_addr}; port 0 selects a free port.
      *
      * @throws IOException if the port cannot be bound; nothing is left running
      */
@@ -42,7 +42,7 @@ public final class HttpServer implements AutoCloseable {
         Server server = new Server(pool);
         HttpServerAssembler assembly = new HttpServerAssembler(loaded, services, certificates, metrics);
         try {
-            // Started early: the client that forwards requests lives on the same threads.
+            // Start the pool early, because the forwarding client shares its threads.
             pool.start();
             ServerConnector connector = assembly.assemble(server, pool, authenticator);
             server.start();
@@ -58,12 +58,12 @@ public final class HttpServer implements AutoCloseable {
         }
     }
 
-    /** The port that it listens on. */
+    /** Returns the bound port. */
     public int port() {
         return connector.getLocalPort();
     }
 
-    /** Accepts no more connections, waits for the requests under way (at most five seconds), and stops. */
+    /** Stops accepting connections, waits up to five seconds for in-flight requests, and shuts down. */
     @Override
     public void close() {
         try {

@@ -81,7 +81,7 @@ import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Puts the parts of a server together; used once. */
+/** Creates and wires the HTTP server's components. Each instance is used once. */
 final class HttpServerAssembler {
     private static final Logger LOG = LoggerFactory.getLogger(HttpServerAssembler.class);
     private static final long SWEEP_MILLIS = 100;
@@ -139,7 +139,7 @@ final class HttpServerAssembler {
                 : null;
     }
 
-    /** What has to be closed after the server, also when its start failed half-way. */
+    /** Returns the components to close after the server stops, even if startup failed partway. */
     List<AutoCloseable> components() {
         return components;
     }
@@ -257,7 +257,7 @@ final class HttpServerAssembler {
                 node.nodeId(), certificates.inUse(), insecureClients.list(), insecureClients.observedMillis());
     }
 
-    /** The node's own, and what an operator should know though the node is well. */
+    /** Returns the node's health, combined with any audit log, write and certificate problems. */
     private HealthResponse health() {
         HealthResponse nodeHealth = node.health();
         List<HealthProblem> problems = new ArrayList<>(nodeHealth.problems());
@@ -293,7 +293,7 @@ final class HttpServerAssembler {
 
     private static ScheduledThreadPoolExecutor timer() {
         ThreadFactory threads = DaemonThreads.factory("http-timer");
-        // After the end of the server, nobody waits for anything.
+        // Tasks submitted after shutdown have no waiters and can be discarded.
         return new ScheduledThreadPoolExecutor(1, threads, new ThreadPoolExecutor.DiscardPolicy());
     }
 
@@ -314,7 +314,7 @@ final class HttpServerAssembler {
     }
 
     private void schedulePeriodic(long millis, Runnable task) {
-        // An exception would end a periodic task for good.
+        // An uncaught exception would cancel the periodic task permanently.
         Runnable guarded = () -> {
             try {
                 task.run();

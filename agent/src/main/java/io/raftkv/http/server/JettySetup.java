@@ -27,7 +27,7 @@ import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.server.SslConnectionFactory;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 
-/** How Jetty is set up for this server: its threads, buffers and limits. */
+/** Configures Jetty's threads, buffers and limits for this server. */
 public final class JettySetup {
     private static final int THREADS_MAX = 32;
     private static final int SELECTORS_MAX = 8;
@@ -37,7 +37,7 @@ public final class JettySetup {
     private static final int PERCENT_ENCODED_BYTES_MAX = 3;
     private static final long BODY_BYTES_MIN = 64L << 20;
     private static final int STREAMS_DEFAULT = 10_000;
-    /** Four times what a watcher with TLS takes. */
+    /** Four times the heap that a TLS watcher uses. */
     private static final long HEAP_BYTES_PER_STREAM = 48 << 10;
 
     private JettySetup() {}
@@ -50,7 +50,8 @@ public final class JettySetup {
     }
 
     /**
-     * The largest body that this node takes. Until a value has reached every member, the heap holds several copies of it.
+     * Returns the largest body that this node accepts. The heap holds several copies of a value until it has reached
+     * every member.
      *
      * @param configured {@code limits.max_request_size}
      */
@@ -58,20 +59,26 @@ public final class JettySetup {
         return Math.min(configured, heapBytes / 16);
     }
 
-    /** For all bodies together; less where single ones may be large, because of their copies. */
+    /**
+     * Returns the budget shared by all request bodies. It shrinks if single bodies may be large, to leave space for
+     * their copies.
+     */
     static BodyBudget bodyBudget(long bodyBytesMax, long heapBytes) {
         return new BodyBudget(Math.min(Math.max(BODY_BYTES_MIN, heapBytes / 8), heapBytes / 4 - 2 * bodyBytesMax));
     }
 
-    /** The same for answers that clients are slow to read. The largest of these is a page of a listing. */
+    /**
+     * Returns the budget shared by responses that clients have not yet read. The largest such response is a listing
+     * page.
+     */
     static BodyBudget responseBudget(long requestBytesMax) {
         long share = Runtime.getRuntime().maxMemory() / 8;
         return new BodyBudget(Math.max(share, 4 * Math.max(requestBytesMax, ListEndpoint.PAGE_BYTES_MAX)));
     }
 
     /**
-     * How many watches and waiting requests this node takes. Unless that is set, they leave most of the heap and half of the
-     * open files to the others: a node that cannot open a file of its data has to stop.
+     * Returns the maximum number of watches and waiting requests. The default leaves most of the heap and half of the
+     * file descriptors for other uses, because a node that cannot open a data file must stop.
      */
     static int streamsMax(WatchConfig watch, long heapBytes) {
         return watch.maxStreams().orElse((int)
@@ -93,7 +100,7 @@ public final class JettySetup {
                 : Long.MAX_VALUE;
     }
 
-    /** @param acceptors threads that wait for connections; with none, those that read take them too */
+    /** @param acceptors the number of acceptor threads; if 0, the selector threads accept connections */
     public static ServerConnector connector(Server server, AgentConfig config, Optional<JettyTls> tls, int acceptors) {
         server.setStopTimeout(STOP_TIMEOUT.toMillis());
         RawTargetConnectionFactory http =
@@ -118,7 +125,9 @@ public final class JettySetup {
         return connector;
     }
 
-    /** The first bytes of a connection tell whether it is TLS. If not, it goes to the factory after the detector. */
+    /**
+     * Detects TLS from a connection's first bytes. Plaintext connections go to the factory that follows the detector.
+     */
     private static ConnectionFactory[] withTls(JettyTls tls, boolean acceptsPlaintext, ConnectionFactory http) {
         ConnectionFactory detector =
                 new DetectorConnectionFactory(new SslConnectionFactory(tls.server(), http.getProtocol()));
@@ -127,17 +136,23 @@ public final class JettySetup {
                 : new ConnectionFactory[] {detector, new PlaintextRejectorFactory(), http};
     }
 
-    /** Threads that read requests and write answers. */
+    /** Returns the number of selector threads, which read requests and write responses. */
     private static int selectors() {
         return Math.min(SELECTORS_MAX, Runtime.getRuntime().availableProcessors());
     }
 
-    /** The longest accepted request line with its headers: the longest key in its longest encoding, and some more. */
+    /**
+     * Returns the maximum size of the request line and headers: the longest key, fully percent-encoded, plus an
+     * allowance for the rest.
+     */
     private static int headBytesMax(int keyBytesMax) {
         return OTHER_HEADER_BYTES + PERCENT_ENCODED_BYTES_MAX * keyBytesMax;
     }
 
-    /** The same after forwarding, which encodes the key again and adds headers. */
+    /**
+     * Returns the maximum size of the request line and headers after forwarding, which re-encodes the key and adds
+     * headers.
+     */
     static int forwardedHeadBytesMax(int keyBytesMax) {
         return headBytesMax(keyBytesMax) + PERCENT_ENCODED_BYTES_MAX * keyBytesMax + FORWARDING_HEADER_BYTES;
     }
@@ -148,7 +163,7 @@ public final class JettySetup {
         configuration.setSendXPoweredBy(false);
         configuration.setHttpCompliance(HttpCompliance.RFC9110);
         configuration.setRequestHeaderSize(headBytesMax(keyBytesMax));
-        // Copying a value into one buffer with its header is never worth it: both go out in one gathering write.
+        // Headers and value go out in one gathering write, so copying them into one buffer gains nothing.
         configuration.setOutputAggregationSize(0);
         return configuration;
     }

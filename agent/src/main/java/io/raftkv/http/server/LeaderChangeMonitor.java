@@ -4,7 +4,7 @@ import io.raftkv.api.cluster.LeaderResponse;
 import io.raftkv.metrics.RaftMetrics;
 import io.raftkv.node.member.ClusterService;
 
-/** Counts changes of leader or term as this node sees them, by looking from time to time. One thread. */
+/** Counts the leader and term changes that this node observes by polling. Not thread-safe. */
 final class LeaderChangeMonitor {
     private final ClusterService cluster;
     private final RaftMetrics metrics;

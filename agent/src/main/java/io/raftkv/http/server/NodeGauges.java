@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
-/** Shows the figures of {@code /stats} as metrics, so that the two never disagree. */
+/** Exports the values of {@code /stats} as metrics, so that the two always agree. */
 final class NodeGauges {
     private static final List<String> STATES = List.of("leader", "follower", "candidate", "learner");
 
@@ -104,7 +104,7 @@ final class NodeGauges {
         return stats.raft().state().toLowerCase(Locale.ROOT).equals(state) ? 1 : 0;
     }
 
-    /** @param value NaN where this node does not know it */
+    /** @param value returns NaN if this node has no value for the peer */
     private void peers(MetricsCatalog metric, ToDoubleFunction<PeerStats> value) {
         metrics.perPeer(metric, () -> {
             Map<String, Double> byPeer = new TreeMap<>();
@@ -126,7 +126,7 @@ final class NodeGauges {
         metrics.gauge(metric, () -> value.applyAsLong(sample.current()));
     }
 
-    /** Figures that are looked at once for all the gauges of one scrape. */
+    /** Caches a value briefly, so that all gauges in one scrape share a single sample. */
     static final class CachedSample<T> {
         private static final long AGE_NANOS_MAX = 200_000_000;
 

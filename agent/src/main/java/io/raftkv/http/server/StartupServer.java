@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers on the HTTP port while a node waits for others before it can start: {@code /health} and {@code /ready} say
- * with 503 what for, and everything else is refused as not ready. It ends before {@link HttpServer} begins.
+ * Serves the HTTP port while a starting node waits for other nodes. {@code /health} and {@code /ready} return 503 with
+ * the reason, and all other requests are rejected as not ready. It stops before {@link HttpServer} starts.
  */
 public final class StartupServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StartupServer.class);
@@ -45,18 +45,18 @@ public final class StartupServer implements AutoCloseable {
     private volatile HealthResponse health;
     private Server server;
 
-    /** Listens only once there is something to say. */
+    /** Creates the server, which does not listen until a status is reported. */
     public StartupServer(AgentConfig config, Optional<JettyTls> tls) {
         this.config = config;
         this.tls = tls;
     }
 
     /**
-     * From now on this is the answer.
+     * Sets the status to report and starts listening if necessary.
      *
      * @param status one word
      * @throws IOException if the port cannot be bound
-     * @throws InterruptedException if the process is to end
+     * @throws InterruptedException if the process is shutting down
      */
     public void reportStatus(String status, String reason) throws IOException, InterruptedException {
         health = HealthResponse.of(
@@ -70,8 +70,8 @@ public final class StartupServer implements AutoCloseable {
         QueuedThreadPool pool = JettySetup.threadPool();
         Server created = new Server(pool);
         try {
-            // Jetty ends an acceptor by interrupting it. The JDK then forgets a connection that it has just accepted,
-            // which stays open and unanswered for as long as the process lives.
+            // Use no acceptor threads. Jetty stops an acceptor by interrupting it, and the JDK then leaks a
+            // just-accepted connection, which stays open without a response until the process exits.
             ServerConnector connector = JettySetup.connector(created, config, tls, 0);
             connector.addBean(accepted);
             created.addConnector(connector);
@@ -105,7 +105,7 @@ public final class StartupServer implements AutoCloseable {
         accepted.channels.forEach(IO::close);
     }
 
-    /** Jetty closes the connections that it has set up, but not one that came while it was stopping. */
+    /** Tracks accepted channels, because Jetty does not close a connection that arrives while it is stopping. */
     private static final class AcceptedChannels implements SelectorManager.AcceptListener {
         private final Set<SelectableChannel> channels = ConcurrentHashMap.newKeySet();
 
@@ -125,7 +125,7 @@ public final class StartupServer implements AutoCloseable {
         }
     }
 
-    /** The same to everybody: a node without a cluster has nobody whose rights it could check. */
+    /** Responds identically to all callers, because a node without a cluster cannot check permissions. */
     private final class NotReadyHandler extends Handler.Abstract.NonBlocking {
         @Override
         public boolean handle(Request request, Response response, Callback callback) throws IOException {

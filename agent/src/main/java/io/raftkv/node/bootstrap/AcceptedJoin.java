@@ -2,5 +2,5 @@ package io.raftkv.node.bootstrap;
 
 import io.raftkv.api.cluster.JoinResponse;
 
-/** The answer of the cluster, and the instance id under which this node asked. */
+/** The cluster's response to a successful join, and the instance ID used in the request. */
 record AcceptedJoin(JoinResponse response, String instanceId) {}

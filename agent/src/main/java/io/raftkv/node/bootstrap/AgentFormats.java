@@ -6,12 +6,15 @@ import io.raftkv.command.CommandCodec;
 import io.raftkv.snapshot.SnapshotManifest;
 import java.util.Map;
 
-/** What this program reads of what other members write. */
+/** Declares the format versions that this agent can read from other members. */
 public final class AgentFormats {
-    /** What members say to each other, from hellos to the messages of Raft. */
+    /** The version of the peer protocol, including hellos and Raft messages. */
     private static final int PROTOCOL_VERSION = 1;
 
-    /** {@code command} is an entry of the log; {@code snapshot} is what a member gets that is far behind. */
+    /**
+     * The readable versions. {@code command} is the log entry format, and {@code snapshot} is the format sent to a
+     * member that is far behind.
+     */
     public static final SupportedFormats READABLE = new SupportedFormats(
             Map.of(
                     "command",
@@ -24,7 +27,7 @@ public final class AgentFormats {
                     TokenApi.FORMAT_VERSION),
             Map.of("command", 1, "snapshot", 1, "protocol", 1));
 
-    /** What a cluster writes from the first key with a time to live, or the first session, on. */
+    /** The versions that a cluster writes after its first TTL key or session. */
     public static final Map<String, Integer> WITH_TTL =
             Map.of("command", CommandCodec.VERSION, "snapshot", SnapshotManifest.FORMAT_VERSION);
 

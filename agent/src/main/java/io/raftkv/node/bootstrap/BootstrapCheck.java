@@ -26,13 +26,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks whether a cluster still counts a node as a member before that node founds a new one. Asks the configured
- * members and those named by the data on disk over HTTP, and listens on the Raft port. Takes three election timeouts,
- * in which a leader that misses this node would have called several times.
+ * Checks whether an existing cluster still counts this node as a member before the node bootstraps a new one. Queries
+ * the configured members and those recorded on disk over HTTP, and listens on the Raft port. The check lasts three
+ * election timeouts, during which a leader would have contacted this node several times.
  */
 final class BootstrapCheck {
     private static final Logger log = LoggerFactory.getLogger(BootstrapCheck.class);
-    /** A system property, for tests: they begin many clusters, and of none can anybody know yet. */
+    /** The system property that overrides the check's duration, for tests that bootstrap many fresh clusters. */
     private static final String WINDOW_PROPERTY = "raftkv.foundingMillis";
 
     private static final int ELECTION_TIMEOUTS = 3;
@@ -52,7 +52,7 @@ final class BootstrapCheck {
         this.localHello = hello(config, version, inspection);
     }
 
-    /** Whom to ask: {@code join_addr}, and the other members that the chosen snapshot and the log name. */
+    /** Returns the URLs to query: {@code join_addr} and the other members in the chosen snapshot and the log. */
     static Set<String> targets(AgentConfig config, DataDirectoryScan inspection) {
         Set<String> urls = new LinkedHashSet<>(config.raft().joinAddr());
         urls.addAll(MembersOnDisk.urls(config, inspection));
@@ -61,8 +61,8 @@ final class BootstrapCheck {
     }
 
     /**
-     * Listens even if nothing on disk shows an earlier life. A founder that lost its disk looks exactly like that, and
-     * then only the group that still calls it knows better.
+     * Runs the check even if the disk shows no earlier membership. A bootstrap node that lost its disk looks new, and
+     * only requests from its old group reveal otherwise.
      */
     static BootstrapCheckResult check(
             AgentConfig config, PeerClient client, String version, DataDirectoryScan inspection)
@@ -73,7 +73,7 @@ final class BootstrapCheck {
                 : BootstrapCheckResult.none();
     }
 
-    /** Whether there is a port to listen on, or somebody to ask. */
+    /** Returns whether there is a port to listen on or a peer to query. */
     static boolean isNeeded(AgentConfig config, DataDirectoryScan inspection) {
         return config.raft().enabled() || !targets(config, inspection).isEmpty();
     }
@@ -96,7 +96,7 @@ final class BootstrapCheck {
                 BootstrapCheckResult result = evaluate(
                         config, responses.values(), Optional.ofNullable(watch).flatMap(RaftPortListener::sender));
                 boolean certain = result.finding() == Finding.MEMBER || result.finding() == Finding.ADDRESSED;
-                // Without a port to listen on, there is nothing to wait for but the answers.
+                // Without a port to listen on, the check ends once all targets have responded.
                 boolean complete = !listens && targets.stream().allMatch(this::hasResponded);
                 if (certain || complete || System.nanoTime() - end >= 0) {
                     return result;
@@ -107,7 +107,7 @@ final class BootstrapCheck {
         }
     }
 
-    /** A member that is still catching up is asked again, because it may know a moment later. */
+    /** Returns false for a member that is still catching up, so that it is queried again. */
     private boolean hasResponded(String url) {
         PeerHello response = responses.get(url);
         return response != null && (response.knowsYou() != null || !isLiveMember(response));
@@ -126,7 +126,7 @@ final class BootstrapCheck {
         }
     }
 
-    /** @param caller who sent a Raft request to this node's port */
+    /** @param caller the sender of a Raft request to this node's port, if any */
     static BootstrapCheckResult evaluate(AgentConfig config, Collection<PeerHello> responses, Optional<String> caller) {
         Optional<PeerHello> unrelated = Optional.empty();
         Optional<PeerHello> unsure = Optional.empty();
@@ -162,7 +162,7 @@ final class BootstrapCheck {
         return new BootstrapCheckResult(finding, peer.nodeId() + " is alive in cluster " + peer.clusterId() + detail);
     }
 
-    /** A node that is waiting to join, or that was removed, cannot speak for a cluster. */
+    /** Returns false for a node that is waiting to join or was removed, since it does not represent a cluster. */
     private static boolean isLiveMember(PeerHello response) {
         return response.nodeId() != null
                 && response.clusterId() != null
@@ -170,7 +170,7 @@ final class BootstrapCheck {
                 && !Boolean.TRUE.equals(response.removed());
     }
 
-    /** Only a question, not the hello of a member: this node has no life yet that others could record. */
+    /** Builds a query-only hello, since this node has no instance or boot ID for peers to record yet. */
     static PeerHello hello(AgentConfig config, String version, DataDirectoryScan inspection) {
         String clusterId = inspection
                 .snapshot()
@@ -188,8 +188,8 @@ final class BootstrapCheck {
     }
 
     /**
-     * Listens on the Raft port without answering. Whoever sends a Raft request there belongs to a group that still
-     * counts on this address. Anything else, such as a monitoring probe or a browser, means nothing.
+     * Listens on the Raft port without responding. A Raft request shows that a group still has a member at this
+     * address. Other traffic, such as a monitoring probe or a browser, is ignored.
      */
     static final class RaftPortListener implements AutoCloseable {
         private static final int ACCEPT_MILLIS = 100;
@@ -228,7 +228,7 @@ final class BootstrapCheck {
             return watch;
         }
 
-        /** Address of whoever sent a Raft request, for people. */
+        /** Returns the address of the Raft request's sender, for display. */
         Optional<String> sender() {
             return Optional.ofNullable(sender.get());
         }
@@ -255,7 +255,7 @@ final class BootstrapCheck {
                         sender.set(connection.getInetAddress().getHostAddress());
                     }
                 } catch (IOException timedOutOrClosed) {
-                    // Nobody connected, or the caller sent no complete request. If the port is gone, the loop ends.
+                    // There was no connection, or the request was incomplete. The loop ends once the port is closed.
                     continue;
                 }
             }
@@ -266,7 +266,10 @@ final class BootstrapCheck {
                     || tls.acceptsPlaintext() && RaftTrafficClassifier.isRequest(firstBytes, false);
         }
 
-        /** A request may be shorter than the bytes we want to see, and its sender then waits for an answer. */
+        /**
+         * Reads until the buffer is full or the read times out, because the sender of a short request waits for a
+         * response.
+         */
         private static byte[] firstBytes(Socket connection) throws IOException {
             byte[] read = new byte[RaftTrafficClassifier.PREFIX_BYTES];
             int length = 0;

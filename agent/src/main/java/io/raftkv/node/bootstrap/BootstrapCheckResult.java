@@ -3,26 +3,26 @@ package io.raftkv.node.bootstrap;
 import io.raftkv.node.bootstrap.BootstrapCheckResult.Finding;
 
 /**
- * What other members know about a node that is about to found a cluster.
+ * The result of checking for an existing cluster before bootstrap.
  *
- * @param text for the operator: who said so
+ * @param text an explanation for the operator that names the source
  */
 record BootstrapCheckResult(Finding finding, String text) {
 
-    /** The most serious answer. */
+    /** The most severe result among the responses. */
     enum Finding {
-        /** Nobody was asked, nobody answered, or the answers came from nodes without a cluster. */
+        /** No peer was queried, none responded, or the responding nodes have no cluster. */
         NOTHING,
         /** There is a live cluster, and this node is not a member of it. */
         STRANGER,
         /**
-         * There is a live cluster, but the member that answered is still catching up and cannot say whether this
-         * node belongs to it.
+         * There is a live cluster, but the responding member is still catching up and does not know whether this node
+         * belongs to it.
          */
         UNSURE,
-        /** Somebody sent a Raft request to this node's address, so a group still counts on it. */
+        /** A Raft request arrived at this node's address, so a group still has a member there. */
         ADDRESSED,
-        /** A live member counts this node as one of its own. */
+        /** A live member counts this node as a member of its cluster. */
         MEMBER
     }
 

@@ -1,4 +1,8 @@
 package io.raftkv.node.bootstrap;
 
-/** @param index last index of the log when the epoch was founded, 0 for an empty one */
+/**
+ * Records an epoch that this node bootstrapped.
+ *
+ * @param index the last log index at that time, or 0 if the log was empty
+ */
 public record BootstrapRecord(long epoch, long index) {}

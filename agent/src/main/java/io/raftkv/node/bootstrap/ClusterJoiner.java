@@ -16,11 +16,14 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks members to let this node join, until one of them says yes or no. */
+/** Sends join requests to members until one accepts or rejects this node. */
 final class ClusterJoiner {
     private static final Logger log = LoggerFactory.getLogger(ClusterJoiner.class);
     private static final Duration INITIAL_BACKOFF = Duration.ofMillis(500);
-    /** Those who start together with their founder wait for it: it listens for three election timeouts first. */
+    /**
+     * Kept short for nodes that start together with the bootstrap node, which first listens for three election
+     * timeouts.
+     */
     private static final Duration MAX_BACKOFF = Duration.ofSeconds(1);
 
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(20);
@@ -30,10 +33,7 @@ final class ClusterJoiner {
     private final AtomicFile instanceIdFile;
     private String lastFailure = "no member has responded yet";
 
-    /**
-     * @param formerCluster the cluster whose data is in the directory; another cluster must not accept this node as a
-     * member
-     */
+    /** @param formerCluster the cluster whose data is in the directory; any other cluster must reject this node */
     ClusterJoiner(StartupContext context, Optional<UUID> formerCluster) {
         this.context = context;
         this.formerCluster = formerCluster;
@@ -79,14 +79,14 @@ final class ClusterJoiner {
         }
     }
 
-    /** Forgets the instance id. From now on it is in {@code raft/identity}, or nowhere. */
+    /** Deletes the temporary instance ID file. Afterward, the ID is stored only in {@code raft/identity}, if at all. */
     void deleteInstanceIdFile() throws IOException {
         instanceIdFile.delete();
     }
 
     /**
-     * After a crash, this node must ask with the same id. Members may already have recorded it, and would take another
-     * id for a disk that was emptied.
+     * Loads or creates the instance ID, which must survive a crash. Members may already have recorded it, and would
+     * interpret a different ID as a wiped disk.
      */
     private String instanceId() throws IOException {
         var stored = instanceIdFile.read();
@@ -103,7 +103,7 @@ final class ClusterJoiner {
         return instanceId;
     }
 
-    /** @return {@code null} for no answer that counts */
+    /** @return the outcome, or {@code null} if there was no conclusive response */
     private JoinOutcome attempt(String url, JoinRequest request) throws InterruptedException {
         try {
             return context.contacts().join(url, request).get(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);

@@ -1,6 +1,6 @@
 package io.raftkv.node.bootstrap;
 
-/** The file exists but cannot be trusted. */
+/** Signals that the identity file exists but is invalid. */
 public final class CorruptIdentityException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -9,7 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** The files and directories in a data directory. */
+/** Describes the layout of a data directory. */
 record DataDirectory(Path path) {
     private static final String LOG_SUFFIX = ".wal";
     private static final String SPARE_SUFFIX = ".spare";
@@ -19,12 +19,15 @@ record DataDirectory(Path path) {
         return path.resolve("raft");
     }
 
-    /** Where {@code raft/} is built before it is renamed. If it exists at a start, it is unfinished. */
+    /**
+     * Returns the directory in which {@code raft/} is built before being renamed. If it exists at startup, it is
+     * incomplete.
+     */
     Path raftStaging() {
         return path.resolve("raft.preparing");
     }
 
-    /** The instance id under which this node has asked to join, before it has a {@code raft/}. */
+    /** Returns the file that stores the instance ID used in join requests until {@code raft/} exists. */
     Path joining() {
         return path.resolve("joining");
     }
@@ -38,14 +41,14 @@ record DataDirectory(Path path) {
     }
 
     /**
-     * Exists while a restore moves files out of or into a data directory that is a mount point and cannot be renamed.
-     * What is in it belongs into this directory.
+     * Returns the directory that exists while a restore moves files out of or into a data directory that is a mount
+     * point and cannot be renamed. Its contents belong in the data directory.
      */
     Path moveInProgress() {
         return setAside().resolve("moving");
     }
 
-    /** Segments of the log, by name, and the prepared spare. */
+    /** Lists the WAL segments, by name, and the preallocated spare. */
     List<Path> logFiles(Disk disk) throws IOException {
         return disk.list(path).stream()
                 .filter(file -> isLog(file) || file.toString().endsWith(SPARE_SUFFIX))
@@ -57,15 +60,15 @@ record DataDirectory(Path path) {
     }
 
     /**
-     * The newest directory that has data and a name such as {@code raftkv.backup.<time>}, which a restore gives to the
-     * data that it replaces. It is next to this directory or in its {@code set-aside/}.
+     * Finds the newest directory that contains data and is named like {@code raftkv.backup.<time>}, as a restore names
+     * the data that it replaces. Searches this directory's siblings and its {@code set-aside/}.
      */
     Optional<Path> findSetAsideData(Disk disk) throws IOException {
         Path absolute = path.toAbsolutePath().normalize();
         String prefix = absolute.getFileName() + BACKUP_INFIX;
         List<Path> candidates = new ArrayList<>(siblings(disk, absolute));
         candidates.addAll(disk.list(setAside()));
-        candidates.sort(Comparator.comparing(Path::getFileName).reversed()); // they end with a time
+        candidates.sort(Comparator.comparing(Path::getFileName).reversed()); // the names end with a timestamp
         for (Path candidate : candidates) {
             if (candidate.getFileName().toString().startsWith(prefix) && containsData(disk, candidate)) {
                 return Optional.of(candidate);
@@ -74,7 +77,7 @@ record DataDirectory(Path path) {
         return Optional.empty();
     }
 
-    /** The parent directory belongs to others, who may not let the agent read it. */
+    /** Lists the parent directory, which the agent may not have permission to read. */
     private static List<Path> siblings(Disk disk, Path absolute) throws IOException {
         try {
             return disk.list(absolute.getParent());
@@ -91,7 +94,7 @@ record DataDirectory(Path path) {
                             || !disk.list(moved.snapshots()).isEmpty()
                             || moved.hasLog(disk));
         } catch (AccessDeniedException denied) {
-            return true; // nobody closes an empty directory
+            return true; // assume that a protected directory is not empty
         }
     }
 

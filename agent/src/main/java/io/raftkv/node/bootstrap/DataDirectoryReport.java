@@ -18,18 +18,18 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * What a start would find in the data directory of a stopped node, for the offline tools. Changes nothing.
+ * Reports what startup would find in a stopped node's data directory, for the offline tools. Changes nothing.
  *
- * @param raftText who the node is, or what is wrong with {@code raft/}
- * @param identity present exactly when {@code raft/} is whole, as is {@code termAndVote}
- * @param chosen the snapshot that a start would use
- * @param snapshots all of them, the highest usable one first; verified by manifest, names and sizes
- * @param usable those whose history this node's log shares, the highest first
- * @param log the scan of {@code *.wal}, if there are any
- * @param termFrom for each term of the log, the index at which it starts
- * @param members in force at the end of the log, as far as this disk knows; empty without an identity
- * @param isLoneVoter whether this node is the only voter, so that everything in its log is committed
- * @param refusal why a start would refuse, with its remedy
+ * @param raftText a description of the node's identity, or of the problem with {@code raft/}
+ * @param identity present if and only if {@code raft/} is intact, like {@code termAndVote}
+ * @param chosen the snapshot that startup would use
+ * @param snapshots all snapshots, with the highest usable one first; verified by manifest, file names and sizes
+ * @param usable the snapshots that share this node's log history, highest first
+ * @param log the result of scanning {@code *.wal}, if there are any segments
+ * @param termFrom the first index of each term in the log
+ * @param members the active configuration at the end of the local log; empty without an identity
+ * @param isLoneVoter whether this node is the only voter, so that its entire log is committed
+ * @param refusal the reason that startup would fail, with its remedy
  */
 public record DataDirectoryReport(
         Path path,
@@ -44,13 +44,14 @@ public record DataDirectoryReport(
         Optional<GroupConfiguration> members,
         boolean isLoneVoter,
         Optional<StartRefusedException> refusal) {
-    /** @throws IOException if a file cannot be read; what is damaged is reported, not thrown */
+    /** @throws IOException if a file cannot be read; corruption is reported in the result instead */
     public static DataDirectoryReport of(Disk disk, Path dataDirectory) throws IOException {
         return of(disk, dataDirectory, new SnapshotStore(disk, dataDirectory));
     }
 
     /**
-     * The same, but {@link #chosen} is checked only by manifest, names and sizes, so it is fast for any amount of data.
+     * Reads the directory but checks {@link #chosen} only by manifest, file names and sizes, which is fast for any data
+     * size.
      */
     public static DataDirectoryReport withoutDigests(Disk disk, Path dataDirectory) throws IOException {
         return of(disk, dataDirectory, SnapshotStore.withoutDigests(disk, dataDirectory));
@@ -82,7 +83,7 @@ public record DataDirectoryReport(
                 refusal(inspected));
     }
 
-    /** Taken from the first of these that names it: identity, snapshot, log. */
+    /** Returns the cluster ID from the identity, the snapshot or the log, in that order of preference. */
     public Optional<UUID> clusterId() {
         return identity.map(StoredIdentity::clusterId)
                 .or(() -> chosen.map(snapshot -> snapshot.manifest().clusterId()))
@@ -90,7 +91,7 @@ public record DataDirectoryReport(
                         report -> report.segments().stream().findFirst().map(segment -> segment.clusterId())));
     }
 
-    /** Whether the next start would use it. */
+    /** Returns whether the next startup would use this snapshot. */
     public boolean isChosen(SnapshotCandidate inspected) {
         return chosen.filter(snapshot -> snapshot.directory().equals(inspected.directory()))
                 .isPresent();
@@ -118,7 +119,7 @@ public record DataDirectoryReport(
                         .orElse(true);
     }
 
-    /** As for a start that is told neither to found nor to join: only the files count. */
+    /** Applies the start rules to the files alone, as if neither bootstrap nor join were configured. */
     private static Optional<StartRefusedException> refusal(DataDirectoryScan inspected) {
         String nodeId = inspected.identity().map(StoredIdentity::nodeId).orElse("NODE");
         StartDecision decision = StartRules.decide(

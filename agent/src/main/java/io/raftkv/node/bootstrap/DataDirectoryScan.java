@@ -17,12 +17,12 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * What one look at a data directory found. Changes nothing.
+ * The result of a read-only scan of a data directory.
  *
- * @param identity present exactly when {@code raft/} is whole, as is {@code termAndVote}
- * @param snapshot the one to start from, if there is one
- * @param otherSnapshots what is not used, in the order in which it was considered
- * @param log present when there are {@code *.wal}
+ * @param identity present if and only if {@code raft/} is intact, like {@code termAndVote}
+ * @param snapshot the snapshot to start from, if any
+ * @param otherSnapshots the unused snapshots, in the order in which they were considered
+ * @param log present if there are {@code *.wal} files
  */
 record DataDirectoryScan(
         DataDirectoryStatus files,
@@ -35,7 +35,7 @@ record DataDirectoryScan(
         return new DataDirectoryScan(files, Optional.of(updated), termAndVote, snapshot, otherSnapshots, log);
     }
 
-    /** The highest epoch that anything on this disk belongs to or has heard of. */
+    /** Returns the highest epoch recorded anywhere in the data directory. */
     long highestEpoch() {
         long ofSnapshots = Stream.concat(
                         snapshot.stream(), otherSnapshots.stream().flatMap(other -> other.snapshot().stream()))
@@ -48,12 +48,12 @@ record DataDirectoryScan(
                 log.map(WalSummary::highestEpoch).orElse(0L));
     }
 
-    /** The cluster that the data on this disk belongs to. */
+    /** Returns the ID of the cluster that the existing data belongs to. */
     Optional<UUID> formerCluster() {
         return snapshot.map(published -> published.manifest().clusterId()).or(() -> log.flatMap(WalSummary::clusterId));
     }
 
-    /** The last index that snapshot and log hold together. */
+    /** Returns the last index covered by the snapshot or the log. */
     long lastIndex() {
         return Math.max(
                 snapshot.map(published -> published.manifest().index()).orElse(0L),
@@ -61,8 +61,8 @@ record DataDirectoryScan(
     }
 
     /**
-     * The highest term in term file, snapshot and log. A group that starts with this data must not start with a lower
-     * one.
+     * Returns the highest term in the term file, snapshot and log. A group that starts from this data must not use a
+     * lower term.
      */
     long highestTerm() {
         long written = termAndVote.map(TermAndVote::term).orElse(0L);
@@ -71,7 +71,9 @@ record DataDirectoryScan(
                 Math.max(written, ofSnapshot), log.map(WalSummary::lastTerm).orElse(0L));
     }
 
-    /** @param raftConfig what this node is configured to be; empty for the same as at its last start */
+    /**
+     * @param raftConfig the node's current configuration, or empty to assume that it is unchanged since the last start
+     */
     static DataDirectoryScan of(
             Disk disk, DataDirectory directory, SnapshotStore store, Optional<RaftConfig> raftConfig)
             throws IOException {
@@ -101,7 +103,7 @@ record DataDirectoryScan(
         return new DataDirectoryScan(files, raft.identity, raft.termAndVote, choice.chosen(), choice.others(), log);
     }
 
-    /** What {@code raft/} holds. */
+    /** The contents of {@code raft/}. */
     private record RaftDirScan(
             RaftDirStatus found, String problem, Optional<StoredIdentity> identity, Optional<TermAndVote> termAndVote) {
         static RaftDirScan of(Disk disk, DataDirectory directory) throws IOException {

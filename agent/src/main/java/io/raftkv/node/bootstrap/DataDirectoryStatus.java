@@ -4,13 +4,14 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * What was found in the data directory. The texts are for the operator: what exactly, and in which file.
+ * Classifies the files in a data directory for the start rules. The text components give the operator details and file
+ * names.
  *
- * @param wal compared with the snapshot that {@code snapshots} describes
- * @param movedAway where this node's data was moved for a restore; only searched for when the data directory itself has
- *     no data
- * @param halfMoved whether a restore was interrupted while it moved files of this directory, so that some are missing
- * @param halfJoined whether this node has asked to join and has no {@code raft/} yet
+ * @param wal the WAL's status relative to the snapshot that {@code snapshots} describes
+ * @param movedAway the location to which a restore moved this node's data; looked up only if the data directory has no
+ *     data
+ * @param halfMoved whether a restore was interrupted while moving this directory's files, so that some are missing
+ * @param halfJoined whether this node has requested to join but has no {@code raft/} yet
  */
 record DataDirectoryStatus(
         RaftDirStatus raft,

@@ -3,11 +3,11 @@ package io.raftkv.node.bootstrap;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Another process, an agent or a tool, uses the data directory. */
+/** Signals that another agent or tool has locked the data directory. */
 public final class DirectoryInUseException extends StartRefusedException {
     private static final long serialVersionUID = 1L;
 
-    /** @param holder process id, where the kernel tells it */
+    /** @param holder the holder's process ID, if the kernel reports it */
     DirectoryInUseException(Path dataDirectory, Optional<Long> holder) {
         super(
                 "the data directory " + dataDirectory + " is in use by another process"

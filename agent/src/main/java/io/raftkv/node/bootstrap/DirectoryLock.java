@@ -16,28 +16,28 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * {@code LOCK} in the data directory, held while a process uses it. The kernel releases it when the process ends,
- * however it ends. The file is next to {@code raft/}, not in it, because an operator may have to remove {@code raft/}.
+ * Locks the data directory's {@code LOCK} file while a process uses the directory. The kernel releases the lock however
+ * the process exits. The file is outside {@code raft/} because an operator may have to remove that directory.
  */
 public final class DirectoryLock implements AutoCloseable {
     public static final String FILE_NAME = "LOCK";
 
-    /** {@code null} for a directory without a lock file, which no agent has ever used. */
+    /** The lock file's channel, or {@code null} if there is no lock file because no agent has used the directory. */
     private final FileChannel channel;
 
     private DirectoryLock(FileChannel channel) {
         this.channel = channel;
     }
 
-    /** Locks nothing: for a directory that no other process can reach. */
+    /** Returns a no-op lock for a directory that no other process can access. */
     static DirectoryLock noOp() {
         return new DirectoryLock(null);
     }
 
     /**
-     * @param dataDirectory created, and its name forced, where it does not exist
-     * @throws DirectoryInUseException if another process uses it
-     * @throws StartRefusedException if this process may not write there
+     * @param dataDirectory the directory; if missing, it is created and its directory entry is fsynced
+     * @throws DirectoryInUseException if another process has locked the directory
+     * @throws StartRefusedException if the directory is not writable
      */
     public static DirectoryLock acquire(Path dataDirectory) throws StartRefusedException {
         try {
@@ -55,10 +55,10 @@ public final class DirectoryLock implements AutoCloseable {
     }
 
     /**
-     * For processes that only read: keeps agents from starting, but lets other readers in. Writes nothing, so that a
-     * backup that is mounted read-only can be examined. Without a lock file, there is no agent either.
+     * Acquires a shared lock, which prevents agents from starting but allows other readers. Writes nothing, so that a
+     * backup on a read-only mount can be inspected. A missing lock file means that no agent is running.
      *
-     * @throws DirectoryInUseException if an agent uses it
+     * @throws DirectoryInUseException if an agent has locked the directory
      * @throws IOException if the lock file cannot be read
      */
     public static DirectoryLock share(Path dataDirectory) throws DirectoryInUseException, IOException {
@@ -97,7 +97,7 @@ public final class DirectoryLock implements AutoCloseable {
         }
     }
 
-    /** Who holds a lock on a file, as Linux lists it in {@code /proc/locks}. Only used in a message. */
+    /** Looks up a file lock's holder in Linux's {@code /proc/locks}. Used only for an error message. */
     static final class LockHolder {
         private static final Path LOCKS = Path.of("/proc/locks");
         private static final int PID = 4;
@@ -105,7 +105,7 @@ public final class DirectoryLock implements AutoCloseable {
 
         private LockHolder() {}
 
-        /** @return its process id; empty if the kernel does not say */
+        /** @return the holder's process ID, or empty if the kernel does not report it */
         static Optional<Long> of(Path file) {
             try {
                 String inode = ":" + Files.getAttribute(file, "unix:ino");

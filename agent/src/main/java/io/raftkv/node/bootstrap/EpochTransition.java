@@ -7,25 +7,24 @@ import java.io.IOException;
 import java.time.Instant;
 
 /**
- * Opens a new epoch with the data of a member, and with that member as its only voter: for a lone voter that moved,
- * or for the node from which a forced recovery continues.
+ * Opens a new epoch from a member's data, with that member as the only voter. Used when a sole voter has moved, and for
+ * quorum recovery.
  */
 record EpochTransition(StoredIdentity next, long term) {
 
-    /** @param now an epoch is the second in which it was opened, see {@link Epochs} */
+    /** @param now the time from which the epoch is derived; see {@link Epochs} */
     static EpochTransition of(
             DataDirectoryScan inspection, String nodeId, String address, boolean raftEnabled, Instant now) {
         StoredIdentity previous = inspection.identity().orElseThrow();
         long epoch = Epochs.next(Math.max(previous.epoch(), inspection.highestEpoch()), now);
         StoredIdentity next =
                 previous.withNewEpoch(nodeId, address, raftEnabled, new BootstrapRecord(epoch, inspection.lastIndex()));
-        // The vote in the old group means nothing to the new one. The term is above every term in which this node
-        // voted: if the power fails before the identity is written, the old group must not get a second vote in the
-        // same term.
+        // The old group's vote is irrelevant to the new group. Use a term above any in which this node voted, so that a
+        // power failure before the identity is written cannot make it vote twice in one term of the old group.
         return new EpochTransition(next, inspection.highestTerm() + 1);
     }
 
-    /** Durable when this returns. The identity is written last, because it is what makes the change effective. */
+    /** Writes the change durably. The identity is written last, because it is the commit point. */
     void write(Disk disk, DataDirectory directory) throws IOException {
         new JraftFiles(disk, directory.raft()).writeTermAndVote(TermAndVote.withoutVote(term));
         new IdentityFile(disk, directory.raft()).write(next);

@@ -2,17 +2,16 @@ package io.raftkv.node.bootstrap;
 
 import java.time.Instant;
 
-/** Numbers of epochs. */
+/** Generates epoch numbers. */
 final class Epochs {
     static final long FIRST = 1;
 
     private Epochs() {}
 
     /**
-     * The epoch that a founder or a forced recovery opens. If one backup is restored twice, on disks that know
-     * nothing of each other, the two groups must not get the same epoch, or they would take each other for
-     * themselves. So an epoch is the second in which it was opened, and always higher than every epoch that this
-     * node has seen.
+     * Returns the epoch for a bootstrap or quorum recovery: the current Unix time in seconds, and always higher than
+     * any epoch that this node has seen. Two independent restores of one backup must get different epochs, or the two
+     * groups would treat each other as one.
      */
     static long next(long highestSeen, Instant now) {
         return Math.max(highestSeen + 1, now.getEpochSecond());

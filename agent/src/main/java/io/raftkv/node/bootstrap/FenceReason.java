@@ -1,17 +1,17 @@
 package io.raftkv.node.bootstrap;
 
-/** Why a node stays silent. */
+/** The reason that a node is permanently fenced. */
 public enum FenceReason {
     /** The cluster continued in a higher epoch. */
     SUPERSEDED,
     /** The cluster removed this node. */
     REMOVED,
-    /** Members saw a later life of this directory, so it is an old copy. */
+    /** This data directory is stale: members have seen it in a later state. */
     OLD_COPY,
-    /** The member record for this node's id names another data directory. */
+    /** The member record for this node's ID refers to another data directory. */
     OTHER_INSTANCE;
 
-    /** Whether such a node must not start at all, because it may have lost what it acknowledged. */
+    /** Returns whether the node must not start at all, because it may have lost acknowledged data. */
     public boolean preventsStartup() {
         return this == OLD_COPY || this == OTHER_INSTANCE;
     }

@@ -1,7 +1,9 @@
 package io.raftkv.node.bootstrap;
 
 /**
- * @param epoch the one in which the cluster continued, for {@link FenceReason#SUPERSEDED}
- * @param toldBy node id of the member that said so
+ * Records why a node was fenced.
+ *
+ * @param epoch the epoch in which the cluster continued, for {@link FenceReason#SUPERSEDED}
+ * @param toldBy the ID of the reporting member
  */
 public record FenceRecord(FenceReason kind, long epoch, String toldBy) {}

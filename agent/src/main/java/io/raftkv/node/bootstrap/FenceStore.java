@@ -3,15 +3,15 @@ package io.raftkv.node.bootstrap;
 import java.io.IOException;
 import java.util.List;
 
-/** Remembers, over restarts, why this data directory must stay silent. Everything is durable when a call returns. */
+/** Persists the reason that this data directory is fenced or suspended. Changes are durable when a call returns. */
 public interface FenceStore {
-    /** For good, until the data directory is emptied. */
+    /** Fences the node permanently, until its data directory is emptied. */
     void saveFence(FenceReason kind, long byEpoch, String reportedBy) throws IOException;
 
     /**
-     * Until it is clear what became of them.
+     * Suspends the node until the status of the given members is resolved.
      *
-     * @param members all that are seen in a higher epoch now, instead of those remembered so far
+     * @param members all members currently seen in a higher epoch; replaces the stored list
      */
     void saveSuspension(List<HigherEpochMember> members) throws IOException;
 }

@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * For when a majority is lost for good: makes one surviving member the only voter of a new epoch, with all the data on
- * its disk. Data that only the lost members had acknowledged is lost.
+ * Recovers from permanent quorum loss by making one surviving member the only voter of a new epoch, with all the data
+ * on its disk. Writes that only the lost members acknowledged are lost.
  *
- * <p>The caller holds the {@link DirectoryLock}. Snapshots and log are not changed; the two files that are replaced are
- * first copied to {@code set-aside/}. A crash at any point leaves either the member of the old epoch or the founder of
- * the new one. In both cases, you can run the recovery again.
+ * <p>The caller must hold the {@link DirectoryLock}. The snapshots and the WAL are not modified, and the two replaced
+ * files are first copied to {@code set-aside/}. A crash at any point leaves either a member of the old epoch or the
+ * bootstrap node of the new one, and the recovery can be rerun in both cases.
  */
 public final class ForcedRecovery {
     private final Disk disk;
@@ -42,9 +42,9 @@ public final class ForcedRecovery {
     }
 
     /**
-     * Examines a stopped node and decides. Changes nothing.
+     * Inspects a stopped node and plans the recovery. Changes nothing.
      *
-     * @throws StartRefusedException if the cluster must not, or cannot, continue from this node
+     * @throws StartRefusedException if the cluster must not or cannot continue from this node
      */
     public static ForcedRecovery of(Disk disk, Path dataDirectory, Instant now)
             throws StartRefusedException, IOException {
@@ -75,21 +75,21 @@ public final class ForcedRecovery {
         return report;
     }
 
-    /** The last entry in snapshot and log: the state that the new epoch starts with. */
+    /** Returns the last position in the snapshot and the log, from which the new epoch starts. */
     public LogPosition lastPosition() {
         return lastPosition;
     }
 
-    /** The epoch that is opened; empty when this node is already the only voter and there is nothing to do. */
+    /** Returns the epoch to open, or empty if this node is already the only voter. */
     public Optional<Long> newEpoch() {
         return transition.map(opened -> opened.next().epoch());
     }
 
     /**
-     * Carries it out; durable when this returns.
+     * Performs the recovery, which is durable when this method returns.
      *
-     * @return where the replaced files are kept
-     * @throws IOException if the disk failed; run it again once the disk works
+     * @return the directory with copies of the replaced files
+     * @throws IOException if the disk fails; the recovery can be rerun once the disk works
      */
     public Path execute() throws IOException {
         EpochTransition decided = transition.orElseThrow(() -> new IllegalStateException("there is nothing to do"));

@@ -1,4 +1,4 @@
 package io.raftkv.node.bootstrap;
 
-/** A member, by node id, and the epoch that it was seen in. */
+/** A member that was seen in a higher epoch than this node's. */
 public record HigherEpochMember(String nodeId, long epoch) {}

@@ -1,11 +1,11 @@
 package io.raftkv.node.bootstrap;
 
-/** For an intact {@code raft/}: what the configuration says about this node now, compared with its last start. */
+/** Describes how the node's configured identity differs from its last startup, given an intact {@code raft/}. */
 enum IdentityChange {
-    /** The same, or there was no last start. */
+    /** Nothing changed, or this is the first startup. */
     UNCHANGED,
     /** {@code raft.enabled}, the address or the node id changed, and this node is the only voter. */
     CHANGED_ALONE,
-    /** The same change, but there are other voters, who know this node by its old settings. */
+    /** One of those settings changed, and other voters know this node by its old settings. */
     CHANGED_AMONG_OTHERS
 }

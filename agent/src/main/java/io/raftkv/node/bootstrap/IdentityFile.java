@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * {@code raft/identity}: JSON with a checksum, so that a file that is half written, edited or mixed from two copies is
- * recognized. Safe for any thread.
+ * Reads and writes {@code raft/identity}. The file is JSON with a checksum, which detects partial writes, manual edits
+ * and content mixed from two copies. Thread-safe.
  */
 public final class IdentityFile implements FenceStore {
     public static final String FILE_NAME = "identity";
@@ -37,9 +37,9 @@ public final class IdentityFile implements FenceStore {
     }
 
     /**
-     * Whether this is still the file of the process that raised the boot counter to this.
+     * Returns whether the file still has the given instance ID and boot counter.
      *
-     * @throws IOException if it cannot be read, or is damaged
+     * @throws IOException if the file is unreadable or corrupt
      */
     public boolean matches(String instanceId, long bootCounter) throws IOException {
         Optional<byte[]> content = file.readWithoutSync();
@@ -74,7 +74,7 @@ public final class IdentityFile implements FenceStore {
         }
     }
 
-    /** Replaces the identity; durable when this returns. A failure is final: the node must stop. */
+    /** Replaces the identity durably. A failure is fatal: the node must stop. */
     public synchronized void write(StoredIdentity identity) throws IOException {
         Stored stored = new Stored(FORMAT_VERSION, checksum(identity), identity);
         String json = MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(stored) + "\n";
@@ -91,7 +91,10 @@ public final class IdentityFile implements FenceStore {
         update(identity -> identity.withHigherEpochMembers(members));
     }
 
-    /** A directory that was deleted meanwhile can start nobody, so it has nothing to remember. */
+    /**
+     * Updates the identity if the file exists. No node can start from a deleted directory, so there is then nothing to
+     * persist.
+     */
     private void update(UnaryOperator<StoredIdentity> update) throws IOException {
         try {
             Optional<StoredIdentity> present = read();

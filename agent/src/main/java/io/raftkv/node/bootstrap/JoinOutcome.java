@@ -2,10 +2,10 @@ package io.raftkv.node.bootstrap;
 
 import io.raftkv.api.cluster.JoinResponse;
 
-/** What a member said to a node that wants to join. */
+/** A member's acceptance or rejection of a join request. */
 public sealed interface JoinOutcome {
     record Accepted(JoinResponse response) implements JoinOutcome {}
 
-    /** @param reason the member's own text, including the remedy */
+    /** @param reason the member's error message, including the remedy */
     record Refused(String reason) implements JoinOutcome {}
 }

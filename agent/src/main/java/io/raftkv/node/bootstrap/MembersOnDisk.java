@@ -13,17 +13,18 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The members that the data on disk names, and where to ask them, before any state is built. A snapshot has their HTTP
- * addresses. The log after it has only the Raft addresses of later members, so their agents are tried on that host
- * under this node's own HTTP port.
+ * Derives the members' URLs from the data on disk, before any state is built. A snapshot contains HTTP addresses. The
+ * log after it provides only the Raft addresses of later members, so their URLs are guessed from that host and this
+ * node's HTTP port.
  */
 final class MembersOnDisk {
     private MembersOnDisk() {}
 
-    /** Base URLs of the others. */
+    /** Returns the other members' base URLs. */
     static Set<String> urls(AgentConfig config, DataDirectoryScan inspection) {
         Optional<SnapshotManifest> snapshot = inspection.snapshot().map(PublishedSnapshot::manifest);
-        // The question carries the cluster token, and a nonvoter may be no more than an address that an operator typed.
+        // The request carries the cluster token, and a nonvoter may be only an unverified address that an operator
+        // typed.
         boolean guessNonvoters = config.auth().clusterTokens().isEmpty();
         Set<String> urls = new LinkedHashSet<>();
         Set<String> seen = new HashSet<>(Set.of(config.raft().advertiseAddr()));

@@ -11,21 +11,23 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The start of a node: looks at its data directory, decides what that means, and prepares what was decided. */
+/**
+ * Prepares a node for startup: scans its data directory, applies the start rules, and executes the resulting decision.
+ */
 public final class NodeStartup {
     private static final Logger log = LoggerFactory.getLogger(NodeStartup.class);
 
     private NodeStartup() {}
 
     /**
-     * Returns when an engine can be started. A joining node asks until it is accepted; a founder may wait for three
-     * election timeouts; any other node does not wait for others.
+     * Blocks until an engine can be started. A joining node retries until it is accepted, and a bootstrap node may wait
+     * three election timeouts. Other nodes do not wait for peers.
      *
-     * @param version of this program, for the members
-     * @param startupWaitListener hears while this waits for others
-     * @throws StartRefusedException if this node must not start; nothing was lost
+     * @param version this agent's version, which is reported to members
+     * @param startupWaitListener notified while startup waits for peers
+     * @throws StartRefusedException if this node must not start; no data was lost
      * @throws IOException if the disk fails
-     * @throws InterruptedException if the process is to end while it waits to be accepted
+     * @throws InterruptedException if the process is stopped while waiting to be accepted
      */
     public static PreparedNode prepare(
             AgentConfig config,
@@ -39,7 +41,7 @@ public final class NodeStartup {
                 config, StartEnvironment.SYSTEM, disk, contacts, version, walListener, startupWaitListener));
     }
 
-    /** As above, in a world that the caller makes. */
+    /** Prepares the node in a caller-supplied environment. */
     static PreparedNode prepare(StartupContext context)
             throws StartRefusedException, IOException, InterruptedException {
         DirectoryLock lock = context.environment().lock(context.directory().path());
@@ -88,8 +90,8 @@ public final class NodeStartup {
                 raft.enabled(), raft.bootstrap(), !raft.joinAddr().isEmpty());
         StartDecision localDecision =
                 StartRules.decide(scan.files(), settings, BootstrapCheckResult.none(), raft.nodeId());
-        // A founder whose data was moved away, or that has started to join, is refused only if there is no living
-        // cluster that it could join.
+        // A bootstrap node whose data was set aside, or that has started to join, fails only if there is no live
+        // cluster to join.
         boolean wantsToBootstrap = raft.bootstrap() || !raft.enabled();
         boolean mayJoin = scan.files().movedAway().isPresent() || scan.files().halfJoined();
         if (!(localDecision instanceof StartDecision.Found) && !(wantsToBootstrap && mayJoin)) {
@@ -106,7 +108,10 @@ public final class NodeStartup {
         return StartRules.decide(scan.files(), settings, checkResult, raft.nodeId());
     }
 
-    /** Before anybody is asked, so that this directory remembers every start that members have heard of. */
+    /**
+     * Persists the incremented boot counter before any peer is contacted, so that the directory records every start
+     * that members have seen.
+     */
     private static StoredIdentity incrementBootCounter(Disk disk, DataDirectory directory, StoredIdentity identity)
             throws IOException {
         StoredIdentity updated = identity.withNextBoot();

@@ -5,11 +5,9 @@ import io.raftkv.api.cluster.PeerHello;
 import io.raftkv.api.node.VersionResponse;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * What a starting node asks other agents, over HTTP. A future fails if nobody answers, or if the answer makes no sense.
- */
+/** Sends a starting node's HTTP requests to other agents. A future fails if the response is missing or invalid. */
 public interface PeerClient {
-    /** Contacts nobody: for a copy of a node that is only being tested while the real cluster runs. */
+    /** A client that contacts no agent, for testing a copy of a node while the real cluster is running. */
     PeerClient DISABLED = new PeerClient() {
         @Override
         public CompletableFuture<PeerHello> hello(String baseUrl, PeerHello localHello) {
@@ -22,14 +20,14 @@ public interface PeerClient {
         }
     };
 
-    /** @param baseUrl of the other agent, without a path */
+    /** @param baseUrl the other agent's URL, without a path */
     CompletableFuture<PeerHello> hello(String baseUrl, PeerHello localHello);
 
-    /** Who answers there. Sends no credentials, so the URL may be anybody's. */
+    /** Fetches the agent's version and identity. Sends no credentials, so any URL is safe. */
     default CompletableFuture<VersionResponse> version(String baseUrl) {
         return CompletableFuture.failedFuture(new IllegalStateException("no peers are contacted"));
     }
 
-    /** Asks to join. A refusal is a normal answer; the future fails only for errors that may go away by themselves. */
+    /** Requests to join. A rejection is a normal result; the future fails only for errors that may be transient. */
     CompletableFuture<JoinOutcome> join(String baseUrl, JoinRequest request);
 }

@@ -15,15 +15,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What the start rules made of a data directory: everything that an engine needs, already durable.
+ * Holds the durable resources that an engine needs, as prepared by the start rules.
  *
- * @param lock held until the node has stopped
- * @param identity with the boot counter of this start; its {@link StoredIdentity#fence} survives restarts
- * @param identityFile remembers a fence
- * @param snapshot to build the state from; empty for a state that begins empty
- * @param wal opened; it begins at or before the entry after {@code snapshot}
- * @param initialMembership this node alone for a founder, empty for a joiner; counts only without snapshot and entries
- * @param membersOnDisk base URLs of the others that snapshot and log name; empty for a node that founds or joins
+ * @param lock the directory lock, held until the node has stopped
+ * @param identity the identity with this start's boot counter; its {@link StoredIdentity#fence} survives restarts
+ * @param identityFile the file in which a fence is persisted
+ * @param snapshot the snapshot to build the state from, or empty to start with an empty state
+ * @param wal the open WAL, which begins at or before the entry after {@code snapshot}
+ * @param initialMembership only this node when bootstrapping, and empty when joining; used only if there is no snapshot
+ *     or log entry
+ * @param membersOnDisk the peers' base URLs from the snapshot and the log; empty when bootstrapping or joining
  */
 public record PreparedNode(
         DirectoryLock lock,
@@ -41,10 +42,11 @@ public record PreparedNode(
     }
 
     /**
-     * The key space to continue with: the content of the snapshot, or nothing. The engine applies the log after it.
+     * Opens the key space with the snapshot's contents, or empty if there is none. The engine applies the rest of the
+     * log.
      *
-     * @param directory of the disposable state; what stands in it is deleted
-     * @throws StartRefusedException if the snapshot holds no whole key space, or another one than its manifest says
+     * @param directory the state directory; existing contents are deleted
+     * @throws StartRefusedException if the snapshot's key space is incomplete or does not match its manifest
      */
     public DisposableState openState(Disk disk, Path directory, RocksOptions options)
             throws StartRefusedException, IOException {
@@ -72,9 +74,7 @@ public record PreparedNode(
                         + ". If the node runs standalone, restore a backup");
     }
 
-    /**
-     * For a start that fails later: closes the log first and the lock last. A running node closes the log by itself.
-     */
+    /** Closes the WAL and then releases the lock, if startup fails later. A running node closes the WAL itself. */
     @Override
     public void close() throws IOException {
         try (lock) {

@@ -11,7 +11,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Moves files that a start does not use to {@code set-aside/<time>/}. The agent never deletes them. */
+/** Moves files that startup does not use to {@code set-aside/<time>/}. The agent never deletes them. */
 final class Quarantine {
     private static final Logger log = LoggerFactory.getLogger(Quarantine.class);
     private static final DateTimeFormatter NAME =
@@ -27,7 +27,7 @@ final class Quarantine {
         this.target = directory.setAside().resolve(NAME.format(now));
     }
 
-    /** Moves files or directories of the data directory, keeping where they stood. Durable when it returns. */
+    /** Durably moves files or directories, preserving their paths relative to the data directory. */
     void move(List<Path> paths, String reason) throws IOException {
         for (Path path : paths) {
             Path to = unusedPath(target.resolve(directory.path().relativize(path)));
@@ -40,9 +40,9 @@ final class Quarantine {
     }
 
     /**
-     * Copies small files of the data directory that are about to be replaced. Durable when it returns.
+     * Durably copies small files that are about to be replaced.
      *
-     * @return the directory that holds the copies
+     * @return the directory that contains the copies
      */
     Path copy(List<Path> files) throws IOException {
         Path copyDir = unusedPath(target);

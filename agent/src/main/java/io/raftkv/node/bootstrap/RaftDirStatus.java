@@ -1,9 +1,9 @@
 package io.raftkv.node.bootstrap;
 
-/** The directory {@code raft/}. */
+/** The status of the {@code raft/} directory at startup. */
 enum RaftDirStatus {
     ABSENT,
     WHOLE,
-    /** It exists, but identity, term or vote is missing or damaged. */
+    /** The directory exists, but the identity, term or vote is missing or corrupt. */
     DAMAGED
 }

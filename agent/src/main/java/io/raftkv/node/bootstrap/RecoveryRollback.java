@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Undoes a {@link ForcedRecovery}, for when the lost members come back after all. Possible only until the node is
- * started: after that, its log has entries of the new epoch, and members may have heard of it.
+ * Rolls back a {@link ForcedRecovery} if the lost members return. This is possible only until the node is started,
+ * after which its log has entries from the new epoch and members may have seen that epoch.
  *
- * <p>Only the identity goes back. The term stays above every term in which this node voted, so that it cannot vote
- * twice in one term. The caller holds the {@link DirectoryLock}.
+ * <p>Only the identity is restored. The term stays above every term in which this node voted, so that it cannot vote
+ * twice in one term. The caller must hold the {@link DirectoryLock}.
  */
 public final class RecoveryRollback {
     private final IdentityFile file;
@@ -26,9 +26,9 @@ public final class RecoveryRollback {
     }
 
     /**
-     * Looks for the files that the recovery kept. Changes nothing.
+     * Locates the files that the recovery saved. Changes nothing.
      *
-     * @throws StartRefusedException if this directory is not as a recovery left it
+     * @throws StartRefusedException if the directory is not in the state that a recovery leaves
      */
     public static RecoveryRollback of(Disk disk, Path dataDirectory) throws StartRefusedException, IOException {
         DataDirectory directory = new DataDirectory(dataDirectory);
@@ -47,7 +47,9 @@ public final class RecoveryRollback {
                 "keep this node running. Members of the previous epoch are fenced and must join as new members");
     }
 
-    /** Whether a recovery turned one into the other, with nothing in between, not even a start. */
+    /**
+     * Returns whether a recovery produced the current identity from the saved one, with no other change or start since.
+     */
     private static boolean isRecovered(StoredIdentity saved, StoredIdentity current) {
         List<BootstrapRecord> foundings = current.foundings();
         return !foundings.isEmpty()
@@ -81,17 +83,17 @@ public final class RecoveryRollback {
         }
     }
 
-    /** Whether it has already been undone. */
+    /** Returns whether the recovery has already been rolled back. */
     public boolean isDone() {
         return previousIdentity.equals(current);
     }
 
-    /** The member as it was, and will be. */
+    /** Returns the identity that the rollback restores. */
     public StoredIdentity previousIdentity() {
         return previousIdentity;
     }
 
-    /** Durable when this returns. */
+    /** Restores the previous identity durably. */
     public void execute() throws IOException {
         file.write(previousIdentity);
     }

@@ -1,13 +1,12 @@
 package io.raftkv.node.bootstrap;
 
 /**
- * The remedy for a member whose data must not be used: it joins again under its name, as a new node. All such
- * refusals use this one text; {@code runbooks/replace.md} has the procedure.
+ * Provides the shared remedy text for a member whose data must not be used and which must rejoin as a new node under
+ * the same ID. See {@code runbooks/replace.md} for the procedure.
  */
 public final class ReplaceRemedy {
     private ReplaceRemedy() {}
 
-    /** @param nodeId of the member */
     public static String of(String nodeId) {
         return "run raftkvctl replace " + nodeId
                 + ": the node receives a fresh copy of the data, and its old data is kept (raftkvctl runbook"

@@ -1,11 +1,11 @@
 package io.raftkv.node.bootstrap;
 
-/** The directory {@code snapshots/}. */
+/** The status of the {@code snapshots/} directory at startup. */
 enum SnapshotDirStatus {
     ABSENT,
     VALID,
-    /** An operator put the chosen one there, and every byte of it was verified. */
+    /** An operator supplied the chosen snapshot, and it was fully verified. */
     BROUGHT_IN,
-    /** There are some, but none can be used. */
+    /** Snapshots exist, but none is usable. */
     INVALID
 }

@@ -7,11 +7,11 @@ import java.util.UUID;
 import java.util.function.Function;
 
 /**
- * What a manifest says that the state does not know.
+ * The manifest fields that do not come from the state's header.
  *
- * @param epoch of the log that this node writes
- * @param createdBy node and program, for people
- * @param members finds the members in the checkpoint, so that they belong to its applied index
+ * @param epoch the epoch of this node's log
+ * @param createdBy the node and version, for display
+ * @param members reads the members from the checkpoint, so that they match its applied index
  */
 public record SnapshotOrigin(
         UUID clusterId, long epoch, String createdBy, Function<KeySpaceReader, List<SnapshotMember>> members) {}

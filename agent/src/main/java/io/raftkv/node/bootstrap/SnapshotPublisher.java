@@ -26,9 +26,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes snapshots of a state, and publishes received ones. The only class here that uses RocksDB.
+ * Creates snapshots of a state and publishes received snapshots. This is the only class in the package that uses
+ * RocksDB.
  *
- * <p>One at a time. This takes as long as the disk needs for the changes since the last snapshot, so never call it on
+ * <p>Calls are serialized and block while the changes since the last snapshot are written, so they must never run on
  * the apply thread.
  */
 public final class SnapshotPublisher {
@@ -43,7 +44,7 @@ public final class SnapshotPublisher {
         this.store = store;
     }
 
-    /** What to build a state from this snapshot with. */
+    /** Returns the files needed to build a state from a snapshot. */
     public static CheckpointFiles source(PublishedSnapshot snapshot) {
         return new CheckpointFiles(
                 snapshot.directory(),
@@ -53,10 +54,10 @@ public final class SnapshotPublisher {
     }
 
     /**
-     * Publishes a snapshot of what is applied now or a little later.
+     * Publishes a snapshot at or slightly after the current applied index.
      *
-     * @return the snapshot; the existing one if nothing was applied since
-     * @throws KeySpaceException if RocksDB failed
+     * @return the new snapshot, or the existing snapshot if nothing has been applied since
+     * @throws KeySpaceException if RocksDB fails
      */
     public synchronized PublishedSnapshot create(CheckpointableKeySpace state, SnapshotOrigin origin)
             throws IOException {
@@ -77,10 +78,10 @@ public final class SnapshotPublisher {
     }
 
     /**
-     * Verifies every byte of a snapshot that was received into {@code received}, and publishes it here. The directory
-     * stays as it is; its immutable files are shared by hard link. Files that the manifest does not name are left out.
+     * Fully verifies the snapshot in {@code received} and publishes it locally. The source directory is unchanged, and
+     * its immutable files are hard-linked. Files that the manifest does not list are ignored.
      *
-     * @throws SnapshotInvalidException if it is not what its manifest says; nothing was published
+     * @throws SnapshotInvalidException if the snapshot does not match its manifest, in which case nothing is published
      */
     public synchronized PublishedSnapshot adopt(CheckpointableKeySpace keySpace, Path received) throws IOException {
         SnapshotManifest manifest = SnapshotVerification.QUICK.verify(disk, received);
@@ -116,7 +117,10 @@ public final class SnapshotPublisher {
         PublishedSnapshot build(Path staging) throws IOException;
     }
 
-    /** An unfinished snapshot is deleted at once, because a full disk may be the reason why it is unfinished. */
+    /**
+     * Runs an action in a staging directory. After a failure the directory is deleted immediately, because the cause
+     * may be a full disk.
+     */
     private PublishedSnapshot withStagingDirectory(StagingAction stagingAction) throws IOException {
         Path staging = store.newStaging();
         try {
@@ -133,7 +137,7 @@ public final class SnapshotPublisher {
 
     private static SnapshotManifest manifest(
             CheckpointableKeySpace keySpace, Path staging, SnapshotOrigin origin, List<SnapshotFileEntry> files) {
-        // Read from the checkpoint, never noted before it, because the state continues to change while it is made.
+        // Read the header from the checkpoint, because the live state keeps changing while the checkpoint is created.
         try (KeySpaceView state = keySpace.openCheckpoint(staging)) {
             StateHeader header = state.header();
             return new SnapshotManifest(
@@ -164,12 +168,12 @@ public final class SnapshotPublisher {
         for (Path file : disk.list(staging)) {
             String name = file.getFileName().toString();
             if (name.endsWith(ROCKS_LOG_SUFFIX)) {
-                // RocksDB's own log is off and this is empty; a snapshot holds nothing that could be replayed.
+                // This file is empty because RocksDB's WAL is disabled. A snapshot must contain nothing to replay.
                 disk.delete(file);
                 continue;
             }
             SnapshotFileEntry entry = known.get(name);
-            // The same file was forced and hashed for the previous snapshot, so only changed files cost time.
+            // Shared files were fsynced and hashed for the previous snapshot, so only changed files cost time.
             boolean shared = entry != null
                     && disk.isSameFile(file, previous.orElseThrow().directory().resolve(name));
             files.add(shared ? entry : new SnapshotFileEntry(name, fsync(file), FileDigest.sha256(disk, file)));

@@ -2,16 +2,16 @@ package io.raftkv.node.bootstrap;
 
 import java.io.IOException;
 
-/** What a start does. Rule numbers are those of {@code agent/docs/start-rules.md}. */
+/** The action that a node takes at startup. Rule numbers refer to {@code agent/docs/start-rules.md}. */
 sealed interface StartDecision {
 
-    /** One line of the log, for an operator who asks why. */
+    /** Returns a one-line explanation for the log. */
     String text();
 
-    /** Calls the matching case. A new decision compiles only when all code that carries out decisions handles it. */
+    /** Dispatches to the visitor. A new decision type compiles only once every visitor handles it. */
     <R> R accept(Visitor<R> visitor) throws StartRefusedException, IOException, InterruptedException;
 
-    /** One branch per decision. */
+    /** A visitor with one method per decision type. */
     interface Visitor<R> {
         R resume(Resume decision) throws StartRefusedException, IOException, InterruptedException;
 
@@ -24,7 +24,7 @@ sealed interface StartDecision {
         R refuse(Refuse decision) throws StartRefusedException, IOException, InterruptedException;
     }
 
-    /** This node is a member and continues where it stopped. Sets aside the snapshots that it does not use. */
+    /** Resumes as an existing member and sets aside unused snapshots. */
     record Resume(String text) implements StartDecision {
         @Override
         public <R> R accept(Visitor<R> visitor) throws StartRefusedException, IOException, InterruptedException {
@@ -32,17 +32,17 @@ sealed interface StartDecision {
         }
     }
 
-    /** Opens a new epoch as its only voter. */
+    /** Bootstraps a new epoch with this node as its only voter. */
     record Found(StartDecision.Found.InitialState basis, StartDecision.Found.WalAction log, String text)
             implements StartDecision {
-        /** What the state starts with. */
+        /** The source of the initial state. */
         enum InitialState {
             EMPTY,
-            /** The chosen one; the others are set aside. */
+            /** The chosen snapshot. All others are set aside. */
             SNAPSHOT
         }
 
-        /** What happens to {@code *.wal}. */
+        /** The treatment of existing {@code *.wal} files. */
         enum WalAction {
             NONE_FOUND,
             REPLAYED,
@@ -55,7 +55,7 @@ sealed interface StartDecision {
         }
     }
 
-    /** Asks to become a member of a cluster that exists. Local snapshots and log are set aside. */
+    /** Joins an existing cluster. Local snapshots and WAL files are set aside. */
     record Join(String text) implements StartDecision {
         @Override
         public <R> R accept(Visitor<R> visitor) throws StartRefusedException, IOException, InterruptedException {
@@ -63,7 +63,7 @@ sealed interface StartDecision {
         }
     }
 
-    /** A lone voter whose address, name or mode changed opens a new epoch with all its data. */
+    /** Opens a new epoch with all existing data, because the sole voter's address, ID or mode changed. */
     record Refound(String text) implements StartDecision {
         @Override
         public <R> R accept(Visitor<R> visitor) throws StartRefusedException, IOException, InterruptedException {
@@ -71,7 +71,7 @@ sealed interface StartDecision {
         }
     }
 
-    /** Does not start. */
+    /** Refuses to start. */
     record Refuse(int rule, String reason, String remedy) implements StartDecision {
         @Override
         public String text() {

@@ -32,8 +32,8 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * Carries out a decision. A crash at any point leads to the same decision again, or to a prepared node: {@code raft/}
- * is renamed last, when it is complete.
+ * Executes a start decision. A crash at any point leads to either the same decision or a prepared node, because
+ * {@code raft/} is renamed into place last.
  */
 final class StartDecisionExecutor implements StartDecision.Visitor<PreparedNode> {
     private static final String VOTER = "Voter";
@@ -67,8 +67,8 @@ final class StartDecisionExecutor implements StartDecision.Visitor<PreparedNode>
 
     @Override
     public PreparedNode resume(Resume decision) throws IOException {
-        // With a complete raft/, the join is done. The instance id must not be used for a second life of this
-        // directory.
+        // A complete raft/ means that the join is done. The instance ID must not be reused if the directory is
+        // reinitialized.
         joiner.deleteInstanceIdFile();
         return prepareMember(found.identity().orElseThrow());
     }
@@ -109,8 +109,8 @@ final class StartDecisionExecutor implements StartDecision.Visitor<PreparedNode>
     }
 
     /**
-     * Whoever copied these files here may not have forced them to disk. As soon as {@code raft/} exists, this node
-     * relies on them, and they may be the only copy left.
+     * Fsyncs files that may have been copied in without a sync. The node depends on them once {@code raft/} exists, and
+     * they may be the only remaining copy.
      */
     private void fsync(Optional<PublishedSnapshot> snapshot, List<Path> logFiles) throws IOException {
         List<Path> files = new ArrayList<>(logFiles);
@@ -167,7 +167,7 @@ final class StartDecisionExecutor implements StartDecision.Visitor<PreparedNode>
         return prepared(identity, found.snapshot(), wal, MembersOnDisk.urls(config, found));
     }
 
-    /** Builds {@code raft/} under another name, and gives it its own in one step. */
+    /** Builds {@code raft/} under a temporary name and renames it atomically. */
     private PreparedNode commitRaftDir(
             StoredIdentity identity, Optional<PublishedSnapshot> snapshot, RecoveredWal wal, long term)
             throws IOException {
@@ -184,7 +184,8 @@ final class StartDecisionExecutor implements StartDecision.Visitor<PreparedNode>
     private PreparedNode prepared(
             StoredIdentity identity, Optional<PublishedSnapshot> snapshot, RecoveredWal wal, Set<String> membersOnDisk)
             throws IOException {
-        // The snapshots that are here now are this node's own. The next start must not mistake them for an operator's.
+        // Mark the current snapshots as this node's own, so that the next start does not treat them as
+        // operator-supplied.
         if (disk.exists(directory.snapshots())) {
             snapshots.markAllPublished();
         }
@@ -210,7 +211,7 @@ final class StartDecisionExecutor implements StartDecision.Visitor<PreparedNode>
         files.placeSnapshot(chosen.directory(), manifestForEpoch(chosen.manifest(), identity));
     }
 
-    /** Up to its founding index, an epoch has one member, no matter who was there before. */
+    /** Adapts the manifest to this epoch, whose only member up to the bootstrap index is the bootstrap node. */
     private static SnapshotManifest manifestForEpoch(SnapshotManifest manifest, StoredIdentity identity) {
         boolean bootstrapNodeOnly = identity.isFounder() && manifest.index() <= identity.bootstrapIndex();
         List<SnapshotMember> members = bootstrapNodeOnly
@@ -219,7 +220,7 @@ final class StartDecisionExecutor implements StartDecision.Visitor<PreparedNode>
         return manifest.withCluster(identity.clusterId(), identity.epoch(), members);
     }
 
-    /** Opens the log so that its next entry follows everything that snapshot and log hold. */
+    /** Opens the WAL so that its next entry follows both the snapshot and the existing log. */
     private RecoveredWal openLog(StoredIdentity identity, long snapshotIndex) throws IOException {
         WalOptions options = new WalOptions(config.wal().segmentSizeBytes(), identity.clusterId(), identity.epoch());
         RecoveredWal recovered = environment.openLog(disk, directory.path(), options, walListener);
@@ -230,7 +231,7 @@ final class StartDecisionExecutor implements StartDecision.Visitor<PreparedNode>
         return recovered;
     }
 
-    /** A member's own older snapshots stay: they are kept on purpose. */
+    /** Sets aside unused snapshots, except a member's own older snapshots, which are retained deliberately. */
     private void setAsideUnusedSnapshots(String reason) throws IOException {
         boolean member = found.identity().isPresent();
         List<Path> paths = new ArrayList<>();

@@ -12,12 +12,11 @@ import java.time.Instant;
 import java.util.UUID;
 
 /**
- * Everything that a start uses apart from its configuration, its disk and the other agents: time, random numbers,
- * threads, and the network ports and file locks of this machine. There is a real one, and one for tests in which
- * nothing happens by itself.
+ * Abstracts the host resources that startup uses: time, random numbers, threads, network ports and file locks. The
+ * configuration, disk and peers are supplied separately. Tests use a deterministic implementation.
  */
 public interface StartEnvironment {
-    /** This machine. */
+    /** The production environment. */
     StartEnvironment SYSTEM = new StartEnvironment() {
         @Override
         public DirectoryLock lock(Path dataDirectory) throws StartRefusedException {
@@ -50,16 +49,16 @@ public interface StartEnvironment {
 
     DirectoryLock lock(Path dataDirectory) throws StartRefusedException;
 
-    /** What others know of this node before it founds. */
+    /** Checks whether an existing cluster knows this node. */
     BootstrapCheckResult checkBeforeBootstrap(
             AgentConfig config, PeerClient client, String version, DataDirectoryScan scan)
             throws IOException, InterruptedException;
 
     Instant now();
 
-    /** Random, for a cluster or for the life of a data directory. */
+    /** Returns a random cluster ID or instance ID. */
     UUID newId();
 
-    /** As {@link WalRecovery#open}; what the log prepares beside its appends runs where this says. */
+    /** Opens the WAL like {@link WalRecovery#open}. The environment decides where the WAL's background work runs. */
     RecoveredWal openLog(Disk disk, Path directory, WalOptions options, WalListener listener) throws IOException;
 }

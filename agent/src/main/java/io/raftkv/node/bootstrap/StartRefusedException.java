@@ -1,6 +1,9 @@
 package io.raftkv.node.bootstrap;
 
-/** This node must not start on what it found. The message is one line for the operator: why, and what to do. */
+/**
+ * Signals that it is not safe for this node to start. The one-line message gives the operator the reason and the
+ * remedy.
+ */
 public class StartRefusedException extends Exception {
     private static final long serialVersionUID = 1L;
 

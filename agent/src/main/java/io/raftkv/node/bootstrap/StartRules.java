@@ -10,9 +10,9 @@ import io.raftkv.node.bootstrap.StartDecision.Resume;
 import java.nio.file.Path;
 
 /**
- * The start rules. They decide what a start does, from the files found, the configuration and the answers of others.
- * Pure; the table and the reasons are in {@code agent/docs/start-rules.md}. The choice among several snapshots (rule 8)
- * comes earlier: here, only the chosen one counts.
+ * Decides how a node starts, based on its files, its configuration and its peers' responses. Has no side effects. See
+ * {@code agent/docs/start-rules.md} for the decision table and rationale. Snapshot selection (rule 8) happens earlier,
+ * and only the chosen snapshot is considered here.
  */
 final class StartRules {
     private final DataDirectoryStatus files;
@@ -28,7 +28,7 @@ final class StartRules {
         this.nodeId = nodeId;
     }
 
-    /** @param nodeId for the remedies, which are commands that can be typed */
+    /** @param nodeId the node ID to use in remedy commands */
     static StartDecision decide(
             DataDirectoryStatus files, StartSettings settings, BootstrapCheckResult peerCheck, String nodeId) {
         return new StartRules(files, settings, peerCheck, nodeId).decision();
@@ -126,8 +126,8 @@ final class StartRules {
     }
 
     /**
-     * That cluster may already count on this node, and the data here may be the beginning of that cluster's data. An
-     * epoch founded on it would fence the cluster.
+     * Handles an interrupted join without bootstrapping. The cluster may already count this node, and the local data
+     * may be a prefix of the cluster's data. An epoch bootstrapped from it would fence the cluster.
      */
     private StartDecision interruptedJoin() {
         boolean hasJoinTarget = switch (peerCheck.finding()) {
@@ -177,7 +177,9 @@ final class StartRules {
         };
     }
 
-    /** The original runbook's script leaves this behind if its archive has a different layout from what it expects. */
+    /**
+     * Rejects the empty directory that the original runbook's script leaves if its archive has an unexpected layout.
+     */
     private static StartDecision emptyRestore(Path movedAway) {
         return new Refuse(
                 6,

@@ -4,7 +4,7 @@ import io.raftkv.config.AgentConfig;
 import io.raftkv.disk.Disk;
 import io.raftkv.wal.WalListener;
 
-/** What a start is given, from its first look at the files to the open log. */
+/** The dependencies of startup, from scanning the data directory to opening the WAL. */
 record StartupContext(
         AgentConfig config,
         StartEnvironment environment,

@@ -14,13 +14,16 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Chooses and verifies the snapshot to start from. Never chooses an old one if a newer one is only damaged. */
+/**
+ * Selects and verifies the snapshot to start from. Never falls back to older data merely because a newer snapshot is
+ * corrupt.
+ */
 final class StartupSnapshotSelector {
     private StartupSnapshotSelector() {}
 
     /**
-     * @param member who this node is if {@code raft/} is intact; any other node may found from a snapshot that an
-     * operator copied in
+     * @param member the node's identity if {@code raft/} is intact; otherwise the node may bootstrap from an
+     *     operator-supplied snapshot
      */
     static SnapshotSelection choose(SnapshotStore store, Optional<StoredIdentity> member, Optional<WalSummary> log)
             throws IOException {
@@ -29,8 +32,8 @@ final class StartupSnapshotSelector {
     }
 
     /**
-     * A member uses its own highest snapshot that its log continues. A snapshot that was copied in counts only if the
-     * member has none of its own: the group, not the disk, decides what data a member has.
+     * Selects the member's highest snapshot that its log continues. An operator-supplied snapshot is considered only if
+     * the member has none of its own, because the Raft group determines a member's data.
      */
     private static SnapshotSelection forMember(SnapshotStore store, StoredIdentity identity, Optional<WalSummary> log)
             throws IOException {
@@ -67,8 +70,8 @@ final class StartupSnapshotSelector {
     }
 
     /**
-     * If there is a damaged snapshot with a higher index, an older one is used only if the log covers everything up to
-     * and beyond the damaged one. Otherwise the node would silently go back in time.
+     * Rejects the chosen snapshot if a newer one is corrupt and the log does not reach that snapshot's index. The node
+     * would otherwise silently revert to older data.
      */
     private static SnapshotSelection rejectIfOutdated(SnapshotSelection choice, Optional<WalSummary> log) {
         if (choice.chosen().isEmpty()) {
@@ -97,7 +100,7 @@ final class StartupSnapshotSelector {
                 Stream.concat(choice.others().stream(), Stream.of(rejected)).toList());
     }
 
-    /** @param unexpectedFiles what stands in {@code snapshots/} and is no snapshot */
+    /** @param unexpectedFiles the entries in {@code snapshots/} that are not snapshots */
     static SnapshotDirStatus classify(SnapshotSelection choice, boolean member, List<Path> unexpectedFiles) {
         if (choice.chosen().isPresent()) {
             return choice.broughtIn() ? SnapshotDirStatus.BROUGHT_IN : SnapshotDirStatus.VALID;
@@ -107,13 +110,13 @@ final class StartupSnapshotSelector {
                     ? SnapshotDirStatus.ABSENT
                     : SnapshotDirStatus.INVALID;
         }
-        // A snapshot that somebody copied in does not belong to a member; a damaged one of its own may.
+        // An operator-supplied snapshot is not part of a member's data, but its own corrupt snapshot may be.
         boolean onlyForeign = choice.others().stream().allMatch(other -> other.isUsable() || other.broughtIn())
                 && choice.others().stream().anyMatch(SnapshotCandidate::isUsable);
         return choice.others().isEmpty() || onlyForeign ? SnapshotDirStatus.ABSENT : SnapshotDirStatus.INVALID;
     }
 
-    /** For the operator. */
+    /** Describes the selection for the operator. */
     static String describe(SnapshotSelection choice, List<Path> unexpectedFiles) {
         if (choice.chosen().isPresent()) {
             SnapshotManifest manifest = choice.chosen().get().manifest();

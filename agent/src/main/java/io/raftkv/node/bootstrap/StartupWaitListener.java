@@ -2,17 +2,17 @@ package io.raftkv.node.bootstrap;
 
 import java.io.IOException;
 
-/** Is told when a start waits for other nodes, and for what, so that this node can say so to anybody who asks. */
+/** Receives notifications while startup waits for other nodes, so that the node can report the reason to clients. */
 @FunctionalInterface
 public interface StartupWaitListener {
-    /** Tells nobody. */
+    /** A listener that does nothing. */
     StartupWaitListener NONE = (state, reason) -> {};
 
     /**
-     * Called at the beginning and again whenever the reason may have changed.
+     * Called when the wait begins and whenever the reason may have changed.
      *
-     * @throws IOException if it cannot be told, which ends the start
-     * @throws InterruptedException if the process is to end
+     * @throws IOException if the state cannot be reported, which aborts startup
+     * @throws InterruptedException if the process is stopping
      */
     void onWaiting(StartupWaitState state, String reason) throws IOException, InterruptedException;
 }

@@ -1,8 +1,8 @@
 package io.raftkv.node.bootstrap;
 
-/** What a start waits for. */
+/** The phase in which startup is waiting for other nodes. */
 public enum StartupWaitState {
-    /** Checking, before it founds, whether a cluster still counts this node as a member. */
+    /** Checking, before bootstrap, whether a cluster still counts this node as a member. */
     FOUNDING,
     /** Waiting for permission to join a cluster. */
     JOINING

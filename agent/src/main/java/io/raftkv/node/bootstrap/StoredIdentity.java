@@ -8,18 +8,18 @@ import java.util.Objects;
 import java.util.UUID;
 
 /**
- * Who this data directory belongs to, as stored in {@code raft/identity}.
+ * Identifies the node and cluster that a data directory belongs to, as stored in {@code raft/identity}.
  *
- * @param nodeId the name under which members know it
- * @param address Raft address as the members know it, {@code host:port}, never resolved
- * @param raftEnabled whether it last ran with {@code raft.enabled}
- * @param instanceId random id of this data directory
- * @param bootCounter starts of this data directory; raised and forced before anything else happens at a start
- * @param epoch of the cluster that this node belongs to
- * @param foundings the epochs that this node founded, oldest first
- * @param fence why this node must stay silent over restarts, {@code null} for a node that may serve
- * @param ahead members last seen in a higher epoch that nobody led. That is no proof, so it does not fence the node,
- *     but a restart must not forget it either. Not in the file while there are none
+ * @param nodeId the node's ID in the cluster
+ * @param address the Raft address known to the members, as an unresolved {@code host:port}
+ * @param raftEnabled whether the node last ran with {@code raft.enabled}
+ * @param instanceId the data directory's random ID
+ * @param bootCounter the number of starts; incremented and fsynced as the first step of each start
+ * @param epoch the cluster epoch that this node belongs to
+ * @param foundings the epochs that this node bootstrapped, oldest first
+ * @param fence the fence that persists across restarts, or {@code null} if the node may serve
+ * @param ahead the members last seen in a higher epoch without a leader. This is too inconclusive to fence the node,
+ *     but must survive a restart. Omitted from the file if empty
  */
 public record StoredIdentity(
         String nodeId,
@@ -43,7 +43,7 @@ public record StoredIdentity(
         ahead = ahead == null ? List.of() : List.copyOf(ahead);
     }
 
-    /** A node that has not run yet. */
+    /** Creates the identity of a node that has never started. */
     static StoredIdentity initial(
             String nodeId,
             String address,
@@ -56,12 +56,12 @@ public record StoredIdentity(
                 nodeId, address, raftEnabled, instanceId, 0, clusterId, epoch, foundings, null, List.of());
     }
 
-    /** Whether this node opened the epoch that it is in. */
+    /** Returns whether this node bootstrapped its current epoch. */
     public boolean isFounder() {
         return foundings.stream().anyMatch(bootstrapRecord -> bootstrapRecord.epoch() == epoch);
     }
 
-    /** Last index of the log when this node founded its epoch; 0 for a node that joined. */
+    /** Returns the last log index when this node bootstrapped its epoch, or 0 if it joined. */
     public long bootstrapIndex() {
         return foundings.stream()
                 .filter(bootstrapRecord -> bootstrapRecord.epoch() == epoch)
@@ -85,13 +85,13 @@ public record StoredIdentity(
                 nodeId, address, raftEnabled, instanceId, bootCounter, clusterId, epoch, foundings, fence, members);
     }
 
-    /** The highest epoch that this node belongs to or has heard of. */
+    /** Returns the highest epoch that this node belongs to or has seen. */
     long highestEpoch() {
         return Math.max(
                 epoch, ahead.stream().mapToLong(HigherEpochMember::epoch).max().orElse(0));
     }
 
-    /** This directory as the only founder of a new epoch, without any earlier fence. */
+    /** Returns an unfenced copy in which this node is the bootstrap node of a new epoch. */
     StoredIdentity withNewEpoch(
             String newNodeId, String newAddress, boolean newRaftEnabled, BootstrapRecord bootstrapRecord) {
         List<BootstrapRecord> all = new ArrayList<>(foundings);

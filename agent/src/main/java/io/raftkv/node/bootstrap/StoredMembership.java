@@ -7,13 +7,13 @@ import io.raftkv.snapshot.SnapshotManifest;
 import java.util.List;
 import java.util.Optional;
 
-/** The members of a node's group, as far as its own disk knows. */
+/** Determines the active Raft configuration from a node's local data. */
 final class StoredMembership {
     static final String VOTER = "Voter";
 
     private StoredMembership() {}
 
-    /** Empty for a node that joined and has not received anything yet. */
+    /** Returns the configuration, which is empty for a node that has joined but received no data yet. */
     static GroupConfiguration of(
             StoredIdentity identity, Optional<WalSummary> log, Optional<SnapshotManifest> snapshot) {
         long snapshotIndex = snapshot.map(SnapshotManifest::index).orElse(0L);
@@ -26,12 +26,12 @@ final class StoredMembership {
         if (snapshot.isPresent() && snapshotIndex > identity.bootstrapIndex()) {
             return GroupConfiguration.stable(membership(snapshot.get()));
         }
-        // Nothing was logged since the epoch was opened, and an epoch starts with its founder as the only member.
+        // Nothing was logged since the epoch was opened, and an epoch starts with only its bootstrap node.
         List<PeerAddress> voters = identity.isFounder() ? List.of(PeerAddress.parse(identity.address())) : List.of();
         return GroupConfiguration.stable(new Membership(voters, List.of()));
     }
 
-    /** Whether a member is the only voter of its group, as far as its own disk knows. */
+    /** Returns whether the node is its group's only voter, according to its local data. */
     static boolean isSoleVoter(StoredIdentity identity, Optional<WalSummary> log, Optional<SnapshotManifest> snapshot) {
         GroupConfiguration members = of(identity, log, snapshot);
         List<PeerAddress> self = List.of(PeerAddress.parse(identity.address()));

@@ -1,13 +1,13 @@
 package io.raftkv.node.bootstrap;
 
-/** How the log and a snapshot fit together. */
+/** The relationship between the WAL and a snapshot. */
 enum WalContinuity {
-    /** The log contains the entry of the snapshot, or starts right after it. */
+    /** The log contains the snapshot's last entry, or starts immediately after it. */
     CONTINUES,
     /** The log ends before the snapshot. If both have the same history, the snapshot contains all of it. */
     BEHIND,
     FOREIGN,
     DAMAGED,
-    /** There is a gap between them, or they have different histories. */
+    /** The log and the snapshot have a gap between them, or have different histories. */
     APART
 }

@@ -1,14 +1,14 @@
 package io.raftkv.node.bootstrap;
 
-/** The files {@code *.wal}. */
+/** The status of the {@code *.wal} files at startup. */
 enum WalFilesStatus {
     ABSENT,
-    /** From the same cluster, and it continues the snapshot. Without a snapshot, it starts at entry 1. */
+    /** The WAL belongs to the same cluster and continues the snapshot, or starts at entry 1 if there is no snapshot. */
     CONTIGUOUS,
-    /** From another cluster. */
+    /** The WAL belongs to another cluster. */
     FOREIGN,
-    /** A record before the end is damaged. */
+    /** A record before the tail is corrupt. */
     DAMAGED,
-    /** Intact, but it does not continue the snapshot. */
+    /** The WAL is intact but does not continue the snapshot. */
     NOT_CONTIGUOUS
 }

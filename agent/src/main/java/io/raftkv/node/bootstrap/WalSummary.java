@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/** What a scan of {@code *.wal} found, and how the log fits a snapshot. Changes nothing on disk. */
+/** Summarizes a read-only scan of {@code *.wal} and checks whether the log is consistent with a snapshot. */
 final class WalSummary {
     private final WalReport report;
     private final TreeMap<Long, Long> termStarts;
@@ -66,9 +66,9 @@ final class WalSummary {
     }
 
     /**
-     * How well the log can be used without a snapshot.
+     * Checks whether the log is usable without a snapshot.
      *
-     * @param expected cluster that it must belong to; any one will do when empty
+     * @param expected the cluster that the log must belong to, or empty to accept any
      */
     WalContinuity continuityWithoutSnapshot(Optional<UUID> expected) {
         if (report.segments().isEmpty()) {
@@ -99,8 +99,9 @@ final class WalSummary {
     }
 
     /**
-     * Within one epoch, an index has only one content. A segment may have a higher epoch than the snapshot only if it
-     * starts right after it: then that epoch was founded from the snapshot.
+     * Compares epochs, since an index identifies an entry only within one epoch. A segment may have a higher epoch than
+     * the snapshot only if it starts immediately after it, which means that its epoch was bootstrapped from the
+     * snapshot.
      */
     private boolean epochMatches(SnapshotManifest manifest) {
         long index = manifest.index();
@@ -116,7 +117,7 @@ final class WalSummary {
         return termStarts.floorEntry(index).getValue();
     }
 
-    /** Of the first segment; empty when no segment could be read. */
+    /** Returns the first segment's cluster ID, or empty if no segment could be read. */
     Optional<UUID> clusterId() {
         return report.segments().stream().findFirst().map(SegmentInfo::clusterId);
     }
@@ -125,7 +126,7 @@ final class WalSummary {
         return report;
     }
 
-    /** The index from which on each term holds. */
+    /** Returns the terms, keyed by their first index. */
     NavigableMap<Long, Long> termStarts() {
         return Collections.unmodifiableNavigableMap(termStarts);
     }
@@ -138,18 +139,18 @@ final class WalSummary {
         return report.lastTerm();
     }
 
-    /** The highest epoch of any segment, 0 without segments. */
+    /** Returns the highest epoch of any segment, or 0 if there are none. */
     long highestEpoch() {
         return report.segments().stream().mapToLong(SegmentInfo::epoch).max().orElse(0);
     }
 
-    /** The members according to the last configuration in the log, with the index of that entry. */
+    /** Returns the last configuration entry in the log. */
     Optional<LoggedConfiguration> configuration() {
         return lastConfiguration.map(
                 entry -> new LoggedConfiguration(entry.index(), GroupConfiguration.decode(entry.payload())));
     }
 
-    /** For the operator: how far it reaches, until when, and what is wrong with it. */
+    /** Describes the log's index range, last timestamp and any problem for the operator. */
     String describe() {
         String range = report.isEmpty()
                 ? "no entries, the next one is " + report.firstIndex()

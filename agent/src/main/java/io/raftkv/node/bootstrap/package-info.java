@@ -1,12 +1,13 @@
 /**
- * The beginning of a start: what the files mean, and what to do with them.
+ * Inspects and prepares a node's data directory at startup.
  *
- * <p>{@code StartRules} is a pure function from files, settings and answers of other agents to a
- * decision; {@code agent/docs/start-rules.md} has its table. {@link io.raftkv.node.bootstrap.NodeStartup} looks, decides and
- * carries out. Invariants: nothing is deleted that holds data, it is set aside; {@code raft/} appears as a whole or not
- * at all; the boot counter is raised and forced before anybody is asked; an epoch number is never used twice. One
- * thread. Neighbours: {@code raft} (its {@code EngineFiles}), {@code wal}, {@code snapshot}, {@code config}, {@code
- * api}, {@code disk}; {@code main} calls it before the rest of {@code node}, {@code offline} for nodes that are
- * stopped.
+ * <p>{@code StartRules} is a pure function from files, settings and peer responses to a decision; see
+ * {@code agent/docs/start-rules.md} for its table. {@link io.raftkv.node.bootstrap.NodeStartup} scans the directory and
+ * executes the decision. Invariants: data is set aside and never deleted; {@code raft/} is created atomically; the boot
+ * counter is incremented and fsynced before any peer is contacted; and an epoch number is never reused.
+ *
+ * <p>The package is single-threaded. It depends on {@code raft} (for {@code EngineFiles}), {@code wal},
+ * {@code snapshot}, {@code config}, {@code api} and {@code disk}. {@code main} calls it before the rest of
+ * {@code node}, and {@code offline} calls it for stopped nodes.
  */
 package io.raftkv.node.bootstrap;

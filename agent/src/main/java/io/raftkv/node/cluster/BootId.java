@@ -1,16 +1,20 @@
 package io.raftkv.node.cluster;
 
 /**
- * The id of one process life: a counter that the data directory keeps, above random bits. A later life of the same
- * data directory has a higher counter. So if members have seen a counter that this directory never reached, or
- * reached with other random bits, then this directory is an old copy.
+ * Encodes boot IDs, which identify one run of an agent. The high bits hold a counter that is stored in the data
+ * directory and increases with each start; the low bits are random. A directory is stale if members have seen a counter
+ * that it never reached, or the same counter with different random bits.
  */
 public final class BootId {
     private static final int RANDOM_BITS = 20;
 
     private BootId() {}
 
-    /** The id of a new life. @param random any number; its low bits are taken */
+    /**
+     * Creates a boot ID.
+     *
+     * @param random any number; only its low bits are used
+     */
     public static long of(long counter, long random) {
         return counter << RANDOM_BITS | random & (1L << RANDOM_BITS) - 1;
     }
@@ -20,7 +24,8 @@ public final class BootId {
     }
 
     /**
-     * Whether {@code seen}, which members recorded, shows that the directory behind {@code local} is an old copy.
+     * Returns whether {@code seen}, the boot ID that members recorded, proves that the data directory of {@code local}
+     * is stale.
      */
     public static boolean indicatesStaleDataDir(long seen, long local) {
         return seen != local && counter(seen) >= counter(local);

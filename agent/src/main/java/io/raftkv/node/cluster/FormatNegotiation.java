@@ -8,16 +8,16 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * Which versions of the formats a cluster writes, and who reads them. Members run different programs during an upgrade, and
- * one that meets a log entry or a snapshot that it cannot read stops. So a cluster writes the first version of everything
- * until somebody uses what needs a later one, and from then on admits nobody who does not read that.
+ * Checks that members can read the format versions that the cluster writes. Members run different binaries during an
+ * upgrade, and a member stops at a log entry or snapshot that it cannot read. A cluster therefore writes the first
+ * version of each format until a feature needs a later one, and then admits only nodes that read the later version.
  */
 public final class FormatNegotiation {
     private FormatNegotiation() {}
 
     /**
-     * The members that do not read these versions, running or not, because all of them will read the log. Who has not asked
-     * to join yet is checked when it does.
+     * Returns the members that cannot read these versions, including stopped members, since all will read the log. A
+     * node that has not yet asked to join is checked when it does.
      */
     public static List<String> incompatibleMembers(Map<String, Integer> versions, MemberDirectory directory) {
         return directory.contents().members().values().stream()
@@ -30,8 +30,8 @@ public final class FormatNegotiation {
     }
 
     /**
-     * @param written the formats of which the cluster writes a later version than the first
-     * @throws ApiException when this node could not read what the cluster writes
+     * @param written the formats that the cluster writes in a version later than the first
+     * @throws ApiException if the node cannot read the cluster's formats
      */
     public static void requireCompatible(
             Map<String, Integer> written, String nodeId, String version, SupportedFormats reads) {

@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One thread for everything that a leader does for its cluster: requests of operators, and regular checks for changes
- * that the records ask for but the configuration does not have yet. So there is never more than one change at a time,
- * and the next leader continues where a crash interrupted.
+ * Runs the leader's cluster management on a single thread: operator requests, and periodic tasks that reconcile the
+ * configuration with the member records. Only one change is therefore in progress at a time, and a new leader resumes
+ * work that a crash interrupted.
  */
 public final class LeaderExecutor implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LeaderExecutor.class);
@@ -34,14 +34,14 @@ public final class LeaderExecutor implements AutoCloseable {
     private final Consumer<Throwable> fatal;
     private ScheduledFuture<?> tickFuture;
 
-    /** @param fatal hears of a broken invariant, which must end the process */
+    /** @param fatal notified of a broken invariant, which must terminate the process */
     public LeaderExecutor(Consumer<Throwable> fatal) {
         this.fatal = fatal;
         this.executor = new ScheduledThreadPoolExecutor(1, DaemonThreads.factory("raftkv-leader-duties"));
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
-    /** Adds a regular duty; it must return at once where this node does not lead. */
+    /** Adds a periodic task, which must return immediately if this node is not the leader. */
     public void addPeriodicTask(Runnable action) {
         periodicTasks.add(new PeriodicTask(action));
     }
@@ -50,7 +50,7 @@ public final class LeaderExecutor implements AutoCloseable {
         tickFuture = executor.scheduleWithFixedDelay(this::tick, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Checks soon, not only at the next tick. */
+    /** Runs the periodic tasks without waiting for the next tick. */
     public void wake() {
         try {
             executor.execute(this::tick);
@@ -59,7 +59,7 @@ public final class LeaderExecutor implements AutoCloseable {
         }
     }
 
-    /** Submits a request that needs a leader who has applied all that earlier ones committed. */
+    /** Submits a request that requires a leader that has applied all earlier leaders' commits. */
     public <T> CompletableFuture<T> submitAsLeader(ServingGate gate, MembershipWriter changes, Callable<T> request) {
         return gate.faultRejection()
                 .<CompletableFuture<T>>map(CompletableFuture::failedFuture)
@@ -69,7 +69,7 @@ public final class LeaderExecutor implements AutoCloseable {
                 }));
     }
 
-    /** Runs one request after those before it. */
+    /** Queues a request to run in submission order. */
     public <T> CompletableFuture<T> submit(Callable<T> request) {
         CompletableFuture<T> result = new CompletableFuture<>();
         if (waiting.incrementAndGet() > MAX_QUEUED_REQUESTS) {
@@ -99,7 +99,7 @@ public final class LeaderExecutor implements AutoCloseable {
         }
     }
 
-    /** For a request that waits for the engine. This thread has nothing else to do in the meantime. */
+    /** Sleeps briefly while a request waits for the engine. The thread has no other work in the meantime. */
     public static void pause() {
         try {
             Thread.sleep(POLL.toMillis());
@@ -113,7 +113,7 @@ public final class LeaderExecutor implements AutoCloseable {
         return new ApiException(ErrorCode.OUTCOME_UNKNOWN, "this node is stopping");
     }
 
-    /** Each duty runs on its own: if one fails, the others still run. */
+    /** Runs all periodic tasks. A failing task does not affect the others. */
     private void tick() {
         periodicTasks.forEach(this::tick);
     }
@@ -132,7 +132,7 @@ public final class LeaderExecutor implements AutoCloseable {
         }
     }
 
-    /** A duty and the reason of its last failure, so that a lasting failure is logged only once. */
+    /** A periodic task and its last failure, kept so that a persistent failure is logged only once. */
     private static final class PeriodicTask {
         private final Runnable action;
         private String lastFailure = "";

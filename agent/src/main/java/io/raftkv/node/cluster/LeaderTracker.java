@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeoutException;
 
-/** Who leads, as this node knows it, and what a failure of the engine means to a client. */
+/** Tracks the leader known to this node and translates engine failures into client errors. */
 public final class LeaderTracker {
     private final RaftEngine engine;
     private final MemberDirectory members;
@@ -30,17 +30,17 @@ public final class LeaderTracker {
         listeners.add(listener);
     }
 
-    /** This node has begun to lead, or to follow. */
+    /** Notifies listeners that this node has become the leader or has started following one. */
     public void announceNewLeader() {
         listeners.forEach(Runnable::run);
     }
 
-    /** What a request that only the leader can serve must be answered with, empty on the leader. */
+    /** Returns the error for a leader-only request, or empty if this node is the leader. */
     public Optional<ApiException> notLeader() {
         return engine.isLeader() ? Optional.empty() : Optional.of(new NotLeaderException(leaderHttp(engine.status())));
     }
 
-    /** The error for a write that failed with {@code failure}. */
+    /** Translates a write failure into a client error. */
     public ApiException writeFailure(Throwable failure) {
         Throwable cause = unwrap(failure);
         if (cause instanceof ProposalRejectedException rejected) {
@@ -61,7 +61,7 @@ public final class LeaderTracker {
                 : new ApiException(ErrorCode.INTERNAL, "the write failed: " + cause);
     }
 
-    /** The error for a read that failed with {@code failure}; a read has no effect whatever happened. */
+    /** Translates a read failure into a client error. A failed read never has side effects. */
     public ApiException readFailure(Throwable failure) {
         Throwable cause = unwrap(failure);
         if (cause instanceof ProposalRejectedException rejected) {
@@ -88,7 +88,7 @@ public final class LeaderTracker {
         return switch (rejected.reason()) {
             case NOT_LEADER -> {
                 EngineStatus status = engine.status();
-                // It still calls itself the leader while it hands over.
+                // The engine still reports the leader role during a leadership transfer.
                 yield new NotLeaderException(
                         status.role() == EngineRole.LEADER ? Optional.empty() : leaderHttp(status));
             }

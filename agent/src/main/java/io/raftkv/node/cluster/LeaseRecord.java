@@ -5,7 +5,7 @@ import io.raftkv.command.Condition;
 import io.raftkv.command.Mutation;
 import io.raftkv.node.cluster.OperationLeaseService.OperationLease;
 
-/** The record of the {@link OperationLease}. */
+/** Caches the {@link OperationLease} record from the applied state. */
 public final class LeaseRecord extends SingleRecordCache<OperationLease> {
     private static final Bytes KEY = Bytes.utf8("lease");
 

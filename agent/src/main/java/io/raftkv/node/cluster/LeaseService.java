@@ -5,17 +5,23 @@ import io.raftkv.api.cluster.LeaseResponse;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The lease on changes to the cluster: at most one operation holds it. All methods except {@link #current} must run on
- * the leader; on other nodes they fail with {@code NotLeaderException} and are forwarded.
+ * Manages the operation lease, which allows one operation at a time to change the cluster. All methods except
+ * {@link #current} must run on the leader; on other nodes they fail with {@code NotLeaderException} and are forwarded.
  */
 public interface LeaseService {
-    /** From local knowledge; never waits. Shows a holder that died until somebody else takes the lease. */
+    /**
+     * Returns the lease from local state, without blocking. A crashed holder is shown until another operation acquires
+     * the lease.
+     */
     LeaseResponse current();
 
-    /** Fails with LEASE_HELD while somebody else holds it, unless the request takes over exactly that lease. */
+    /**
+     * Acquires the lease. Fails with LEASE_HELD if another operation holds it, unless the request takes over that exact
+     * lease.
+     */
     CompletableFuture<LeaseResponse> acquire(LeaseRequest request);
 
-    /** Fails with LEASE_LOST if that lease is no longer valid. */
+    /** Renews a lease. Fails with LEASE_LOST if the lease is no longer valid. */
     CompletableFuture<LeaseResponse> renew(long lease);
 
     /** Releases a lease. Does nothing if the lease is no longer valid. */

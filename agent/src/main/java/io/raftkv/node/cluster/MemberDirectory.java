@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The member records and tombstones of the state, as applied on this node. Readers see an immutable copy and never
- * wait; the apply thread replaces it.
+ * Caches the member records and tombstones in this node's applied state. Readers see an immutable copy and never block;
+ * the apply thread replaces the copy.
  */
 public final class MemberDirectory implements SystemRecordCache {
     private static final String MEMBER_PREFIX = "member/";
@@ -25,7 +25,7 @@ public final class MemberDirectory implements SystemRecordCache {
         return memberRecords;
     }
 
-    /** Ids of the members that have a vote or are about to get one. */
+    /** Returns the IDs of the members that are voters or are about to be promoted. */
     public Set<String> voters() {
         return memberRecords.members().values().stream()
                 .map(VersionedRecord::value)
@@ -34,7 +34,7 @@ public final class MemberDirectory implements SystemRecordCache {
                 .collect(Collectors.toSet());
     }
 
-    /** Whether the join of this very data directory, or the removal that followed it, has been applied here. */
+    /** Returns whether this data directory's join, or its later removal, has been applied on this node. */
     public boolean hasRecordOf(NodeIdentity self) {
         MemberRecords now = memberRecords;
         VersionedRecord<MemberRecord> member = now.members().get(self.nodeId());

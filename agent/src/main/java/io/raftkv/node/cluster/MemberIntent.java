@@ -1,15 +1,15 @@
 package io.raftkv.node.cluster;
 
 /**
- * What the cluster has decided about this member; the leader carries it out, and the next one after a crash.
+ * A member's desired state. The leader reconciles the configuration with it, and a new leader resumes after a crash.
  */
 public enum MemberIntent {
-    /** Receives the log, and stays without a vote. */
+    /** Receives the log and remains a nonvoter. */
     NONVOTER,
-    /** A vote, as soon as it has caught up. */
+    /** Becomes a voter as soon as it has caught up. */
     VOTER,
     /**
-     * Has caught up and is being given its vote: between two configuration changes it stands in neither list.
+     * Has caught up and is being promoted. Between the two configuration changes, it is neither a voter nor a nonvoter.
      */
     PROMOTING,
     /** Leaves the configuration. */

@@ -6,10 +6,10 @@ import io.raftkv.api.node.HasNodeDescription;
 import io.raftkv.api.node.NodeDescription;
 
 /**
- * What the replicated state holds about one member, as JSON under {@code member/<id>} of the system space.
+ * A member's replicated metadata, stored as JSON under {@code member/<id>} in the system key space.
  *
- * @param announcedHttp where an operator says that it is. Members send their token to its {@code http} only, which this
- *     becomes when the node itself says so
+ * @param announcedHttp an unverified URL supplied by an operator. Members send the cluster token only to {@code http},
+ *     which takes this value once the node confirms it
  */
 public record MemberRecord(@JsonUnwrapped NodeDescription node, MemberIntent intent, String announcedHttp)
         implements HasNodeDescription {
@@ -17,7 +17,7 @@ public record MemberRecord(@JsonUnwrapped NodeDescription node, MemberIntent int
         this(node, intent, null);
     }
 
-    /** For people and their programs. */
+    /** Returns the URL to report to users and clients. */
     public String displayUrl() {
         return announcedHttp != null ? announcedHttp : http();
     }
@@ -26,7 +26,7 @@ public record MemberRecord(@JsonUnwrapped NodeDescription node, MemberIntent int
         return new MemberRecord(node, newIntent, announcedHttp);
     }
 
-    /** This record with what the node says of itself now; its address stays. */
+    /** Returns a copy updated from the node's hello, keeping the Raft address. */
     public MemberRecord updatedFrom(PeerHello hello) {
         NodeDescription now = hello.node();
         return new MemberRecord(

@@ -3,10 +3,10 @@ package io.raftkv.node.cluster;
 import java.util.Map;
 import java.util.Optional;
 
-/** Records and tombstones by node id, in the order of the ids. */
+/** An immutable view of the member records and tombstones, sorted by node ID. */
 public record MemberRecords(
         Map<String, VersionedRecord<MemberRecord>> members, Map<String, VersionedRecord<MemberTombstone>> tombstones) {
-    /** The member with this id, or with this Raft address. */
+    /** Finds a member by node ID or Raft address. */
     public Optional<VersionedRecord<MemberRecord>> find(String idOrAddress) {
         VersionedRecord<MemberRecord> byId = members.get(idOrAddress);
         return byId != null ? Optional.of(byId) : byAddress(idOrAddress);

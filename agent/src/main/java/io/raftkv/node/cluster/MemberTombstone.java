@@ -1,10 +1,10 @@
 package io.raftkv.node.cluster;
 
 /**
- * A node id that was removed, as JSON under {@code tombstone/<id>} of the system space. The node cannot rejoin by
- * itself. An operator's join deletes the tombstone, and so does founding a new epoch.
+ * Marks a node ID as removed, so that the node cannot rejoin automatically. Stored as JSON under {@code tombstone/<id>}
+ * in the system key space, and deleted by an operator's join or a new epoch.
  *
- * @param instanceId of the data directory that was removed, {@code null} if it was never heard
- * @param removedMillis when, by the leader's clock
+ * @param instanceId the removed data directory's ID, or {@code null} if the node never reported it
+ * @param removedMillis the removal time on the leader's clock
  */
 public record MemberTombstone(String nodeId, String address, String http, String instanceId, long removedMillis) {}

@@ -18,7 +18,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
-/** The two operations of a membership procedure, made blocking: writing records and changing the configuration. */
+/**
+ * Provides blocking versions of the two operations that membership procedures use: writing records and changing the
+ * Raft configuration.
+ */
 public final class MembershipWriter {
     private final RaftEngine engine;
     private final CommandWriter writer;
@@ -26,7 +29,7 @@ public final class MembershipWriter {
     private final BooleanSupplier upToDate;
     private final Duration timeout;
 
-    /** @param upToDate whether this node leads and has applied everything of earlier terms */
+    /** @param upToDate whether this node is the leader and has applied all entries from earlier terms */
     public MembershipWriter(
             RaftEngine engine,
             CommandWriter writer,
@@ -44,7 +47,7 @@ public final class MembershipWriter {
         return leaderTracker.notLeader().isEmpty();
     }
 
-    /** Fails unless this node leads. */
+    /** Throws unless this node is the leader. */
     public void requireLeadership() {
         leaderTracker.notLeader().ifPresent(notLeader -> {
             throw notLeader;
@@ -52,8 +55,8 @@ public final class MembershipWriter {
     }
 
     /**
-     * Fails unless this node leads. Returns once it has applied everything that earlier leaders committed. Before that,
-     * its view of the members and of the lease may be out of date.
+     * Waits until this node has applied all entries committed by earlier leaders, because until then its view of the
+     * members and the lease may be stale. Throws unless this node is the leader.
      */
     void awaitLeadership() {
         long startNanos = System.nanoTime();
@@ -71,8 +74,8 @@ public final class MembershipWriter {
     }
 
     /**
-     * Writes records. If one of them has changed in the meantime, nothing is written, and the caller is told to try
-     * again.
+     * Writes records conditionally. If any has changed concurrently, writes nothing and fails with a retryable
+     * conflict.
      */
     public void write(List<Condition> conditions, Mutation... mutations) {
         CommandResult result =
@@ -84,12 +87,12 @@ public final class MembershipWriter {
         }
     }
 
-    /** Writes the service clock, and nothing else. */
+    /** Writes an entry that contains only the service clock. */
     void tick() {
         writer.submitAndWait(Command.Expire.TICK);
     }
 
-    /** Waits for a change of the configuration that the engine has started. */
+    /** Waits for a configuration change that the engine has started. */
     public void await(String description, CompletableFuture<Void> change) {
         try {
             change.get(timeout.toMillis(), TimeUnit.MILLISECONDS);

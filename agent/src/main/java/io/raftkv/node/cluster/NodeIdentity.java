@@ -6,11 +6,11 @@ import io.raftkv.raft.PeerAddress;
 import java.util.UUID;
 
 /**
- * Who this process is.
+ * Identifies this agent process and its cluster.
  *
- * @param http base URL by which others reach it
- * @param instanceId the life of its data directory
- * @param bootId the life of this process; see {@code BootId}
+ * @param http the base URL at which other nodes reach this node
+ * @param instanceId the data directory's ID
+ * @param bootId the ID of this run of the process; see {@code BootId}
  */
 public record NodeIdentity(
         String nodeId,
@@ -21,13 +21,13 @@ public record NodeIdentity(
         String instanceId,
         long bootId,
         String version) {
-    /** As others hear it. */
+    /** Returns the description that is sent to peers. */
     public NodeDescription description() {
         return new NodeDescription(
                 nodeId, address.toString(), http, instanceId, bootId, version, AgentFormats.READABLE);
     }
 
-    /** {@code <cluster id>/<epoch>}. */
+    /** Returns {@code <cluster id>/<epoch>}. */
     public String clusterTag() {
         return clusterId + "/" + epoch;
     }

@@ -4,7 +4,10 @@ import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import java.util.Optional;
 
-/** This node does not lead; nothing was proposed. The caller forwards to the leader, if one is known. */
+/**
+ * Signals that this node is not the leader and that nothing was proposed. The caller forwards the request to the
+ * leader, if one is known.
+ */
 public final class NotLeaderException extends ApiException {
     private static final long serialVersionUID = 1L;
 
@@ -15,13 +18,13 @@ public final class NotLeaderException extends ApiException {
         this.leaderHttp = leaderHttp;
     }
 
-    /** Every forwarded request makes one, and nobody reads where. */
+    /** Skips the unused stack trace, because every forwarded request creates this exception. */
     @Override
     public synchronized Throwable fillInStackTrace() {
         return this;
     }
 
-    /** Base URL of the leader, if known. */
+    /** Returns the leader's base URL, if known. */
     public Optional<String> leaderHttp() {
         return leaderHttp;
     }

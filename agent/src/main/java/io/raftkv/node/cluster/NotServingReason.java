@@ -2,19 +2,21 @@ package io.raftkv.node.cluster;
 
 import io.raftkv.api.ErrorCode;
 
-/** Why a node refuses, most final first: the first one that stands is the one that a client hears. */
+/**
+ * A reason for a node to reject requests, in order of decreasing permanence. Clients see the first reason that applies.
+ */
 public enum NotServingReason {
-    /** The cluster went on under a higher epoch; this data directory belongs to a future that was left. */
+    /** The cluster has moved to a higher epoch, and this data directory belongs to an abandoned history. */
     SUPERSEDED(ErrorCode.SUPERSEDED, true),
-    /** A member is in a higher epoch that nobody leads: superseded, unless that member goes back. */
+    /** A member is in a higher epoch that has no leader. This node is superseded unless that member rolls back. */
     SUSPENDED(ErrorCode.NOT_READY, true),
-    /** The members' records name another life of this node id: an old copy, or a replaced disk. */
+    /** The member records refer to another incarnation of this node ID: the data directory is stale or was replaced. */
     DISOWNED(ErrorCode.NOT_READY, true),
     /** The cluster removed this node. */
     REMOVED(ErrorCode.NOT_READY, true),
     /** This node's state differs from the majority's at the same index. */
     DIVERGED(ErrorCode.NOT_READY, true),
-    /** This node's files were deleted while it runs, and the others are safe without it. */
+    /** This node's files were deleted while it was running, and the cluster is safe without it. */
     DELETED(ErrorCode.NOT_READY, true),
     STARTING(ErrorCode.NOT_READY, false),
     DRAINING(ErrorCode.DRAINING, false);
@@ -27,19 +29,18 @@ public enum NotServingReason {
         this.fault = fault;
     }
 
-    /** What clients are answered with. */
+    /** Returns the error code that clients receive. */
     public ErrorCode code() {
         return code;
     }
 
-    /** Whether somebody has to act: such a node is degraded, not merely not ready. */
+    /** Returns whether an operator must intervene, in which case the node is degraded rather than merely not ready. */
     public boolean fault() {
         return fault;
     }
 
     /**
-     * Whether the node leaves its group for this: its engine stops, and with it its vote. Who is suspended votes
-     * on.
+     * Returns whether this reason stops the engine, so that the node no longer votes. A suspended node keeps voting.
      */
     boolean fences() {
         return fault && this != SUSPENDED;

@@ -15,12 +15,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@link LeaseService} of a running node. It runs on the thread of {@link LeaderExecutor}, like every change that a lease
- * protects, so nobody can take the lease over between the check and the change.
+ * Implements {@link LeaseService} on a running node. Runs on the {@link LeaderExecutor} thread, like every change that
+ * a lease protects, so the lease cannot be taken over between the check and the change.
  *
- * <p>The leader decides whether a lease has expired, by the time that has passed on its own clock since it first saw
- * the record. Clocks of two machines are never compared. A new leader therefore starts a full time to live again: a
- * lease may last longer than agreed, but never shorter.
+ * <p>The leader measures expiry on its own clock, from when it first saw the record. Clocks on different hosts are
+ * never compared. A new leader therefore restarts the TTL, and a lease may expire late but never early.
  */
 public final class OperationLeaseService implements LeaseService {
     static final Duration TTL_MIN = Duration.ofSeconds(1);
@@ -54,12 +53,12 @@ public final class OperationLeaseService implements LeaseService {
         this.clockMillis = clockMillis;
     }
 
-    /** This node has just become leader. What it saw in an earlier term says nothing about renewals since then. */
+    /** Restarts the TTL on election, because the lease may have been renewed since this node's last term as leader. */
     public synchronized void onLeadershipGained() {
         seenRevision = -1;
     }
 
-    /** Called regularly by {@link LeaderExecutor}: the time to live of a lease is counted from here. */
+    /** Restarts the TTL if the lease record has changed. Called periodically by {@link LeaderExecutor}. */
     public synchronized void observeRenewal() {
         long revision = record.current().revision();
         if (revision != seenRevision) {
@@ -127,10 +126,11 @@ public final class OperationLeaseService implements LeaseService {
     }
 
     /**
-     * Called on the thread of {@link LeaderExecutor}, directly before a change.
+     * Checks that the caller may change the cluster. Call on the {@link LeaderExecutor} thread, immediately before the
+     * change.
      *
-     * @param lease that the caller names; a caller without one may change the cluster only while nobody holds the lease
-     * @throws ApiException LEASE_LOST or LEASE_HELD
+     * @param lease the caller's lease; if empty, the change is allowed only while no lease is active
+     * @throws ApiException with LEASE_LOST or LEASE_HELD
      */
     public void require(OptionalLong lease) {
         changes.awaitLeadership();
@@ -142,12 +142,15 @@ public final class OperationLeaseService implements LeaseService {
         }
     }
 
-    /** What {@link #require} does for a change that needs no lease. */
+    /** Performs only the leadership check of {@link #require}, for a change that needs no lease. */
     public void awaitLeadership() {
         changes.awaitLeadership();
     }
 
-    /** An expired lease that nobody else took is still the only one. Its holder was slow, and may continue. */
+    /**
+     * Checks that the lease is the current one. An expired lease remains exclusive until it is replaced, so a slow
+     * holder may continue.
+     */
     private static void requireCurrent(long lease, OperationLease stored) {
         if (stored.lease() != lease || !stored.isHeld()) {
             throw new ApiException(
@@ -213,21 +216,19 @@ public final class OperationLeaseService implements LeaseService {
     }
 
     /**
-     * Who may change the cluster now, as stored in the state. The record stays when a lease ends, so that its number is
-     * never used again.
+     * The operation lease as stored in the replicated state. The record outlives the lease, so that its number is never
+     * reused.
      *
-     * @param lease number of this lease, one more than that of the lease before
-     * @param holder {@code null} when the lease was released
-     * @param sinceMillis when it was given, by the clock of the leader that gave it; for people only
-     * @param ttlMillis how long the lease lasts after its last renewal
+     * @param lease the lease number, one higher than the previous lease's
+     * @param holder the holder, or {@code null} if the lease was released
+     * @param sinceMillis the grant time on the granting leader's clock, for display only
+     * @param ttlMillis the TTL, measured from the last renewal
      */
     public record OperationLease(long lease, String holder, String operation, long sinceMillis, long ttlMillis) {
-        /** Before the first one. */
+        /** The state before the first lease is granted. */
         static final OperationLease NONE = new OperationLease(0, null, null, 0, 0);
 
-        /**
-         * Numbers reserved between two epochs. With one lease every ten seconds, they last more than a hundred days.
-         */
+        /** The lease numbers reserved per epoch. At one lease every ten seconds, they last more than 100 days. */
         static final long PER_EPOCH_MAX = 1_000_000;
 
         boolean isHeld() {
@@ -239,9 +240,8 @@ public final class OperationLeaseService implements LeaseService {
         }
 
         /**
-         * A lease that nobody holds, with a number higher than any lease of the previous epoch can have. The state that
-         * an epoch starts with may be older than the last leases, and their holders must not be mistaken for the holder
-         * of a new one.
+         * Returns a released lease with a number above any from the previous epoch. An epoch's initial state may
+         * predate the last leases, whose holders must not be mistaken for holders of new leases.
          */
         public OperationLease inNextEpoch() {
             return new OperationLease(lease + PER_EPOCH_MAX, null, null, 0, 0);

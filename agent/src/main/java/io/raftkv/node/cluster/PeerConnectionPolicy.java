@@ -4,27 +4,32 @@ import io.raftkv.config.AgentConfig;
 import java.util.function.BooleanSupplier;
 
 /**
- * How this node calls another agent: by which scheme, and whether with the cluster token or its proof.
+ * Decides which URL scheme to use when calling another agent, and whether to send the cluster token or its proof.
  *
- * @param recordsAreCurrent whether this node has caught up since its start
+ * @param recordsAreCurrent whether this node has caught up since startup
  */
 public record PeerConnectionPolicy(AgentConfig config, BooleanSupplier recordsAreCurrent) {
     private static final String HTTP_PREFIX = "http://";
 
-    /** Where to call a URL that an operator wrote. With {@code tls.plain: accepted} every member has TLS on the same port. */
+    /**
+     * Resolves an operator-supplied URL. With {@code tls.plain: accepted}, every member serves TLS on the same port.
+     */
     public String resolveConfiguredUrl(String url) {
         return config.tls().isMigrating() && !config.tls().sendsPlaintext() ? toHttps(url) : url;
     }
 
     /**
-     * Where to call the URL in a member's record. A closed node may start from a snapshot of the time when its cluster was
-     * open, and would send the token readably to members that no longer answer there.
+     * Resolves a URL from a member record. A secured node may start from a snapshot taken while the cluster was
+     * unsecured, and must not send the token in plaintext to those outdated URLs.
      */
     public String resolveRecordedUrl(String url) {
         return config.isSecured() && !recordsAreCurrent.getAsBoolean() ? toHttps(url) : resolveConfiguredUrl(url);
     }
 
-    /** Whether secrets go along to this URL. Nobody must overhear one that is not needed yet, and will soon protect the cluster. */
+    /**
+     * Returns whether to send credentials to this URL. A secret that is not required yet, but will soon protect the
+     * cluster, must not be exposed in plaintext.
+     */
     public boolean sendsCredentialsTo(String url) {
         return !(url.startsWith(HTTP_PREFIX)
                 && config.auth().anonymousAdmin()

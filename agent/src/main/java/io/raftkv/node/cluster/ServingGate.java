@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Whether this node may serve, and why not. Reasons are independent of each other: leaving one does not open the gate
- * while another stands. Safe for any thread; reading it costs one volatile read.
+ * Tracks whether this node may serve clients and, if not, why. Reasons are independent: the gate opens only when all
+ * are cleared. Thread-safe; a check costs one volatile read.
  */
 public final class ServingGate {
 
@@ -25,7 +25,7 @@ public final class ServingGate {
         closed = next;
     }
 
-    /** Takes one reason away; the gate is open when none is left. */
+    /** Clears one reason. The gate opens when none remains. */
     public synchronized void open(NotServingReason reason) {
         Map<NotServingReason, HealthProblem> next = new EnumMap<>(NotServingReason.class);
         next.putAll(closed);
@@ -37,12 +37,12 @@ public final class ServingGate {
         return closed.containsKey(reason);
     }
 
-    /** Whether the node has left its group, and neither votes nor replicates until it is started again, if then. */
+    /** Returns whether the node has stopped voting and replicating, at least until it is restarted. */
     public boolean isFenced() {
         return closed.keySet().stream().anyMatch(NotServingReason::fences);
     }
 
-    /** What a client must be answered with, empty while the node serves. */
+    /** Returns the error for client requests, or empty while the node is serving. */
     public Optional<ApiException> rejection() {
         Map<NotServingReason, HealthProblem> reasons = closed;
         if (reasons.isEmpty()) {
@@ -54,12 +54,15 @@ public final class ServingGate {
                 new ApiException(first.getKey().code(), first.getValue().text()));
     }
 
-    /** As {@link #rejection}, but a node that is only starting or draining is not refused. */
+    /** Returns the same error as {@link #rejection}, except on a node that is only starting or draining. */
     public Optional<ApiException> faultRejection() {
         return firstRejection(NotServingReason::fault);
     }
 
-    /** As {@link #faultRejection}, but a suspended node may remove: the member that suspends it, above all. */
+    /**
+     * Returns the same error as {@link #faultRejection}, except on a suspended node, which must be able to remove the
+     * member that caused the suspension.
+     */
     public Optional<ApiException> removalRejection() {
         return firstRejection(NotServingReason::fences);
     }
@@ -72,7 +75,7 @@ public final class ServingGate {
                         new ApiException(entry.getKey().code(), entry.getValue().text()));
     }
 
-    /** Why it is closed, or only what somebody has to act on. */
+    /** Returns the problems that keep the gate closed, optionally only those that need an operator. */
     public List<HealthProblem> problems(boolean faultsOnly) {
         List<HealthProblem> problems = new ArrayList<>();
         closed.forEach((reason, problem) -> {

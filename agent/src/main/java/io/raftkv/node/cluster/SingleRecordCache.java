@@ -5,7 +5,7 @@ import io.raftkv.command.KeyNamespace;
 import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.StoredValue;
 
-/** A record that there is only one of. Reads see what this node has applied, and never wait. */
+/** Caches a single system record. Reads return this node's applied value and never block. */
 public abstract class SingleRecordCache<T> implements SystemRecordCache {
     private final Bytes recordKey;
     private final Class<T> type;

@@ -7,12 +7,14 @@ import io.raftkv.statemachine.StoredValue;
 import io.raftkv.util.InvariantViolation;
 import java.io.IOException;
 
-/** A picture of some records of the system space, as this node has applied them. */
+/** Caches a set of records from the system key space, as applied on this node. */
 public interface SystemRecordCache {
-    /** Reads everything anew: at start, and after the state was replaced. */
+    /** Reloads all records. Called at startup and after the state is replaced. */
     void load(KeySpaceReader reader);
 
-    /** Follows one change of the system space, {@code null} for a removed key; ignores keys that are not its own. */
+    /**
+     * Applies one change to the system key space, ignoring unrelated keys. The value is {@code null} for a deleted key.
+     */
     void onApplied(Bytes key, StoredValue value);
 
     static <T> VersionedRecord<T> decode(StoredValue value, Class<T> type) {

@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The first use of a time to live or a session, which closes the way back to version 1.1. It happens on the thread of {@link
- * LeaderExecutor}, like joins: so no earlier program gets in between the look at the members and the first entry of version 2.
+ * Enables TTLs and sessions on their first use, which prevents a downgrade to version 1.1. Runs on the
+ * {@link LeaderExecutor} thread, as joins do, so that no older agent can join between the version check and the first
+ * entry in format version 2.
  */
 public final class TtlFeatureGate {
     private static final Logger log = LoggerFactory.getLogger(TtlFeatureGate.class);
@@ -24,10 +25,10 @@ public final class TtlFeatureGate {
     private final OperationLeaseService leases;
     private final LeaderExecutor executor;
     private final ServingGate gate;
-    /** Shared by all who come while it is under way: that thread takes only a few requests at a time. */
+    /** Shared by all concurrent callers, because the leader's request queue is small. */
     private CompletableFuture<Boolean> enabling = CompletableFuture.completedFuture(false);
 
-    /** @param inUse whether this node has applied an entry of version 2 */
+    /** @param inUse whether this node has applied an entry in format version 2 */
     public TtlFeatureGate(
             BooleanSupplier inUse,
             MemberDirectory members,
@@ -43,7 +44,10 @@ public final class TtlFeatureGate {
         this.gate = gate;
     }
 
-    /** Followers ask this too before they forward: an earlier leader would not know what is meant. */
+    /**
+     * Returns an error if a member is too old. Followers also check this before forwarding, because an older leader
+     * would not understand the request.
+     */
     public Optional<ApiException> rejection() {
         List<String> outdated = inUse.getAsBoolean()
                 ? List.of()
@@ -58,7 +62,7 @@ public final class TtlFeatureGate {
     }
 
     /**
-     * Completes when timed commands may be proposed.
+     * Completes when TTL and session commands may be proposed.
      *
      * @return whether this call was the first use
      */
@@ -86,7 +90,7 @@ public final class TtlFeatureGate {
         return enabling;
     }
 
-    /** It might be bringing an earlier version back. */
+    /** Fails while an operation holds the lease, because it might be a downgrade. */
     private void requireNoOperation() {
         try {
             leases.require(OptionalLong.empty());

@@ -1,4 +1,4 @@
 package io.raftkv.node.cluster;
 
-/** A record with the revision that a change to it must name. */
+/** A record and the revision that a conditional update of it must specify. */
 public record VersionedRecord<T>(T value, long revision) {}

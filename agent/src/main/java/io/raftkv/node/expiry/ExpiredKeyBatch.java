@@ -7,7 +7,7 @@ import io.raftkv.statemachine.StoredValue;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Keys for one command. */
+/** The expired keys to delete in one command. */
 final class ExpiredKeyBatch {
     private final List<RevisionIs> keys = new ArrayList<>();
     Bytes firstEntry;
@@ -21,7 +21,7 @@ final class ExpiredKeyBatch {
         return keys.size() >= ExpiredKeyScanner.KEYS_MAX || bytes >= ExpiredKeyScanner.BYTES_MAX;
     }
 
-    /** For how long the first of them has been due. */
+    /** Returns how long ago the batch's first key expired. */
     long overdueMillis(long nowMillis) {
         return firstEntry == null
                 ? 0

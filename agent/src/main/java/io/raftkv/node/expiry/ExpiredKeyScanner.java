@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * Finds the keys whose deadline is over, in the index of deadlines. It remembers where the index begins, because the store is
- * slow to skip entries that were deleted.
+ * Finds expired keys in the deadline index. It keeps a low-water mark for the start of the index, because the store is
+ * slow to skip deleted entries.
  *
- * <p>A search takes that mark away and sets it anew afterwards. An entry that is applied meanwhile sets it too, and the
- * earlier one stays. So no entry is missed, and the apply thread never waits for a search.
+ * <p>A search clears the mark and sets it again afterward. A concurrently applied entry also sets it, and the lower
+ * value wins. As a result, no entry is missed and the apply thread never waits for a search.
  */
 final class ExpiredKeyScanner {
     static final KeyRange INDEX = ExpiryKind.DEADLINE.index();
@@ -23,26 +23,26 @@ final class ExpiredKeyScanner {
     static final int BYTES_MAX = 256 << 10;
 
     private final KeySpaceReader state;
-    /** No entry is before this; {@code null} if there is none at all. */
+    /** A lower bound of all index entries, or {@code null} if there are none. */
     private Bytes mark;
 
     ExpiredKeyScanner(KeySpaceReader state) {
         this.state = state;
     }
 
-    /** There may be an entry here. */
+    /** Lowers the mark to include a possible entry. */
     synchronized void mark(Bytes entry) {
         if (mark == null || entry.compareTo(mark) < 0) {
             mark = entry;
         }
     }
 
-    /** False if there certainly is no key with a deadline. */
+    /** Returns false only if no key has a deadline. */
     synchronized boolean mayHaveDeadlines() {
         return mark != null;
     }
 
-    /** As many as one command takes, the earliest first. */
+    /** Returns as many expired keys as fit in one command, earliest first. */
     ExpiredKeyBatch earliest(long nowMillis) {
         Bytes upperBound = KeyExpiry.atDeadline(nowMillis + 1).indexKey(Bytes.EMPTY);
         ExpiredKeyBatch expiredKeyBatch = new ExpiredKeyBatch();
@@ -51,13 +51,13 @@ final class ExpiredKeyScanner {
                 return from;
             }
             state.scan(KeyNamespace.SYSTEM, new KeyRange(from, upperBound), false, expiredKeyBatch::add);
-            // Those that were found stay marked until a search finds them gone: their command may fail.
+            // Do not advance past these keys until a search finds them deleted, because their command may fail.
             return expiredKeyBatch.firstEntry == null ? upperBound : expiredKeyBatch.firstEntry;
         });
         return expiredKeyBatch;
     }
 
-    /** Looks whether any key has a deadline, however far away. */
+    /** Scans for any key with a deadline, however far in the future. */
     boolean hasDeadlines() {
         search(from -> {
             List<Bytes> earliest = new ArrayList<>(1);
@@ -71,7 +71,7 @@ final class ExpiredKeyScanner {
         return mayHaveDeadlines();
     }
 
-    /** @param search from the mark to where it belongs now */
+    /** @param search maps the current mark to its new position */
     private void search(UnaryOperator<Bytes> search) {
         Bytes next = takeMark();
         try {

@@ -15,19 +15,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves the service clock on, and ends the sessions and keys that are due. It has a thread of its own, because that of the
- * leader's other duties may be busy for a minute. The thread is started by the first thing that can end, and nothing wakes it
- * while there is none.
+ * Advances the service clock and expires the sessions and keys that are due. Runs on a dedicated thread, because the
+ * leader's task thread may be busy for a minute. The thread starts with the first session or key that can expire, and
+ * stays parked while there is none.
  */
 public final class ExpiryScheduler implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ExpiryScheduler.class);
 
     static final long CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-    /** The clock goes into the log this often while keys have deadlines: so much of it may be lost with the leader. */
+    /**
+     * The interval at which the clock is written to the log while keys have deadlines. A failover can lose this much
+     * clock time.
+     */
     static final long TICK_MILLIS = 10_000;
 
     private static final int SESSION_BATCH_SIZE = 100;
-    /** It rests this many times as long as ending took, so that clients keep most of the write capacity. */
+    /** The ratio of pause time to expiry work, so that clients keep most of the write capacity. */
     private static final int PAUSE_FACTOR = 2;
 
     private final ExpiryState expiryState;
@@ -48,7 +51,7 @@ public final class ExpiryScheduler implements AutoCloseable {
         this.nanoClock = nanoClock;
     }
 
-    /** Without this call nothing ever ends, and the keys stay as a backup has them. */
+    /** Enables expiry. Without this call nothing expires, and keys stay as they are in a backup. */
     public void start() {
         expiryState.onChange(this::wake);
         wake();
@@ -86,7 +89,7 @@ public final class ExpiryScheduler implements AutoCloseable {
 
     private void run() {
         while (!closed) {
-            idle = true; // before the look, or news in between would wake nobody
+            idle = true; // set before the check to avoid a lost wakeup
             if (expiryState.needsExpiryChecks()) {
                 idle = false;
                 LockSupport.parkNanos(this, runOnce());
@@ -96,11 +99,15 @@ public final class ExpiryScheduler implements AutoCloseable {
         }
     }
 
-    /** Does what is due, or a part of it, and waits for the outcome. @return how many nanoseconds to rest */
+    /**
+     * Expires some or all of the due sessions and keys, and waits for the result.
+     *
+     * @return the nanoseconds to pause before the next run
+     */
     long runOnce() {
         long term = expiryState.clock.term();
         if (node.rejection().isPresent()) {
-            return CHECK_INTERVAL_NANOS; // who cannot renew must not lose time
+            return CHECK_INTERVAL_NANOS; // TTLs must not run down while clients cannot renew
         }
         try {
             node.confirmLeadership(term).join();
@@ -133,7 +140,11 @@ public final class ExpiryScheduler implements AutoCloseable {
         return more;
     }
 
-    /** Of a session that was found due in this term. @return whether it has keys left */
+    /**
+     * Expires a session that was found due in the given term.
+     *
+     * @return whether the session has keys left
+     */
     CompletableFuture<Boolean> expireSession(long id, long term) {
         return node.submit(new Command.EndSession(id, term)).thenApply(result -> {
             if (result instanceof CommandResult.SessionEnded ended) {
@@ -157,7 +168,7 @@ public final class ExpiryScheduler implements AutoCloseable {
         return expiredKeyBatch.isFull();
     }
 
-    /** An election is no news, and a lasting failure is logged once. */
+    /** Logs a persistent failure once. Expected failures, such as an election, are logged at debug level. */
     private void logFailure(Throwable cause) {
         if (cause instanceof ApiException) {
             log.debug("expiry postponed reason=\"{}\"", cause.getMessage());

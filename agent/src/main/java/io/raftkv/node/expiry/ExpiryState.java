@@ -11,8 +11,8 @@ import io.raftkv.statemachine.StoredValue;
 import java.util.function.LongSupplier;
 
 /**
- * What can end, and the clock by which it does, as this node has applied it. It exists before the engine, which applies entries
- * while it starts. Safe for any thread.
+ * Tracks the sessions, key deadlines and service clock that this node has applied. It is created before the engine,
+ * which applies entries during startup. Thread-safe.
  */
 public final class ExpiryState implements SystemRecordCache {
     final ServiceClock clock;
@@ -53,13 +53,16 @@ public final class ExpiryState implements SystemRecordCache {
         }
     }
 
-    /** @param term in which this node leads and has applied all that came before; 0 if it does not lead */
+    /**
+     * @param term supplies the term in which this node leads and has applied all earlier entries, or 0 if it is not the
+     *     leader
+     */
     public synchronized void updateLeadership(LongSupplier term) {
         long leaderTerm = term.getAsLong();
         if (leaderTerm == 0) {
             clock.stop();
         } else if (leaderTerm != clock.term()) {
-            // Together, or sessions would be judged by times of another clock.
+            // Do both atomically, or session deadlines would be compared against a different clock.
             synchronized (sessions) {
                 clock.start(leaderTerm, storedMillis());
                 sessions.renewAll();
@@ -68,7 +71,7 @@ public final class ExpiryState implements SystemRecordCache {
         }
     }
 
-    /** Whether the cluster has ever had a key with a time to live, or a session. */
+    /** Returns whether the cluster has ever had a session or a key with a TTL. */
     public boolean isInUse() {
         return storedClock != null;
     }
@@ -77,7 +80,7 @@ public final class ExpiryState implements SystemRecordCache {
         return clock.reading();
     }
 
-    /** A follower knows the clock only from the log, and so is up to a tick behind. */
+    /** Returns the service clock's time. A follower learns it only from the log and may be up to one tick behind. */
     long nowMillis() {
         return Math.max(storedMillis(), clock.reading().millis());
     }
@@ -86,12 +89,12 @@ public final class ExpiryState implements SystemRecordCache {
         return ClockRecord.millis(storedClock);
     }
 
-    /** Whether this node leads, and something may end. */
+    /** Returns whether this node is the leader and a key or session may expire. */
     boolean needsExpiryChecks() {
         return clock.term() != 0 && (keys.mayHaveDeadlines() || sessions.size() > 0);
     }
 
-    /** @param listener hears that {@link #needsExpiryChecks} may have become true; on the apply thread */
+    /** @param listener called on the apply thread when {@link #needsExpiryChecks} may have become true */
     void onChange(Runnable listener) {
         changeListener = listener;
     }

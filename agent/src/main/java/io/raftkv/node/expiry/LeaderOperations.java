@@ -6,22 +6,27 @@ import io.raftkv.command.CommandResult;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** What expiry and sessions need of their node. Nothing here waits; futures fail with {@link ApiException}. */
+/**
+ * The leader operations that expiry and sessions depend on. No method blocks; futures fail with {@link ApiException}.
+ */
 public interface LeaderOperations {
-    /** Why this node serves no sessions: it serves nobody, a member is too old for them, or another node leads. */
+    /**
+     * Returns the reason, if any, that this node rejects session requests: it serves no clients, a member is too old to
+     * support sessions, or another node is the leader.
+     */
     Optional<ApiException> rejection();
 
-    /** Why nothing may be written that needs space. */
+    /** Returns the reason, if any, to reject writes that need disk space. */
     Optional<ApiException> diskSpaceError();
 
     /**
-     * A ReadIndex round: completes if this node led in this term at a moment after the call, and has applied all that was
-     * acknowledged before the call.
+     * Runs a ReadIndex round. Completes if this node was the leader in the given term at some point after the call, and
+     * has applied every write acknowledged before the call.
      */
     CompletableFuture<?> confirmLeadership(long term);
 
     /**
-     * Completes when timed commands may be proposed.
+     * Completes when TTL and session commands may be proposed.
      *
      * @return whether this call was their first use in this cluster
      */

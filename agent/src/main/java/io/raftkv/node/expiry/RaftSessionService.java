@@ -27,12 +27,12 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
 /**
- * {@link SessionService} of a running node. A renewal writes nothing: it stays in the leader's memory, and is answered after a
- * ReadIndex round. So a leader that was deposed confirms none, and the full time that its successor gives to every session
- * covers all that were confirmed.
+ * Implements {@link SessionService} on a running node. A renewal is kept only in the leader's memory and is
+ * acknowledged after a ReadIndex round. A deposed leader therefore confirms no renewals, and the full TTL that its
+ * successor grants every session covers all confirmed renewals.
  */
 public final class RaftSessionService implements SessionService {
-    /** Every node keeps all of them in memory. */
+    /** Limited because every node keeps all sessions in memory. */
     static final int MAX_SESSIONS = 100_000;
 
     private final ExpiryState expiryState;
@@ -44,7 +44,7 @@ public final class RaftSessionService implements SessionService {
     private final LongAdder lost = new LongAdder();
     private final LongAdder closed = new LongAdder();
 
-    /** @param readers for what may wait for the disk, or takes long */
+    /** @param readers runs reads that are slow or may block on disk I/O */
     public RaftSessionService(
             ExpiryState expiryState,
             LeaderOperations node,
@@ -92,7 +92,8 @@ public final class RaftSessionService implements SessionService {
                 renewed.increment();
                 return CompletableFuture.completedFuture(session.get());
             }
-            // Its end may be in the log already, or may never get there. The client is told what becomes of it.
+            // The expiry may already be in the log, or may never get there. Settle it and report the outcome to the
+            // client.
             return expiry.expireSession(id, term).thenCompose(ended -> renew(caller, id));
         });
     }
@@ -146,7 +147,7 @@ public final class RaftSessionService implements SessionService {
                         readers);
     }
 
-    /** Whether a session lives is for the state machine to say. Whose it is never changes, so that is checked here. */
+    /** Checks session ownership, which never changes. The state machine checks whether the session is still alive. */
     @Override
     public CompletableFuture<?> admit(Caller caller, List<Mutation> mutations, RequestTrace trace) {
         Set<Long> ids = new HashSet<>();
@@ -159,7 +160,7 @@ public final class RaftSessionService implements SessionService {
                 node.rejection(), () -> requireAll(caller, ids).thenCompose(known -> upgradeFormats(caller, trace)));
     }
 
-    /** One that is not known here may be one that a new leader has still to apply. */
+    /** Confirms leadership before rejecting an unknown session, because a new leader may not have applied it yet. */
     private CompletableFuture<Void> requireAll(Caller caller, Set<Long> ids) {
         return ids.stream().allMatch(id -> find(caller, Role.WRITE, id).isPresent())
                 ? CompletableFuture.completedFuture(null)
@@ -191,7 +192,7 @@ public final class RaftSessionService implements SessionService {
         });
     }
 
-    /** @return the term in which this node leads */
+    /** @return the term in which this node is the leader */
     private CompletableFuture<Long> confirmLeadership() {
         long term = expiryState.clock.term();
         return unlessRejected(

@@ -5,13 +5,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Counts the time during which the cluster had a leader that could act: {@code agent/docs/adr/0008-service-clock.md}. It never
- * runs faster than real time, so nothing ends early by it. Safe for any thread.
+ * Measures the time during which the cluster had a working leader; see {@code agent/docs/adr/0008-service-clock.md}.
+ * The clock never runs faster than real time, so nothing expires early. Thread-safe.
  *
- * <p>Lifetimes begin at a {@link #reading}, and end by what was {@link #confirm confirmed}, which is never later.
+ * <p>TTLs start at a {@link #reading} and expire against the {@link #confirm confirmed} time, which is never ahead of
+ * the reading.
  */
 final class ServiceClock {
-    /** No more than this counts between two confirmations, for however long the leader hung. */
+    /** The maximum advance between two confirmations, regardless of how long the leader stalled. */
     static final long MAX_STEP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -26,9 +27,9 @@ final class ServiceClock {
         this.nanoClock = nanoClock;
     }
 
-    /** @param storedMillis where the log has left the clock */
+    /** @param storedMillis the last clock value recorded in the log */
     synchronized void start(long leaderTerm, long storedMillis) {
-        // After a hand-over that failed, readings from before it may still be on their way into the log.
+        // After a failed leadership transfer, earlier readings may still be in flight to the log.
         long ownNanos = leaderTerm == term ? nowNanos() : 0;
         valueNanos = Math.max(ownNanos, storedMillis * NANOS_PER_MILLI);
         sinceNanos = nanoClock.getAsLong();
@@ -41,7 +42,7 @@ final class ServiceClock {
         running = false;
     }
 
-    /** In which it runs; 0 while it does not. */
+    /** Returns the term in which the clock is running, or 0 if it is stopped. */
     synchronized long term() {
         return running ? term : 0;
     }
@@ -53,9 +54,9 @@ final class ServiceClock {
     }
 
     /**
-     * A majority has just confirmed that this node leads.
+     * Advances the clock after a quorum has confirmed this node's leadership.
      *
-     * @return the time up to which deadlines are over now; 0 if the clock has left that term
+     * @return the time up to which deadlines have passed, or 0 if the clock is no longer running in that term
      */
     synchronized long confirm(long confirmedTerm) {
         if (term() != confirmedTerm) {

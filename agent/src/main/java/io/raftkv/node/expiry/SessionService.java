@@ -10,35 +10,36 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Sessions, and what writes of keys with a lifetime need. Futures fail with {@link ApiException}, or with {@code
- * NotLeaderException} when the request must go to another node.
+ * Manages sessions and admits writes of expiring keys. Futures fail with {@link ApiException}, or with
+ * {@code NotLeaderException} if the request must go to another node.
  *
- * <p>A session belongs to the name that opened it. To others it is lost, unless they have the role for all keys. One that was
- * opened without credentials may be used by all, so that sessions outlive the closing of a cluster.
+ * <p>A session is owned by the caller name that opened it. Other callers see it as lost, unless they have the role for
+ * all keys. Any caller may use a session opened without credentials, so that sessions survive the migration to a
+ * secured cluster.
  */
 public interface SessionService {
-    /** @param trace is told if this was the first use in the cluster; so is that of {@link #admit} */
+    /** @param trace is marked if this was the feature's first use in the cluster, as in {@link #admit} */
     CompletableFuture<ActiveSession> open(Caller caller, Duration ttl, String name, RequestTrace trace);
 
-    /** The session then lives for at least its time to live, counted from before this call. */
+    /** Renews the session for at least its TTL, measured from just before this call. */
     CompletableFuture<ActiveSession> renew(Caller caller, long id);
 
-    /** Completes when it has ended and all its keys are gone. */
+    /** Closes the session. Completes when all its keys are deleted. */
     CompletableFuture<?> close(Caller caller, long id);
 
-    /** @param maxKeys of its keys, the first in their order */
+    /** @param maxKeys the maximum number of keys to return, in key order */
     CompletableFuture<SessionWithKeys> describe(Caller caller, long id, int maxKeys);
 
-    /** Those that the caller may see, by their ids. */
+    /** Lists the sessions visible to the caller, ordered by ID. */
     CompletableFuture<List<ActiveSession>> list(Caller caller, long after, int limit);
 
-    /** Completes when these mutations, of which some have a lifetime, may be proposed for this caller. */
+    /** Completes when the mutations, some of which have a TTL or session, may be proposed for the caller. */
     CompletableFuture<?> admit(Caller caller, List<Mutation> mutations, RequestTrace trace);
 
-    /** Until a key with this deadline expires. */
+    /** Returns the time until a key with the given deadline expires. */
     long millisUntil(long deadline);
 
-    /** What this node has done since it started. */
+    /** Returns this node's statistics since startup. */
     SessionStats stats();
 
     static ApiException lost(long id) {

@@ -10,8 +10,9 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * All sessions, and when each was renewed. The times mean something on the leader only: a new one begins them anew. Renewing
- * and finding a session due exclude each other, so no renewal is confirmed for one whose end may be in the log.
+ * Tracks all sessions and their last renewal times. The times are meaningful only on the leader, and a new leader
+ * resets them. Renewing a session and marking it due are mutually exclusive, so a renewal is never confirmed for a
+ * session whose expiry may be in the log.
  */
 final class SessionTable {
     private final ServiceClock clock;
@@ -20,7 +21,7 @@ final class SessionTable {
     private static final class Row {
         SessionRecord record;
         long renewedMillis;
-        /** The last term in which it was found due. */
+        /** The last term in which the session was marked due. */
         long dueInTerm;
     }
 
@@ -28,7 +29,7 @@ final class SessionTable {
         this.clock = clock;
     }
 
-    /** @param record {@code null} when it was removed */
+    /** @param record the session, or {@code null} if it was removed */
     synchronized void applied(long id, SessionRecord record) {
         if (record == null) {
             rows.remove(id);
@@ -43,13 +44,13 @@ final class SessionTable {
         rows.clear();
     }
 
-    /** The leader before this one may have confirmed a renewal in its last moment. */
+    /** Restarts every TTL, because the previous leader may have confirmed a renewal just before losing leadership. */
     synchronized void renewAll() {
         long now = clock.reading().millis();
         rows.values().forEach(row -> row.renewedMillis = now);
     }
 
-    /** @return false if it has ended, or this leader has decided to end it */
+    /** @return false if the session has ended, or this leader has decided to expire it */
     synchronized boolean renew(long id, long term) {
         Row row = rows.get(id);
         if (row == null || row.record.hasEnded() || row.dueInTerm >= term) {
@@ -59,7 +60,10 @@ final class SessionTable {
         return true;
     }
 
-    /** The first that are due, or that have ended and still have keys. From here on they cannot be renewed in this term. */
+    /**
+     * Returns the first sessions that are due, or that have ended but still have keys. They can no longer be renewed in
+     * this term.
+     */
     synchronized List<Long> due(long term, long nowMillis, int limit) {
         List<Long> due = new ArrayList<>();
         for (Map.Entry<Long, Row> entry : rows.entrySet()) {
@@ -77,7 +81,7 @@ final class SessionTable {
         return due;
     }
 
-    /** Empty once it has ended. */
+    /** Returns the session, or empty if it has ended. */
     synchronized Optional<ActiveSession> find(long id) {
         return Optional.ofNullable(rows.get(id))
                 .filter(row -> !row.record.hasEnded())

@@ -1,8 +1,9 @@
 /**
- * Keys that expire, and sessions. What ends when is decided by the leader alone, on its {@link
- * io.raftkv.node.expiry.ServiceClock}; the end itself is a command in the log, so all nodes agree about it.
+ * Key expiry and sessions. Only the leader decides when they expire, using its
+ * {@link io.raftkv.node.expiry.ServiceClock}. Each expiry is a log command, so all nodes agree on it.
  *
- * <p>{@link io.raftkv.node.expiry.ExpiryState} follows the state on every node. {@link io.raftkv.node.expiry.RaftSessionService} serves
- * clients, and {@link io.raftkv.node.expiry.ExpiryScheduler} ends what is due. What clients see: {@code agent/docs/sessions.md}.
+ * <p>{@link io.raftkv.node.expiry.ExpiryState} tracks the state on every node,
+ * {@link io.raftkv.node.expiry.RaftSessionService} serves clients, and {@link io.raftkv.node.expiry.ExpiryScheduler}
+ * expires due keys and sessions. See {@code agent/docs/sessions.md} for the client-visible behavior.
  */
 package io.raftkv.node.expiry;

@@ -19,17 +19,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares replicas. Every node keeps the state hash at the last few multiples of an interval, and sends one of them in
- * its hello. Two different hashes for one index mean that replicas differ, which must never happen.
+ * Detects divergence between replicas by comparing state hashes. Each node keeps its hashes at the last few multiples
+ * of an index interval and sends one in its hello. Two different hashes at one index mean that replicas have diverged,
+ * which must never happen.
  *
- * <p>Every node that sees a difference raises the alarm, and those without a majority on their side say that their data
- * differs. A node stops serving only when a majority of the present voters agree on a hash that differs from its own. So
- * never more than a minority stops. With two voters, or when no hash has a majority, no node stops, because nobody can
- * say who is right. Nonvoters and strangers do not count. The alarm ends when all voters agree at a later index, or when
- * whoever differed has begun anew. Safe for any thread.
+ * <p>Every node that sees a mismatch raises an alarm, and nodes that are not in a majority also report that their own
+ * data differs. A node stops serving only if a majority of the current voters agree on a different hash, so at most a
+ * minority stops. With two voters, or if no hash has a majority, the correct state is unknown and no node stops.
+ * Nonvoters and non-members are not counted. The alarm clears when all voters agree at a later index, or when the
+ * divergent nodes have new data directories. Thread-safe.
  */
 public final class DivergenceDetector {
-    /** Replicas are compared where the applied index is a multiple of this. */
+    /** Replicas are compared at applied indexes that are multiples of this interval. */
     public static final long INTERVAL_ENTRIES = 100_000;
 
     private static final Logger log = LoggerFactory.getLogger(DivergenceDetector.class);
@@ -44,15 +45,19 @@ public final class DivergenceDetector {
     private final Map<String, String> instances = new HashMap<>();
     private volatile StateHashSample latest;
     private volatile Alarm alarm;
-    /** The highest index at which a majority had this node's state. So a difference before that was not its fault. */
+    /**
+     * The highest index at which a majority shared this node's state. An earlier mismatch was therefore another node's
+     * fault.
+     */
     private long lastMajorityIndex;
 
     private boolean reportedDivergent;
 
     /**
-     * @param voters ids of the present voters
-     * @param onOutvoted called when a majority has a different state from this node, which must then stop serving
-     * @param onDivergenceChange called when it changes whether this node's state differs from others without a majority on its side
+     * @param voters the IDs of the current voters
+     * @param onOutvoted called when a majority has a different state, after which this node must stop serving
+     * @param onDivergenceChange called when this node starts or stops differing from other nodes without being in a
+     *     majority
      */
     public DivergenceDetector(
             String selfId,
@@ -67,28 +72,28 @@ public final class DivergenceDetector {
 
     private record Alarm(long index, HealthProblem problem) {}
 
-    /** The newest own sample, or {@code null}. */
+    /** Returns this node's latest sample, or {@code null}. */
     public StateHashSample latest() {
         return latest;
     }
 
     /**
-     * The hash to send to a member that compares at this index: the hash at that index, so that the answers of several
-     * members can be counted together. If this node has not reached it yet, or left it far behind: its newest one.
+     * Returns the sample at the requested index, so that the requester can tally responses from several members.
+     * Returns the latest sample if this node has not reached that index or no longer retains it.
      *
-     * @param index where the asking member's newest sample is, {@code null} when it has none
+     * @param index the index of the requester's latest sample, or {@code null} if it has none
      */
     public synchronized StateHashSample sampleFor(Long index) {
         String hash = index == null ? null : localSample.get(index);
         return hash == null ? latest : new StateHashSample(index, hash);
     }
 
-    /** That replicas differ; empty if no difference was seen. */
+    /** Returns the divergence alarm, or empty if no mismatch was seen. */
     public Optional<HealthProblem> alarm() {
         return Optional.ofNullable(alarm).map(Alarm::problem);
     }
 
-    /** This node's hash at a multiple of the interval; on the apply thread. */
+    /** Records this node's hash at a multiple of the interval. Called on the apply thread. */
     public synchronized void localSample(long index, String hash) {
         localSample.put(index, hash);
         trim(localSample);
@@ -174,7 +179,7 @@ public final class DivergenceDetector {
         }
     }
 
-    /** A member with another data directory got its data from the others: what it had before counts no longer. */
+    /** Discards the hashes of a member with a new data directory, since it has copied its data from other members. */
     private void discardHashes(String nodeId) {
         peerHashes.values().forEach(hashes -> hashes.remove(nodeId));
         if (alarm != null

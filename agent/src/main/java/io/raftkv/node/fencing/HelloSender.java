@@ -18,13 +18,13 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Introduces this node to every member it knows: once before its engine starts, then every five seconds. */
+/** Sends a hello to every known member, once before the engine starts and then every five seconds. */
 public final class HelloSender implements AutoCloseable {
-    /** A member that was not heard for longer counts as silent. Long enough for two rounds and a slow answer. */
+    /** The time after which a member counts as unresponsive. Allows for two rounds and a slow response. */
     public static final Duration MAX_HELLO_AGE = Duration.ofSeconds(12);
 
     private static final Logger log = LoggerFactory.getLogger(HelloSender.class);
-    /** A system property, for tests: most of them wait for members to hear of each other. */
+    /** The system property that overrides the interval, because most tests wait for members to exchange hellos. */
     private static final String INTERVAL_PROPERTY = "raftkv.helloMillis";
 
     private static final Duration INTERVAL = Duration.ofMillis(Long.getLong(INTERVAL_PROPERTY, 5_000));
@@ -36,8 +36,8 @@ public final class HelloSender implements AutoCloseable {
     private final ScheduledExecutorService scheduler;
 
     /**
-     * @param targets base URLs of everybody to introduce this node to
-     * @param responseHandler hears every answer, on any thread
+     * @param targets the base URLs to send hellos to
+     * @param responseHandler receives every response, on any thread
      */
     public HelloSender(
             PeerClient client,
@@ -56,7 +56,8 @@ public final class HelloSender implements AutoCloseable {
     }
 
     /**
-     * One round that waits at most {@code wait} for the answers. So a node that was replaced learns it before it votes.
+     * Sends one round of hellos and waits up to {@code wait} for responses, so that a replaced node is fenced before it
+     * votes.
      */
     public void sendAndWait(Duration wait) {
         List<CompletableFuture<?>> responses = new ArrayList<>();

@@ -19,12 +19,11 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Asks a member back after a hello arrived in its name. The question goes to the address in the member records, and
- * only the answer from there counts. So a stranger who reaches the port can make a node ask, at most once a second per
- * member, but cannot do more. Safe for any thread.
+ * Verifies an incoming hello by contacting the member at its recorded address. Only that response is trusted. An
+ * unauthenticated client can therefore do no more than trigger one request per member per second. Thread-safe.
  */
 public final class HelloVerifier {
-    /** Minimum time between two questions to one member, however many hellos arrive in its name. */
+    /** The minimum time between requests to one member, regardless of how many hellos claim its ID. */
     static final Duration MIN_INTERVAL = Duration.ofSeconds(1);
 
     private final NodeIdentity self;
@@ -34,12 +33,12 @@ public final class HelloVerifier {
     private final Supplier<PeerHello> localHello;
     private final Consumer<PeerHello> responseHandler;
     private final LongSupplier nanoClock;
-    // Keyed by member id, so strangers cannot make it grow.
+    // Keyed by member ID, so unauthenticated clients cannot grow the map.
     private final Map<String, Long> lastRequestNanos = new ConcurrentHashMap<>();
 
     /**
-     * @param acceptsPlaintext whether this node itself serves requests without TLS
-     * @param responseHandler hears what the member itself says, on any thread
+     * @param acceptsPlaintext whether this node serves requests without TLS
+     * @param responseHandler receives the member's response, on any thread
      */
     public HelloVerifier(
             NodeIdentity self,
@@ -59,9 +58,9 @@ public final class HelloVerifier {
     }
 
     /**
-     * Asks the member back if the hello contains something new about it.
+     * Contacts the member if the hello contains new information about it.
      *
-     * @param fromMember whether its sender has the cluster token, which the question will carry
+     * @param fromMember whether the sender has the cluster token, which the verification request will carry
      */
     public void verifyIfChanged(PeerHello hello, boolean fromMember) {
         if (hello.nodeId() == null
@@ -94,8 +93,8 @@ public final class HelloVerifier {
     }
 
     /**
-     * Where to ask. A member may have moved to another port or to TLS, and then says so from there. Another host is
-     * believed only if an operator says so, and giving up TLS only by a node that does not insist on it either.
+     * Selects the URL to contact. A member may report that it moved to another port or to TLS. A different host is
+     * accepted only if an operator supplied it, and a downgrade to plaintext only if this node also accepts plaintext.
      */
     private Optional<String> verificationUrl(MemberRecord member, PeerHello hello) {
         Optional<String> recorded = Optional.ofNullable(member.http());

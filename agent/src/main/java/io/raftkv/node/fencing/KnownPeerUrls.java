@@ -7,14 +7,14 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Adds to those whom a node asks the members whose records wait in its log to be applied. Without a leader they wait for ever,
- * and such a member may be the only one who knows that this node must stay out.
+ * Lists the peers to contact, including members whose records are in the log but not yet applied. Without a leader
+ * those records are never applied, and such a member may be the only one that knows that this node must be fenced.
  *
- * @param applied base URLs of the others, as far as the state knows them
+ * @param applied the peers' base URLs according to the applied state
  */
 public record KnownPeerUrls(
         NodeIdentity self, Supplier<Set<String>> applied, MatchIndexStore logged, Supplier<StateHeader> state) {
-    /** Base URLs. */
+    /** Returns the peers' base URLs. */
     public Set<String> urls() {
         Set<String> urls = new LinkedHashSet<>(applied.get());
         urls.addAll(logged.unappliedUrls(state.get().applied().index()));

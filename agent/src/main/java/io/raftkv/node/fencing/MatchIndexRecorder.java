@@ -19,15 +19,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Records in the log itself how far the log of each member has reached: a duty of the leader, every second while there
- * are writes.
+ * Records each member's match index in the log. The leader runs this task every second while there are writes.
  *
- * <p>This gives away a member whose disk was put back to an earlier state while nobody could see that from its starts,
- * as with the disk image of a running machine. Such a member lacks entries that it confirmed. It must not vote for a
- * member that lacks them too.
+ * <p>The record exposes a member whose disk was reverted in a way that boot IDs cannot reveal, such as from an image of
+ * a running host. That member lacks entries that it acknowledged, and must not vote for a candidate that also lacks
+ * them.
  */
 public final class MatchIndexRecorder {
-    /** A system property, for tests that count every change of the state. */
+    /** The system property that overrides the interval, for tests that count every state change. */
     private static final String INTERVAL_PROPERTY = "raftkv.reachMillis";
 
     private static final Duration INTERVAL = Duration.ofMillis(Long.getLong(INTERVAL_PROPERTY, 1_000));
@@ -46,8 +45,8 @@ public final class MatchIndexRecorder {
     private long lastCheckNanos;
 
     /**
-     * @param isLeader whether this node leads and has applied everything of earlier terms
-     * @param revision of the state; grows with every change
+     * @param isLeader whether this node is the leader and has applied all entries from earlier terms
+     * @param revision the state's revision, which increases with every change
      */
     public MatchIndexRecorder(
             NodeIdentity self,
@@ -70,7 +69,7 @@ public final class MatchIndexRecorder {
         this.nanoClock = nanoClock;
     }
 
-    /** Measures once a second, and writes a record if there is something new. */
+    /** Samples the match indexes once per second and writes a record if they have advanced. */
     public void recordIfDue() {
         if (!isLeader.getAsBoolean()) {
             return;
@@ -93,8 +92,8 @@ public final class MatchIndexRecorder {
     }
 
     /**
-     * Not after its own last record, or an idle cluster would write for ever. But members that lagged then are recorded
-     * once more when they have caught up.
+     * Returns whether a new record is needed. The previous record does not count as progress, or an idle cluster would
+     * write forever. Members that lagged at that time are recorded again once they catch up.
      *
      * @param written whether anything was written since the last record
      */
@@ -107,8 +106,9 @@ public final class MatchIndexRecorder {
     }
 
     /**
-     * Only what is committed counts, because a member may have to drop the rest again. And only members that have
-     * confirmed an entry of this term count: that entry is on their disk, and so is everything before it.
+     * Collects the match indexes, capped at the commit index because uncommitted entries may be truncated. A member is
+     * updated only if it has acknowledged an entry in this term, which proves that the entry and all earlier entries
+     * are on its disk.
      */
     private MatchIndexes measure(EngineStatus status) {
         long committed = status.commitIndex();
@@ -134,16 +134,16 @@ public final class MatchIndexRecorder {
         return new MatchIndexes(committed, members);
     }
 
-    /** A member that has confirmed nothing yet stands in the record all the same, so that those who start can ask it. */
+    /** Returns an entry for a member that has acknowledged nothing yet, so that starting nodes can still contact it. */
     private static Optional<MemberMatchIndex> placeholderFor(MemberRecord member) {
         return Optional.ofNullable(member.instanceId())
                 .map(instanceId -> new MemberMatchIndex(member.address(), member.http(), instanceId, 0));
     }
 
     /**
-     * As JSON under {@code reach} of the system space.
+     * The members' match indexes, stored as JSON under {@code reach} in the system key space.
      *
-     * @param committed up to which index entries were committed then
+     * @param committed the commit index when the record was written
      */
     public record MatchIndexes(long committed, List<MemberMatchIndex> members) {
         static final MatchIndexes EMPTY = new MatchIndexes(0, List.of());
@@ -160,10 +160,10 @@ public final class MatchIndexRecorder {
     }
 
     /**
-     * @param address Raft address of the member
-     * @param http its base URL, for a member that starts and has to ask before it has applied anything
-     * @param instanceId of its data directory
-     * @param index a committed entry that is on its disk, with everything before it
+     * @param address the member's Raft address
+     * @param http the member's base URL, which a starting node needs before it has applied any entries
+     * @param instanceId the ID of the member's data directory
+     * @param index a committed index up to which the member's log is on disk
      */
     public record MemberMatchIndex(String address, String http, String instanceId, long index) {}
 }

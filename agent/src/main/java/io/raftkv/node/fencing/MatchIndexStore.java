@@ -26,18 +26,18 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The newest of these records that this node holds. Safe for any thread. */
+/** Holds the latest record of the members' match indexes that is known to this node. Thread-safe. */
 public final class MatchIndexStore extends SingleRecordCache<MatchIndexes> {
     private static final Bytes KEY = Bytes.utf8("reach");
-    /** More than a second's writes, in which there is a record. */
+    /** Covers more than one second of writes, and therefore at least one record. */
     private static final long MAX_SCANNED_ENTRIES = 50_000;
 
     private static final long MAX_SCANNED_BYTES = 256L << 20;
 
-    /** What the log held at the start behind the state of the last snapshot, which is where each start begins. */
+    /** The record found at startup in the WAL after the last snapshot, from which every startup begins. */
     private volatile MatchIndexes fromWal = MatchIndexes.EMPTY;
 
-    /** Base URLs in that record, and in the members' records after it. */
+    /** The base URLs in that record and in subsequent member records. */
     private volatile Set<String> urlsFromWal = Set.of();
 
     private volatile long lastIndexAtStart;
@@ -46,12 +46,12 @@ public final class MatchIndexStore extends SingleRecordCache<MatchIndexes> {
         super(KEY, MatchIndexes.class, MatchIndexes.EMPTY);
     }
 
-    /** How far the log of the member at this address has reached at least; 0 when this node does not know. */
+    /** Returns a lower bound on the last log index of the member at this address, or 0 if unknown. */
     public long matchIndexOf(PeerAddress address) {
         return newest().find(address.toString()).map(MemberMatchIndex::index).orElse(0L);
     }
 
-    /** How far the log in the member's present data directory has reached at least; 0 when that is not known. */
+    /** Returns a lower bound on the last log index in the member's current data directory, or 0 if unknown. */
     public long matchIndexOf(MemberRecord member) {
         return newest().find(member.address())
                 .filter(reached -> reached.instanceId().equals(member.instanceId()))
@@ -59,7 +59,7 @@ public final class MatchIndexStore extends SingleRecordCache<MatchIndexes> {
                 .orElse(0L);
     }
 
-    /** The same as an answer to the member itself; {@code null} when this node does not know. */
+    /** Returns the match index to report to the member in a hello response, or {@code null} if unknown. */
     public RecordedMatchIndex forHello(String address) {
         return address == null
                 ? null
@@ -68,14 +68,14 @@ public final class MatchIndexStore extends SingleRecordCache<MatchIndexes> {
                         .orElse(null);
     }
 
-    /** Base URLs of all members, as far as this node knows. */
+    /** Returns the base URLs of all known members. */
     Set<String> urls() {
         return Stream.concat(newest().members().stream().map(MemberMatchIndex::http), urlsFromWal.stream())
                 .filter(Objects::nonNull)
                 .collect(Collectors.toSet());
     }
 
-    /** Base URLs of the members that the log named at the start; none once a state has applied that log. */
+    /** Returns the member URLs found in the WAL at startup, or an empty set once those entries are applied. */
     Set<String> unappliedUrls(long appliedIndex) {
         return appliedIndex < lastIndexAtStart ? urlsFromWal : Set.of();
     }
@@ -86,8 +86,8 @@ public final class MatchIndexStore extends SingleRecordCache<MatchIndexes> {
     }
 
     /**
-     * Finds the last record in the log, before anybody says what is committed. It is true even if it is never
-     * committed itself.
+     * Finds the last record in the WAL before the commit index is known. The record is accurate even if it is never
+     * committed.
      */
     public void scanWal(Wal wal, long appliedIndex) throws IOException {
         long first = Math.max(appliedIndex, wal.lastIndex() - MAX_SCANNED_ENTRIES) + 1;

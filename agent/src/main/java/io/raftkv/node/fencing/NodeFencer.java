@@ -33,12 +33,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a node silent that the cluster has left behind. The gate closes at once; then the engine is stopped, so that
- * the node neither votes nor stands for election. There is no way back within this process, and where the members will
- * say the same tomorrow, none within this data directory. So it acts on proof alone: answers to this node's own hello,
- * from the addresses in the members' records, and a higher epoch only once somebody leads it. Until then the node
- * serves nobody, over restarts too, and comes back when the member in the higher epoch does, or when it is no member
- * any more. It votes and replicates meanwhile: how else could an operator remove the member that is wrong.
+ * Fences this node when it is no longer a valid member of the cluster. The serving gate closes immediately and the
+ * engine is then stopped, so that the node neither votes nor campaigns. Fencing lasts for the life of the process and,
+ * if the cause is permanent, of the data directory. It therefore requires proof: a response to this node's own hello,
+ * from an address in the member records. A higher epoch counts only once it has a leader.
+ *
+ * <p>Until then the node is suspended. It serves no clients, even after a restart, until the member in the higher epoch
+ * returns to this epoch or leaves the cluster. A suspended node still votes and replicates, so that an operator can
+ * remove the faulty member.
  */
 public final class NodeFencer {
     private static final Logger log = LoggerFactory.getLogger(NodeFencer.class);
@@ -50,7 +52,7 @@ public final class NodeFencer {
     private final Consumer<Throwable> fatal;
     private final Executor stopExecutor;
     private final Set<String> foreignNodes = ConcurrentHashMap.newKeySet();
-    /** Members in a higher epoch that nobody leads, and that epoch. */
+    /** Maps each member that is in a higher, leaderless epoch to that epoch. */
     private final Map<String, Long> higherEpochMembers = new TreeMap<>();
 
     private volatile RaftEngine engine;
@@ -58,8 +60,8 @@ public final class NodeFencer {
     private volatile String dataDirProblem;
 
     /**
-     * @param engine in place of the real one until {@link #attachEngine}
-     * @param hasAppliedOwnJoin whether the applied state holds the record of this very data directory
+     * @param engine a placeholder until {@link #attachEngine} is called
+     * @param hasAppliedOwnJoin whether the applied state contains this data directory's member record
      */
     public NodeFencer(
             NodeIdentity self,
@@ -78,7 +80,7 @@ public final class NodeFencer {
                 task -> DaemonThreads.start("raftkv-fence", task));
     }
 
-    /** @param stopExecutor runs the end of the engine: answers to hellos must not wait for it */
+    /** @param stopExecutor stops the engine in the background, so that hello responses are not blocked */
     public NodeFencer(
             NodeIdentity self,
             RaftEngine engine,
@@ -96,7 +98,7 @@ public final class NodeFencer {
         this.stopExecutor = stopExecutor;
     }
 
-    /** From now on this engine stops when the node is silenced: at once if that came before the engine ran. */
+    /** Sets the engine to stop when the node is fenced. Stops it immediately if the node is already fenced. */
     public synchronized void attachEngine(RaftEngine started) {
         engine = started;
         if (fenced) {
@@ -104,12 +106,12 @@ public final class NodeFencer {
         }
     }
 
-    /** Whether this node must not take part any more. */
+    /** Returns whether this node must no longer participate in Raft. */
     public boolean isFenced() {
         return fenced;
     }
 
-    /** Considers an answer to this node's own hello; safe for any thread. */
+    /** Evaluates a response to this node's own hello. Thread-safe. */
     public synchronized void onHelloResponse(PeerHello response) {
         applyVerdict(
                 FencingPolicy.evaluate(self, engine.status(), hasAppliedOwnJoin.getAsBoolean(), response), response);
@@ -130,14 +132,15 @@ public final class NodeFencer {
         }
     }
 
-    /** Why this data directory must not be used, if members said so. */
+    /** Returns the reason that this data directory must not be used, if a member reported one. */
     Optional<String> dataDirProblem() {
         return Optional.ofNullable(dataDirProblem);
     }
 
     /**
-     * Remembered, or the next starts would wear the proof out: each raises the boot counter, also of an old copy, until
-     * it is above the one that members have seen. A service that is started again by itself gets there in a minute.
+     * Fences the data directory and persists the decision. Restarts would otherwise destroy the evidence: each
+     * increments the boot counter, even in a stale directory, until it exceeds the value that members have seen. An
+     * automatically restarted service gets there within a minute.
      */
     private void rejectDataDir(PeerHello peerHello, FenceReason kind) {
         HealthProblem problem = dataDirProblem(self, kind, peerHello.nodeId());
@@ -146,7 +149,7 @@ public final class NodeFencer {
         persistFence(first, kind, peerHello);
     }
 
-    /** Why this data directory must not be used, as an earlier process on it was told. */
+    /** Describes why this data directory must not be used, as reported to an earlier process. */
     static HealthProblem dataDirProblem(NodeIdentity self, FenceReason kind, String reportedBy) {
         return switch (kind) {
             case OLD_COPY ->
@@ -168,16 +171,16 @@ public final class NodeFencer {
     }
 
     /**
-     * A majority holds another state: whatever this node answered from its own would be wrong, as a leader above all.
-     * Not remembered, because a start builds the state anew.
+     * Fences a node whose state differs from the majority's, since its responses would be wrong, especially as leader.
+     * The fence is not persisted, because a restart rebuilds the state.
      */
     public synchronized void onDivergence(HealthProblem problem) {
         fence(NotServingReason.DIVERGED, "state hashes", problem);
     }
 
     /**
-     * Its files were deleted, so there is nothing left where it could be remembered. A leader wakes the next one as its
-     * engine stops.
+     * Fences a node whose files were deleted, which leaves nowhere to persist the fence. A leader prompts its successor
+     * to campaign as the engine stops.
      */
     public synchronized void onDataDirDeleted(HealthProblem problem) {
         fence(NotServingReason.DELETED, "itself", problem);
@@ -196,7 +199,7 @@ public final class NodeFencer {
                 suspended().text());
     }
 
-    /** Takes up what an earlier process on this data directory saw, before anybody is asked again. */
+    /** Restores the suspension that an earlier process persisted, before any peer is contacted. */
     public synchronized void restoreSuspension(List<HigherEpochMember> members) {
         members.forEach(member -> higherEpochMembers.put(member.nodeId(), member.epoch()));
         if (!higherEpochMembers.isEmpty()) {
@@ -214,9 +217,9 @@ public final class NodeFencer {
     }
 
     /**
-     * Who is no member is not asked again, so what it said last must not hold this node for ever: who was removed, and
-     * who was only configured to be asked while this node had no records yet. Before it has applied its own join, a
-     * member that is missing in the records proves nothing.
+     * Lifts suspensions caused by non-members, which are never contacted again and would otherwise suspend this node
+     * forever. These are removed members, and configured peers that were contacted before this node had member records.
+     * A missing record proves nothing until this node has applied its own join.
      */
     public synchronized void dropFormerMembers(MemberRecords records) {
         if (higherEpochMembers.isEmpty()) {
@@ -232,7 +235,7 @@ public final class NodeFencer {
         }
     }
 
-    /** Remembered first: a node that serves and dies must not be suspended again by what is over. */
+    /** Persists the change before opening the gate, so that a crash cannot reinstate a lifted suspension. */
     private void updateSuspension(String cause) {
         persistSuspension();
         if (higherEpochMembers.isEmpty()) {
@@ -280,7 +283,7 @@ public final class NodeFencer {
         persistFence(first, FenceReason.SUPERSEDED, peerHello);
     }
 
-    /** Takes up what an earlier process on this data directory was told. */
+    /** Restores the fence that an earlier process persisted in this data directory. */
     static void restoreFence(NodeIdentity self, FenceRecord fence, ServingGate gate) {
         switch (fence.kind()) {
             case SUPERSEDED -> gate.close(NotServingReason.SUPERSEDED, superseded(self, fence.epoch(), fence.toldBy()));
@@ -316,7 +319,7 @@ public final class NodeFencer {
         }
     }
 
-    /** @return whether this was news */
+    /** @return false if the node was already fenced for this reason */
     private boolean fence(NotServingReason reason, String reportedBy, HealthProblem problem) {
         if (gate.isClosed(reason)) {
             return false;
@@ -327,7 +330,7 @@ public final class NodeFencer {
         return true;
     }
 
-    /** Ends this node's part in its group. The gate stays as it is. */
+    /** Stops this node's participation in the Raft group without changing the gate. */
     public synchronized void stopParticipating() {
         if (!fenced) {
             fenced = true;
@@ -350,25 +353,28 @@ public final class NodeFencer {
         }
     }
 
-    /** What another agent's hello means for this node. Pure: it decides, {@link NodeFencer} acts. */
+    /**
+     * Decides whether another agent's hello requires fencing this node. Has no side effects; {@link NodeFencer} acts on
+     * the result.
+     */
     static final class FencingPolicy {
         private FencingPolicy() {}
 
-        /** The outcome, the most final one that applies. */
+        /** The result of an evaluation. If several apply, the most permanent is chosen. */
         enum Verdict {
-            /** Nothing that concerns this node. */
+            /** No action is needed. */
             FINE,
-            /** The other belongs to another cluster. */
+            /** The peer belongs to another cluster. */
             FOREIGN,
-            /** A member is in a higher epoch, which nobody leads at present: not proven, and not to be ignored. */
+            /** A member is in a higher epoch that has no leader. This is inconclusive but cannot be ignored. */
             AHEAD,
-            /** The cluster went on under a higher epoch, and somebody leads it. */
+            /** The cluster has moved to a higher epoch that has a leader. */
             SUPERSEDED,
             /** The cluster removed this node. */
             REMOVED,
-            /** Members saw a later life of this very data directory, or more of its log: this is an old copy of it. */
+            /** This data directory is stale: members have seen it with a later boot ID or a longer log. */
             OLD_COPY,
-            /** The record under this node's id names another data directory. */
+            /** The member record for this node's ID refers to another data directory. */
             OTHER_INSTANCE
         }
 
@@ -383,10 +389,10 @@ public final class NodeFencer {
         }
 
         /**
-         * An answer to our hello, with what the other has recorded of us. Only answers are judged: they come from an
-         * address that this node asked because its records name it. A hello that comes by itself proves nothing.
+         * Evaluates a hello response, which contains the peer's record of this node. Only responses are evaluated,
+         * because they come from an address in this node's member records. An unsolicited hello proves nothing.
          *
-         * @param hasAppliedOwnJoin whether the state that this node has applied holds the record of this very data directory
+         * @param hasAppliedOwnJoin whether this node's applied state contains this data directory's member record
          */
         static Verdict evaluate(
                 NodeIdentity self, EngineStatus localStatus, boolean hasAppliedOwnJoin, PeerHello response) {
@@ -396,7 +402,7 @@ public final class NodeFencer {
                 return byEpoch;
             }
             boolean sameInstance = self.instanceId().equals(recorded.instanceId());
-            // A record can only lag, and boot ids only grow: this one is final whoever says it.
+            // A record can only lag and boot IDs only increase, so this is conclusive from any peer.
             if (sameInstance
                     && recorded.bootId() != null
                     && BootId.indicatesStaleDataDir(recorded.bootId(), self.bootId())) {
@@ -417,14 +423,14 @@ public final class NodeFencer {
         }
 
         /**
-         * Whether the other's records are newer than this node's membership can be. A leader is believed unless this
-         * node follows another one: it may have been deposed and not know it yet.
+         * Returns whether the peer's records are certain to be newer than this node's membership. A leader is trusted
+         * unless this node follows a different one, since it may have been deposed without knowing.
          *
-         * <p>A member that lags may not have heard of this node's join. It is believed only where no leader replicates
-         * to this node, where this node has its own join behind it, and when the other has applied all that this node
-         * has in its log. What this node has applied is no measure: after a start that is its snapshot, and when all
-         * members start at once they all stand there, with the records of before this node's join or replacement. Its
-         * log is none before it holds the join: a node that was just let in has an empty one.
+         * <p>A lagging member may not know of this node's join. A non-leader is therefore trusted only if this node has
+         * no leader, this node has applied its own join, and the peer has applied this node's entire log. This node's
+         * applied index is not a valid bound: after a simultaneous restart, all members are at their snapshots, whose
+         * records may predate this node's join or replacement. The log is not a valid bound until it contains the join,
+         * because a newly admitted node's log is empty.
          */
         private static boolean isAuthoritative(
                 EngineStatus localStatus, boolean hasAppliedOwnJoin, PeerHello response) {

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
-/** The last hello of every other agent, and when it came. For display only: no decision depends on it alone. */
+/** Caches each peer's last hello and its arrival time. The data is informational: no decision depends on it alone. */
 public final class PeerHelloCache {
     private final Map<String, ReceivedHello> byId = new ConcurrentHashMap<>();
     private final LongSupplier nanoClock;
@@ -16,14 +16,14 @@ public final class PeerHelloCache {
         this.nanoClock = nanoClock;
     }
 
-    /** @param newest the life of the hello, or a later one that has called since */
+    /** @param newest the incarnation that sent the hello, or a later one that has since contacted this node */
     private record ReceivedHello(PeerHello hello, long atNanos, Incarnation newest) {
         boolean isReplaced() {
             return newest.bootId() != hello.bootId();
         }
     }
 
-    /** @param firstNanos when this life of a process was first heard */
+    /** @param firstNanos the time of the first contact with this run of the process */
     private record Incarnation(long bootId, long firstNanos) {}
 
     public void update(PeerHello hello) {
@@ -33,8 +33,8 @@ public final class PeerHelloCache {
     }
 
     /**
-     * A node that starts calls before it answers. Anybody can claim that, so it only shortens the node's {@link
-     * #uptime}, and only until its next answer.
+     * Records an incoming hello, which a starting node sends before it can respond. The hello is unverified, so it can
+     * only shorten the node's {@link #uptime}, and only until the next response.
      */
     public void onIncomingHello(PeerHello caller) {
         byId.computeIfPresent(
@@ -51,8 +51,8 @@ public final class PeerHelloCache {
     }
 
     /**
-     * For how long a node has run at least: what it said, and the time since on this node's clock. One that does not
-     * say it, or has not answered since its start, has run since it was first heard.
+     * Returns a lower bound on a node's uptime: the reported value plus the local time elapsed since. If the node
+     * reports none, or has not responded since it started, uptime is measured from the first contact.
      */
     public Duration uptime(String nodeId) {
         ReceivedHello update = byId.get(nodeId);
@@ -66,7 +66,7 @@ public final class PeerHelloCache {
                 : Duration.ofMillis(reportedMillis).plusNanos(now - update.atNanos());
     }
 
-    /** The last introduction of a node, if it is not older than {@code maxAge}. */
+    /** Returns a node's last hello, unless it is older than {@code maxAge}. */
     public Optional<PeerHello> recent(String nodeId, Duration maxAge) {
         ReceivedHello update = byId.get(nodeId);
         return update == null || nanoClock.getAsLong() - update.atNanos() > maxAge.toNanos()

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** Whom a node asks: the other members, as the records name them. While there are none, whoever log and settings name. */
+/**
+ * Supplies the other members' base URLs from the member records. Falls back to the WAL and the configuration while
+ * there are no such records.
+ */
 public final class PeerUrls implements Supplier<Set<String>> {
     private final NodeIdentity self;
     private final MemberDirectory directory;
@@ -21,7 +24,6 @@ public final class PeerUrls implements Supplier<Set<String>> {
         this.joinAddr = joinAddr;
     }
 
-    /** Base URLs. */
     @Override
     public Set<String> get() {
         Set<String> urls = new LinkedHashSet<>();
@@ -39,10 +41,10 @@ public final class PeerUrls implements Supplier<Set<String>> {
     }
 
     /**
-     * Whom to ask before the engine starts. The state of that moment is the snapshot's and knows nobody who came
-     * later: an old copy of a founder's first disk would ask nobody, and vote.
+     * Returns the URLs to contact before the engine starts. The state then reflects only the snapshot and lacks later
+     * members, so an early copy of the bootstrap node's disk would otherwise contact no peer and vote.
      *
-     * @param onDisk what snapshot and log name
+     * @param onDisk the URLs found in the snapshot and the WAL
      */
     public Set<String> beforeStart(Set<String> onDisk) {
         Set<String> urls = get();

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 
-/** Asks the members before the engine starts whether any of them knows that this node must stay silent. */
+/** Checks with the other members, before the engine starts, whether this node must be fenced. */
 public final class StartupFenceCheck {
     private final NodeIdentity self;
     private final StateHeader state;
@@ -25,11 +25,12 @@ public final class StartupFenceCheck {
     }
 
     /**
-     * Waits at most {@code wait}. Members that do not answer are asked again later, every five seconds.
+     * Contacts the members and waits up to {@code wait}. Unresponsive members are retried later, every five seconds.
      *
-     * @param persistedFence what an earlier process on this directory was told
-     * @return whether the engine may start; else the gate says why not
-     * @throws StartRefusedException if members know, or knew, that this data directory must not be used
+     * @param persistedFence the fence that an earlier process persisted in this data directory
+     * @return whether the engine may start; if not, the gate holds the reason
+     * @throws StartRefusedException if a member reports, or previously reported, that this data directory must not be
+     *     used
      */
     public boolean mayParticipate(
             Optional<FenceRecord> persistedFence,
@@ -60,7 +61,7 @@ public final class StartupFenceCheck {
         return new StartRefusedException(reason, ReplaceRemedy.of(self.nodeId()));
     }
 
-    /** Not a member's hello yet: nobody records its boot id before the answers were judged. */
+    /** Returns a startup hello, whose boot ID peers do not record, so that the responses can be evaluated first. */
     public PeerHello localHello() {
         return PeerHello.probe(
                 self.description(),

@@ -1,4 +1,4 @@
 package io.raftkv.node.fencing;
 
-/** A hash and the applied index that it belongs to. */
+/** A state hash and the applied index at which it was computed. */
 public record StateHashSample(long index, String hash) {}

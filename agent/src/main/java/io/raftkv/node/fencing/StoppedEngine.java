@@ -16,14 +16,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Replaces the engine in a node that must not take part. It neither votes nor accepts entries. */
+/** A placeholder engine for a node that must not participate in Raft. It neither votes nor accepts entries. */
 public final class StoppedEngine implements RaftEngine {
     private final long appliedIndex;
     private final long lastLogIndex;
 
     /**
-     * @param appliedIndex what the state of this node holds
-     * @param lastLogIndex where its log ends
+     * @param appliedIndex the last index applied to this node's state
+     * @param lastLogIndex the last index in this node's log
      */
     public StoppedEngine(long appliedIndex, long lastLogIndex) {
         this.appliedIndex = appliedIndex;

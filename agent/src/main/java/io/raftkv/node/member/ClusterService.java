@@ -17,24 +17,29 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Membership and leadership. A change names the lease that its caller holds. Without a lease, it is refused while
- * somebody else holds one ({@link LeaseService}). The changing calls must run on the leader; on other nodes they fail
- * with {@code NotLeaderException} and are forwarded.
+ * Reports and changes cluster membership and leadership. A change identifies the operation lease that its caller holds.
+ * A change without a lease is rejected while another operation holds one ({@link LeaseService}). Changes must run on
+ * the leader; on other nodes they fail with {@code NotLeaderException} and are forwarded.
  */
 public interface ClusterService {
-    /** From local knowledge; never waits. */
+    /** Lists the members from local state, without blocking. */
     NodesResponse nodes();
 
-    /** From local knowledge; never waits. */
+    /** Returns the leader from local state, without blocking. */
     LeaderResponse leader();
 
-    /** @param listener hears when {@link #leader} names a new one, on a thread of the engine: be quick, never throw */
+    /**
+     * @param listener called on an engine thread when {@link #leader} reports a new leader; must be fast and must not
+     *     throw
+     */
     void onNewLeader(Runnable listener);
 
-    /** For each other member, by its id. From local knowledge; never waits. */
+    /** Returns statistics for each other member, by ID, from local state and without blocking. */
     List<PeerStats> peers();
 
-    /** @param fromMember whether the sender has the cluster token: only then is it sent to the URL in the request */
+    /**
+     * @param fromMember whether the sender has the cluster token; only then is the token sent to the URL in the request
+     */
     CompletableFuture<JoinResponse> join(JoinRequest request, boolean fromMember, OptionalLong lease);
 
     CompletableFuture<RemoveResponse> remove(RemoveRequest request, OptionalLong lease);
@@ -43,6 +48,10 @@ public interface ClusterService {
 
     CompletableFuture<TransferResponse> transfer(TransferRequest request, OptionalLong lease);
 
-    /** Another agent introduces itself; the answer introduces this one. Never waits. @param fromMember as above */
+    /**
+     * Handles another agent's hello and returns this node's hello, without blocking.
+     *
+     * @param fromMember see {@link #join}
+     */
     PeerHello hello(PeerHello from, boolean fromMember);
 }

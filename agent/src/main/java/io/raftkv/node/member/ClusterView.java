@@ -29,9 +29,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The cluster as this node sees it: the committed configuration, joined with the member records. Never waits, and
- * answers without a leader. It lists exactly the members of the configuration, with one exception: a member between the
- * two configuration changes of its promotion.
+ * Provides this node's view of the cluster by joining the committed configuration with the member records. Never blocks
+ * and needs no leader. The view lists exactly the configured members, plus any member that is between the two
+ * configuration changes of its promotion.
  */
 public final class ClusterView {
     public static final String VOTER = "Voter";
@@ -44,7 +44,7 @@ public final class ClusterView {
     private final MatchIndexStore matchIndexes;
     private final Duration contactWindow;
 
-    /** @param contactWindow a member that has not answered for longer than this counts as down */
+    /** @param contactWindow the time without a response after which a member counts as down */
     public ClusterView(
             NodeIdentity self,
             RaftEngine engine,
@@ -121,12 +121,12 @@ public final class ClusterView {
                 .toList();
     }
 
-    /** For a member that takes no entries now, because it cannot be reached or waits for a snapshot. */
+    /** Returns the recorded match index of a member that is unreachable or waiting for a snapshot. */
     private long lastMatchIndex(PeerAddress peer) {
         return record(peer).map(matchIndexes::matchIndexOf).orElse(0L);
     }
 
-    /** The node id behind a Raft address; the address's host where no record is known. */
+    /** Returns the node ID for a Raft address, or the address's host if there is no member record. */
     String idOf(PeerAddress peer) {
         if (peer.equals(self.address())) {
             return self.nodeId();
@@ -138,7 +138,7 @@ public final class ClusterView {
         return directory.contents().byAddress(peer.toString()).map(VersionedRecord::value);
     }
 
-    /** Whether this node is to get a vote that it does not have yet. A read replica is not. */
+    /** Returns whether this node has yet to become a voter. Always false for a read replica. */
     public boolean awaitsPromotion() {
         return !engine.status().membership().voters().contains(self.address())
                 && record(self.address())
@@ -146,12 +146,12 @@ public final class ClusterView {
                         .isEmpty();
     }
 
-    /** Whether a node recently said that it is drained. */
+    /** Returns whether a node recently reported that it is drained. */
     boolean isDrained(PeerAddress peer) {
         return recentHello(peer).map(PeerHello::drained).orElse(false);
     }
 
-    /** Whether a node recently said that it cannot keep what clients write. */
+    /** Returns whether a node recently reported too little disk space for client writes. */
     boolean isLowOnDisk(PeerAddress peer) {
         return recentHello(peer)
                 .map(PeerHello::storage)
@@ -174,17 +174,16 @@ public final class ClusterView {
                 .anyMatch(PeerStorageStatus::compacting);
     }
 
-    /** For how long a node has run at least. */
+    /** Returns a lower bound on a node's uptime. */
     Duration uptime(PeerAddress peer) {
         return peers.uptime(idOf(peer));
     }
 
-    /** What a node recently said of itself. */
     Optional<PeerHello> recentHello(PeerAddress peer) {
         return peers.recent(idOf(peer), HelloSender.MAX_HELLO_AGE);
     }
 
-    /** Ids of the members that may still need the log of this node: they are silent, or have not caught up. */
+    /** Returns the IDs of unresponsive or lagging members, which may still need this node's log. */
     public List<String> laggingMembers() {
         EngineStatus status = engine.status();
         Map<PeerAddress, PeerProgress> progress = engine.progress();
@@ -201,7 +200,7 @@ public final class ClusterView {
                 && status.lastLogIndex() - progress.matchIndex() > Quorum.LAG_MAX;
     }
 
-    /** Voters with their last contact, as the leader's guard counts them. */
+    /** Returns the voters and their last contact times for the leader's quorum check. */
     List<VoterLiveness> voters() {
         Map<PeerAddress, PeerProgress> progress = engine.progress();
         return engine.status().membership().voters().stream()
@@ -211,8 +210,8 @@ public final class ClusterView {
     }
 
     /**
-     * How many voters may still fail. The leader counts those that answer it; elsewhere nobody knows who does, and all
-     * of them count.
+     * Returns how many more voters may fail. The leader counts responsive voters. Other nodes lack that information and
+     * count all voters.
      */
     public int failureTolerance() {
         List<VoterLiveness> voters = voters();
@@ -227,7 +226,9 @@ public final class ClusterView {
                 || status.membership().nonvoters().contains(peer);
     }
 
-    /** In the words of {@code /cluster/leader}: the four states that an operator's script may compare with. */
+    /**
+     * Maps a role to one of the four state names in {@code /cluster/leader}, which operators' scripts may depend on.
+     */
     static String stateName(EngineRole role) {
         return switch (role) {
             case LEADER -> "Leader";

@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The first entry of an epoch, written by its founder. It opens the epoch, deletes the members, tombstones and lease
- * that came with the founding snapshot, and records the founder. All of this is one entry, so no leader ever sees
- * member records of an old epoch.
+ * Writes an epoch's first entry on the bootstrap node. The entry opens the epoch, deletes the members, tombstones and
+ * lease inherited from the bootstrap snapshot, and records the bootstrap node. Using a single entry ensures that no
+ * leader sees member records from an old epoch.
  */
 public final class EpochInitializer {
     private static final Logger log = LoggerFactory.getLogger(EpochInitializer.class);
@@ -58,7 +58,7 @@ public final class EpochInitializer {
         this.timeout = timeout;
     }
 
-    /** Whether the state belongs to this epoch. Until then, no client may write. */
+    /** Returns whether the state belongs to this epoch. Clients may not write until it does. */
     public boolean isOpen() {
         return state.header().epoch() >= self.epoch();
     }
@@ -79,7 +79,7 @@ public final class EpochInitializer {
         log.info("epoch opened cluster={} epoch={} founder={}", self.clusterId(), self.epoch(), self.nodeId());
     }
 
-    /** The content of that entry. */
+    /** Returns the commands in the epoch's first entry. */
     public List<Command> commands() {
         List<Mutation> mutations = new ArrayList<>(tokenChanges.get());
         directory.contents().members().keySet().forEach(id -> mutations.add(MemberDirectory.delete(id)));

@@ -25,10 +25,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * What agents tell each other. Builds this node's hello, and handles the answers of others. Never waits.
+ * Builds this node's hellos and handles other agents' hellos and responses. Never blocks.
  *
- * <p>A hello that an agent sends by itself is answered, but not believed, because anybody may reach the port. It only
- * leads to a question back ({@link HelloVerifier}). What counts is the answer from the address in the member records.
+ * <p>An unsolicited hello gets a response but is not trusted, because any client may reach the port. It only triggers a
+ * verification request ({@link HelloVerifier}). Only a response from the address in the member records is trusted.
  */
 public final class HelloHandler {
     private final NodeIdentity self;
@@ -66,14 +66,13 @@ public final class HelloHandler {
         this.storage = storage;
     }
 
-    /** This node's own hello. */
     public PeerHello localHello() {
         return hello(null, null, divergenceDetector.latest());
     }
 
     /**
-     * The answer to another agent: who this node is, and what it has recorded about the other. A member whose state is
-     * older than its own join does not say who is a member, because its list would be out of date.
+     * Returns the response to another agent's hello: this node's identity and its record of the sender. A member whose
+     * state predates its own join does not report membership, because its member list would be stale.
      */
     public PeerHello reply(PeerHello from) {
         if (from.nodeId() == null || from.clusterId() == null) {
@@ -83,8 +82,8 @@ public final class HelloHandler {
         MemberRecords memberRecords = directory.contents();
         VersionedRecord<MemberRecord> member = memberRecords.members().get(from.nodeId());
         VersionedRecord<MemberTombstone> tombstone = memberRecords.tombstones().get(from.nodeId());
-        // A leaving member has its vote until the configuration is changed. Told too early, it would stop, and its vote
-        // would be missing for that change.
+        // A leaving member votes until the configuration changes. If notified too early, it would stop, and the change
+        // would lack its vote.
         boolean isMember = member != null;
         RecordedMatchIndex recordedMatchIndex = matchIndexes.forHello(from.address());
         RecordedPeerState recorded;
@@ -102,12 +101,15 @@ public final class HelloHandler {
                 divergenceDetector.sampleFor(from.hashIndex()));
     }
 
-    /** A leader is believed, so it only speaks after it has applied everything that earlier leaders committed. */
+    /**
+     * Returns false on a leader that has not yet applied all earlier leaders' commits, because peers trust a leader's
+     * records.
+     */
     private boolean recordsAreCurrent() {
         return engine.status().role() != EngineRole.LEADER || reconciler.isLeader();
     }
 
-    /** Another agent answered this node's hello. */
+    /** Handles another agent's response to this node's hello. */
     public void onResponse(PeerHello reply) {
         if (reply.nodeId() == null || reply.clusterId() == null) {
             return;

@@ -24,19 +24,19 @@ import org.eclipse.jetty.client.Result;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpMethod;
 
-/** {@link PeerClient} on a Jetty client that the agent shares. */
+/** Implements {@link PeerClient} with the agent's shared Jetty client. */
 public final class HttpPeerClient implements PeerClient {
     private static final int MAX_RESPONSE_BYTES = 64 << 10;
     private static final Duration HELLO_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(15);
-    /** Client errors that may go away by themselves: no route yet, timeout, too early, too many requests. */
+    /** Client errors that may be transient: no route yet, timeout, too early and too many requests. */
     private static final Set<Integer> RETRYABLE_STATUSES = Set.of(404, 408, 425, 429);
 
     private final HttpClient client;
     private final Optional<String> clusterToken;
     private final PeerConnectionPolicy calls;
 
-    /** @param client started, and stopped by its owner */
+    /** @param client a started client, which its owner stops */
     public HttpPeerClient(HttpClient client, Optional<String> clusterToken, PeerConnectionPolicy calls) {
         this.client = client;
         this.clusterToken = clusterToken;
@@ -65,7 +65,7 @@ public final class HttpPeerClient implements PeerClient {
         if (response.status == 200) {
             return new JoinOutcome.Accepted(read(response, JoinResponse.class));
         }
-        // An error of the caller stays an error; everything else may go away by itself.
+        // A client error is permanent. Anything else may be transient.
         if (response.status >= 400 && response.status < 500 && !RETRYABLE_STATUSES.contains(response.status)) {
             return new JoinOutcome.Refused(response.status + ": " + errorText(response));
         }
@@ -120,7 +120,7 @@ public final class HttpPeerClient implements PeerClient {
         throw new IllegalStateException(response.url + " returned " + response.status + ": " + errorText(response));
     }
 
-    /** A proxy between this node and a member may have sent the answer. */
+    /** Extracts the error message, allowing for a response that came from a proxy. */
     private static String errorText(RawResponse response) {
         try {
             String error =

@@ -15,9 +15,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * The questions of a join, over the network.
+ * Probes other agents over the network during a join.
  *
- * @param mine a hello that does not name our cluster, because the answer must not depend on who we are
+ * @param mine a hello without the cluster's identity, because the response must not depend on the sender
  */
 public record JoinProbe(PeerClient client, Supplier<PeerHello> mine) implements PeerProbe {
     private static final int TIMEOUT_MILLIS = 2000;

@@ -32,8 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a node a member. Its record is written with the intent to make it a voter, the node is added as a nonvoter, and
- * the leader promotes it once it has caught up. Repeating the request is harmless. Leader only, one at a time.
+ * Adds a node to the cluster. Writes its member record with the intent to make it a voter and adds it as a nonvoter;
+ * the leader promotes it once it has caught up. Requests are idempotent and run on the leader, one at a time.
  */
 public final class JoinProcedure {
     private static final Logger log = LoggerFactory.getLogger(JoinProcedure.class);
@@ -46,12 +46,12 @@ public final class JoinProcedure {
     private final MembershipWriter changes;
     private final PeerProbe probe;
     private final Supplier<Map<String, Integer>> writtenFormats;
-    /** What each was told last. */
+    /** The last rejection reason for each node ID. */
     private final Map<String, String> lastRejections = new ConcurrentHashMap<>();
 
     /**
-     * @param raftEnabled false for a node that opens no Raft port: no other could ever reach it
-     * @param writtenFormats the formats of which the cluster writes a later version than the first
+     * @param raftEnabled false if this node opens no Raft port and is therefore unreachable for other nodes
+     * @param writtenFormats the formats that the cluster writes in a version later than the first
      */
     public JoinProcedure(
             NodeIdentity self,
@@ -68,7 +68,7 @@ public final class JoinProcedure {
         this.writtenFormats = writtenFormats;
     }
 
-    /** @param fromMember whether its sender has the cluster token */
+    /** @param fromMember whether the sender has the cluster token */
     public JoinResponse join(JoinRequest request, boolean fromMember) {
         try {
             JoinResponse admitted = admit(request, fromMember);
@@ -82,7 +82,7 @@ public final class JoinProcedure {
         }
     }
 
-    /** A node that asks by itself does so every second, and is told the same each time. */
+    /** Logs a rejection only if its reason changed, because an automatic join retries every second. */
     private void logRejection(JoinRequest request, String reason) {
         if (lastRejections.size() >= MAX_TRACKED_REJECTIONS) {
             lastRejections.clear();
@@ -104,7 +104,8 @@ public final class JoinProcedure {
         rejectDuplicateNodeId(request, memberRecords);
         rejectConflicts(request, memberRecords);
         SupportedFormats reads = request.reads() == null ? SupportedFormats.NOT_ANNOUNCED : request.reads();
-        if (Boolean.TRUE.equals(request.auto())) { // an operator cannot know, and the node will ask by itself
+        // An operator cannot know the formats; the node sends its own request later.
+        if (Boolean.TRUE.equals(request.auto())) {
             FormatNegotiation.requireCompatible(writtenFormats.get(), request.nodeId(), request.version(), reads);
         }
         String warning =
@@ -127,9 +128,9 @@ public final class JoinProcedure {
     }
 
     /**
-     * A node with data of another cluster would have to give that data up, and nobody told it to.
+     * Rejects a node with another cluster's data, which joining would discard without an operator's consent.
      *
-     * @return a warning if the cluster of the node is unknown because nobody said where to ask; otherwise {@code null}
+     * @return a warning if the node's cluster is unknown because no HTTP address was given, otherwise {@code null}
      */
     String rejectForeignNode(JoinRequest request, PeerAddress address) {
         if (request.clusterId() != null) {
@@ -152,7 +153,10 @@ public final class JoinProcedure {
         return unreachableWarning(request.nodeId(), http);
     }
 
-    /** A node that waits to join has no open Raft port yet. One that has belongs to a cluster already. */
+    /**
+     * Rejects a node whose Raft port is open. It already belongs to a cluster, since a node waiting to join keeps the
+     * port closed.
+     */
     private void rejectIfRaftPortOpen(String nodeId, PeerAddress address, String http) {
         if (probe.isListening(address)) {
             throw new ApiException(
@@ -221,7 +225,10 @@ public final class JoinProcedure {
         }
     }
 
-    /** The member itself answers, with its own data: then a copy of its configuration runs somewhere else. */
+    /**
+     * Rejects the request if the existing member responds with its recorded instance ID, which means that the requester
+     * runs a copy of its configuration.
+     */
     void rejectDuplicateNodeId(JoinRequest request, MemberRecords memberRecords) {
         VersionedRecord<MemberRecord> existing = memberRecords.members().get(request.nodeId());
         String recorded = existing == null ? null : existing.value().instanceId();
@@ -319,7 +326,10 @@ public final class JoinProcedure {
                 existing.value().intent());
     }
 
-    /** Members would send their token to any URL in a record, so that of an operator waits for the node's own word. */
+    /**
+     * Stores an operator-supplied URL as unverified until the node confirms it, because members send the cluster token
+     * to any recorded URL.
+     */
     private static MemberRecord withUnverifiedUrl(MemberRecord requested, VersionedRecord<MemberRecord> existing) {
         String verifiedUrl = existing == null ? null : existing.value().http();
         if (Objects.equals(requested.http(), verifiedUrl)) {

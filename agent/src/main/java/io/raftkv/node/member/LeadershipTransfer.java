@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Transfers leadership to another voter, and waits until that one has committed an entry in its term: only then can
- * clients write again. Runs on the thread of {@link LeaderExecutor}, which has nothing else to do in the meantime.
+ * Transfers leadership to another voter and waits until the new leader has committed an entry in its term, at which
+ * point clients can write again. Blocks the {@link LeaderExecutor} thread, which has no other work in the meantime.
  */
 public final class LeadershipTransfer {
     private static final Logger log = LoggerFactory.getLogger(LeadershipTransfer.class);
@@ -55,8 +55,8 @@ public final class LeadershipTransfer {
     }
 
     /**
-     * A new leader has not heard from anybody yet. Silence of a member means nothing until one contact window has
-     * passed.
+     * Records the election time. A new leader has had no contact yet, so it considers no member unresponsive for one
+     * contact window.
      */
     public void onLeadershipGained() {
         gainedAtNanos = System.nanoTime();
@@ -83,15 +83,17 @@ public final class LeadershipTransfer {
     }
 
     /**
-     * Transfers leadership to the best successor, if there is one. Returns when another node leads, or when
-     * the time is over. The target may be stopping too, for example when all machines are shut down; then its silence
-     * ends the wait.
+     * Transfers leadership to the best successor, if any, and waits for a new leader or a timeout. The wait also ends
+     * if the target stops responding, for example because all hosts are shutting down.
      */
     public void transferToBestSuccessor() {
         transferToAny(any -> true);
     }
 
-    /** @return whether one of these leads now; false if this node did not lead, or none of them answers */
+    /**
+     * @return whether an eligible voter became the leader; false if this node was not the leader or no eligible voter
+     *     responds
+     */
     boolean transferToAny(Predicate<PeerAddress> eligible) {
         EngineStatus before = engine.status();
         Optional<PeerAddress> target = successor(before, eligible);
@@ -105,9 +107,9 @@ public final class LeadershipTransfer {
     }
 
     /**
-     * The voters with their contacts, after all have been heard or the time for that is over. One that died a moment ago
-     * still seems alive. If it were counted on, a change of the members could stop the cluster until it is back, so each
-     * has to answer another heartbeat.
+     * Returns the voters' liveness after all have responded or the contact window has elapsed. Each voter must
+     * acknowledge a fresh heartbeat, because one that has just crashed still appears alive, and a membership change
+     * that relied on it could stall the cluster until it returned.
      */
     List<VoterLiveness> probeVoters() {
         long start = System.nanoTime();
@@ -128,7 +130,7 @@ public final class LeadershipTransfer {
         }
     }
 
-    /** Ids of those that have answered heartbeats before, and none since. */
+    /** Returns the IDs of the peers that have acknowledged no heartbeat since the given counters were read. */
     private Set<String> unresponsiveSince(Map<PeerAddress, PeerTraffic> before) {
         Map<PeerAddress, PeerTraffic> now = engine.traffic();
         return before.entrySet().stream()
@@ -138,7 +140,7 @@ public final class LeadershipTransfer {
                 .collect(Collectors.toSet());
     }
 
-    /** As {@link ClusterView#failureTolerance}, without taking those for silent that were not heard yet. */
+    /** Returns {@link ClusterView#failureTolerance} after giving all voters time to respond. */
     int probeFailureTolerance() {
         probeVoters();
         return view.failureTolerance();
@@ -167,8 +169,8 @@ public final class LeadershipTransfer {
     }
 
     /**
-     * The voter in contact that has run longest, because a process is slow until its code is compiled. One that is drained,
-     * has no room for what clients write, or is far behind, is used only if there is no other.
+     * Selects the reachable voter with the longest uptime, because a JVM is slow until it has warmed up. A voter that
+     * is drained, low on disk space or far behind is selected only as a last resort.
      */
     private Optional<PeerAddress> successor(EngineStatus status, Predicate<PeerAddress> eligible) {
         Map<PeerAddress, PeerProgress> progress = engine.progress();
@@ -181,14 +183,14 @@ public final class LeadershipTransfer {
                         .thenComparingLong(peer -> progress.get(peer).matchIndex()));
     }
 
-    /** The same for all that keep up; less the further one is behind. */
+    /** Returns a score that is equal for all caught-up voters and otherwise decreases with lag. */
     private static long catchUpScore(PeerProgress progress, EngineStatus status) {
         return Math.min(progress.matchIndex(), Math.max(1, status.lastLogIndex() - Quorum.LAG_MAX));
     }
 
     /**
-     * While leadership is offered to a member that does not answer, nobody leads; and the attempt makes the engine
-     * forget which members it still has to reach.
+     * Rejects an unresponsive target. The cluster has no leader during such a transfer, and the attempt makes the
+     * engine lose track of the members that it still has to reconnect to.
      */
     private void requireReachable(PeerAddress target) {
         while (!isReachable(engine.progress().get(target))) {
@@ -224,7 +226,7 @@ public final class LeadershipTransfer {
         }
     }
 
-    /** @param contactTimeout how long neither the target nor another leader may be heard */
+    /** @param contactTimeout the maximum time without contact with either the target or another leader */
     private EngineStatus awaitCommit(
             PeerAddress target, EngineStatus before, long startNanos, Duration contactTimeout) {
         long lastContactNanos = System.nanoTime();
@@ -235,7 +237,7 @@ public final class LeadershipTransfer {
                 lastOfOldTerm = now.lastLogIndex();
             }
             boolean moved = now.leader().filter(target::equals).isPresent() && now.term() > before.term();
-            // The new leader's first entry comes after everything that the old one had, so we can see its commit here.
+            // The new leader's first entry follows the old leader's entire log, so its commit is visible here.
             if (moved && now.commitIndex() > lastOfOldTerm) {
                 return now;
             }

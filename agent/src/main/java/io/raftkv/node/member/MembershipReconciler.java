@@ -21,9 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The leader's regular look: opens the epoch, keeps member records true, and carries out what the records ask for and
- * the configuration does not show yet. Every step is read from the state, so that it does not matter which leader began
- * it. One step per member and look.
+ * Reconciles the Raft configuration with the member records. This periodic leader task also opens the epoch and keeps
+ * the records up to date. Every step is derived from the replicated state, so any leader can resume a change. Each pass
+ * takes at most one step per member.
  */
 public final class MembershipReconciler {
     private static final Logger log = LoggerFactory.getLogger(MembershipReconciler.class);
@@ -54,12 +54,15 @@ public final class MembershipReconciler {
         this.isLeader = isLeader;
     }
 
-    /** Whether this node leads and has applied everything of earlier terms: its records are the newest there are. */
+    /**
+     * Returns whether this node is the leader and has applied all entries from earlier terms, so that its records are
+     * current.
+     */
     boolean isLeader() {
         return isLeader.getAsBoolean();
     }
 
-    /** A member introduced itself; its record is brought up to date at the next look, if this node leads. */
+    /** Queues a member's hello. If this node is the leader, the next pass updates the member's record. */
     void queueHello(PeerHello hello) {
         queueHello.put(hello.nodeId(), hello);
     }
@@ -78,7 +81,7 @@ public final class MembershipReconciler {
             try {
                 reconcile(record);
             } catch (ApiException e) {
-                // One that died on its way must not keep the others from theirs.
+                // A member that failed during its change must not block the others.
                 failed = e;
             }
         }

@@ -23,7 +23,10 @@ import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 
-/** {@link ClusterService} of a running node: views at once, changes one after the other on {@link LeaderExecutor}. */
+/**
+ * Implements {@link ClusterService} on a running node. Queries return immediately, and changes run sequentially on
+ * {@link LeaderExecutor}.
+ */
 public final class MembershipService implements ClusterService {
     private final ClusterView view;
     private final ServingGate gate;
@@ -112,13 +115,13 @@ public final class MembershipService implements ClusterService {
         return response;
     }
 
-    /** A node that joins by itself asks for no operator: what an operator does meanwhile must not keep it away. */
+    /** Returns whether the join is automatic. An operator's concurrent operation must not block an automatic join. */
     private static boolean isAutomatic(JoinRequest request) {
         return Boolean.TRUE.equals(request.auto());
     }
 
     private <T> CompletableFuture<T> onLeader(OptionalLong lease, Callable<T> request) {
-        // A draining leader still serves its cluster: that is how leadership gets away from it.
+        // A draining leader still accepts cluster requests, so that leadership can be transferred away.
         return onLeader(gate.faultRejection(), () -> leases.require(lease), request);
     }
 

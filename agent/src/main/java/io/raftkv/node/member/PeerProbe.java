@@ -5,14 +5,17 @@ import io.raftkv.api.node.VersionResponse;
 import io.raftkv.raft.PeerAddress;
 import java.util.Optional;
 
-/** What the leader finds out by asking. Each question may take some seconds, and is answered empty if nobody does. */
+/**
+ * Probes other agents on the leader's behalf. Each call may block for several seconds and returns empty if there is no
+ * response.
+ */
 public interface PeerProbe {
-    /** Without credentials, so any URL may be asked. */
+    /** Fetches an agent's version. Sends no credentials, so any URL is safe. */
     Optional<VersionResponse> fetchVersion(String url);
 
-    /** With the cluster token, so only for the URL in a member's record. */
+    /** Fetches an agent's hello. Sends the cluster token, so the URL must come from a member record. */
     Optional<PeerHello> fetchHello(String url);
 
-    /** Whether anybody accepts connections at a Raft address. */
+    /** Returns whether a Raft address accepts connections. */
     boolean isListening(PeerAddress address);
 }

@@ -1,11 +1,11 @@
 package io.raftkv.node.member;
 
 /**
- * What this node knows of another member from its own exchange with it, counted since its start.
+ * Statistics on this node's Raft traffic with one peer since startup.
  *
- * @param lag in entries, and {@code lastContactMillis}; {@code null} unless this node leads
- * @param failures requests that could not be sent, or were not answered in time
- * @param heartbeats that were answered, and the time that this took altogether
+ * @param lag the lag in entries; like {@code lastContactMillis}, {@code null} unless this node is the leader
+ * @param failures the number of requests that could not be sent or timed out
+ * @param heartbeats the number of acknowledged heartbeats, which took {@code heartbeatNanos} in total
  */
 public record PeerStats(
         String id,

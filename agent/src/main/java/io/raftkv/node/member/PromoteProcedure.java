@@ -18,11 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives a nonvoter its vote, once it is at most {@link #MAX_LAG_ENTRIES} entries behind. An empty voter would count for
- * the quorum and help nobody. Leader only, one at a time.
+ * Promotes a nonvoter once it lags by at most {@link #MAX_LAG_ENTRIES} entries. A voter with an empty log would count
+ * toward quorum without contributing to it. Requests run on the leader, one at a time.
  */
 public final class PromoteProcedure {
-    /** A member further behind is not promoted. */
     static final long MAX_LAG_ENTRIES = 100;
 
     private static final Logger log = LoggerFactory.getLogger(PromoteProcedure.class);
@@ -65,12 +64,11 @@ public final class PromoteProcedure {
         return new PromoteResponse(member.nodeId(), ClusterView.VOTER, "up");
     }
 
-    /** Whether a member that wants a vote has caught up. */
     boolean hasCaughtUp(PeerAddress address) {
         return lag(address) <= MAX_LAG_ENTRIES;
     }
 
-    /** Gives the vote, continuing from wherever an earlier attempt was interrupted. */
+    /** Makes the member a voter, resuming any interrupted attempt. */
     void completePromotion(VersionedRecord<MemberRecord> stored) {
         MemberRecord member = stored.value();
         PeerAddress address = PeerAddress.parse(member.address());
@@ -104,11 +102,11 @@ public final class PromoteProcedure {
     }
 
     /**
-     * Entries that a member is missing. A member without any data never counts as close, however short the log is. As a
-     * voter that does not know its group, it would not answer in an election; and where two votes are needed, no
-     * election could be won any more.
+     * Returns the number of entries that a member is missing. A member with no data never counts as caught up, however
+     * short the log is. As a voter it would not know its group and would not respond in elections, which would block
+     * every election that needs its vote.
      *
-     * @param progress {@code null} when nothing is known of it
+     * @param progress the member's progress, or {@code null} if unknown
      */
     static long lag(PeerProgress progress, long lastLogIndex) {
         if (progress == null || progress.lastContactMillis() < 0 || progress.matchIndex() == 0) {

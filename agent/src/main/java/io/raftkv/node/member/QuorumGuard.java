@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * What a removal would leave, and whether that can still decide anything. Who answers the leader counts, and nobody
- * else.
+ * Checks that the cluster would keep quorum after a member's removal. Only voters that respond to the leader are
+ * counted.
  */
 final class QuorumGuard {
     private QuorumGuard() {}
@@ -16,7 +16,7 @@ final class QuorumGuard {
         return voters.stream().filter(VoterLiveness::alive).count();
     }
 
-    /** Why removing {@code target} from {@code voters} must be refused, empty when it is safe. */
+    /** Returns the reason to reject removing {@code target} from {@code voters}, or empty if the removal is safe. */
     public static Optional<String> checkRemoval(String target, List<VoterLiveness> voters) {
         if (voters.stream().noneMatch(voter -> voter.id().equals(target))) {
             return Optional.empty();

@@ -21,9 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes a member. The guard checks the quorum, a tombstone and the intent are written together, then the
- * configuration is changed and the record deleted. A leader that is to be removed transfers leadership first, and its
- * successor removes it. Leader only, one at a time.
+ * Removes a member. Checks quorum, writes a tombstone and the intent atomically, changes the configuration, and deletes
+ * the member record. A leader that is being removed first transfers leadership, and its successor removes it. Requests
+ * run on the leader, one at a time.
  */
 public final class RemoveProcedure {
     private static final Logger log = LoggerFactory.getLogger(RemoveProcedure.class);
@@ -67,8 +67,8 @@ public final class RemoveProcedure {
     }
 
     /**
-     * Continues a removal that an earlier leader started, unless that would stop the cluster now: fewer voters may
-     * answer than that leader counted, and its own vote may be missing.
+     * Resumes a removal that an earlier leader started, unless it would lose quorum. Fewer voters may be responsive
+     * than that leader counted, and that leader itself may be down.
      */
     void resume(MemberRecord member) {
         boolean safe = !isVoter(PeerAddress.parse(member.address()))
@@ -84,7 +84,7 @@ public final class RemoveProcedure {
         completeRemoval(member.nodeId());
     }
 
-    /** Carries out a recorded intent to leave, from wherever it was interrupted. */
+    /** Executes a recorded intent to leave, resuming any interrupted attempt. */
     private void completeRemoval(String nodeId) {
         VersionedRecord<MemberRecord> record = directory.contents().members().get(nodeId);
         if (record == null) {
@@ -95,7 +95,7 @@ public final class RemoveProcedure {
                 && ClusterView.contains(changes.engine().status(), address)) {
             transferLeadership(nodeId);
         }
-        // Also for a member that is not in the configuration: it may be just about to get into it.
+        // Remove it even if it is not in the configuration, because its addition may be in progress.
         log.info("removing member from the configuration node_id={} address={}", nodeId, address);
         changes.await("removing " + nodeId, changes.engine().remove(address));
         changes.write(

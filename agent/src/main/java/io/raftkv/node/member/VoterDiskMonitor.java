@@ -19,12 +19,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whether the voters can keep what clients write, as they tell each other. A leader that cannot hands over to one with
- * plenty of room, so that clients go on writing. Where a majority cannot, nobody may write more, whoever leads: it would
- * fill the last disks, and then nothing works.
+ * Monitors the disk space that voters report. A leader that is low on space transfers leadership to a voter with ample
+ * space, so that writes continue. If too few voters have space to form a quorum, writes are rejected under any leader,
+ * because filling the remaining disks would stop the cluster.
  */
 public final class VoterDiskMonitor {
-    /** So that two nodes that are both filling up do not pass leadership to and fro. */
+    /** Prevents leadership from flapping between two nodes whose disks are both filling up. */
     private static final Duration TRANSFER_COOLDOWN = Duration.ofMinutes(10);
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
@@ -39,7 +39,6 @@ public final class VoterDiskMonitor {
     private long nextTryNanos;
     private volatile String shortage;
 
-    /** @param localStorage of this node */
     public VoterDiskMonitor(
             NodeIdentity self,
             Supplier<PeerStorageStatus> localStorage,
@@ -56,13 +55,13 @@ public final class VoterDiskMonitor {
         this.nextTryNanos = nanoClock.getAsLong();
     }
 
-    /** The error for a request that needs space while a majority has none. Asked for every write. */
+    /** Returns the error for a request that needs disk space while no quorum has any. Called for every write. */
     public Optional<ApiException> rejection() {
         String message = shortage;
         return message == null ? Optional.empty() : Optional.of(new ApiException(ErrorCode.NO_SPACE, message));
     }
 
-    /** A regular duty of a leader. */
+    /** Checks the voters' disk space. Runs as a periodic leader task. */
     public void check() {
         EngineStatus status = engine.status();
         if (status.role() != EngineRole.LEADER) {
@@ -80,7 +79,10 @@ public final class VoterDiskMonitor {
         }
     }
 
-    /** Silence alone is none: an earlier version does not tell, and who is away counts only where another lacks room. */
+    /**
+     * Describes the disk space shortage, if any. A missing report alone is not a shortage: older versions send none,
+     * and an unreachable voter matters only if another is low on space.
+     */
     private Optional<String> shortage(List<PeerAddress> voters) {
         List<PeerAddress> lowOnDisk = voters.stream()
                 .filter(voter -> isSelf(voter) ? !localStorage.get().hasSpace() : view.isLowOnDisk(voter))
@@ -123,7 +125,7 @@ public final class VoterDiskMonitor {
         }
     }
 
-    /** Empty for a voter that does not tell. */
+    /** Returns a voter's storage status, or empty if it reports none. */
     private Optional<PeerStorageStatus> storage(PeerAddress voter) {
         return isSelf(voter)
                 ? Optional.of(localStorage.get())
@@ -134,7 +136,10 @@ public final class VoterDiskMonitor {
         return voter.equals(self.address());
     }
 
-    /** Whether a majority of the voters has its files without this node. Who does not tell is believed to have them. */
+    /**
+     * Returns whether a quorum of voters has intact files without this node. A responsive voter that reports no storage
+     * status is assumed to be intact.
+     */
     public boolean isSafeWithoutThisNode() {
         List<PeerAddress> voters = engine.status().membership().voters();
         long others = voters.stream()

@@ -1,12 +1,13 @@
 package io.raftkv.node.member;
 
 /**
- * One voter as the leader sees it.
+ * A voter's liveness as seen by the leader.
  *
- * @param lastContactMillis milliseconds since it last answered, -1 if it never did; 0 for the leader itself
+ * @param lastContactMillis the time since the last response; -1 if the voter never responded, and 0 for the leader
+ *     itself
  */
 record VoterLiveness(String id, boolean alive, long lastContactMillis) {
-    /** The same, whatever was heard of it before. */
+    /** Returns a copy marked as not alive, regardless of earlier contact. */
     VoterLiveness asUnresponsive() {
         return new VoterLiveness(id, false, lastContactMillis);
     }

@@ -11,15 +11,17 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The tokens that were in force when a restore stopped the cluster. It leaves them in the founder's data directory, so that
- * the backup neither brings revoked tokens back nor takes newer ones away.
+ * Holds the tokens that were active when a restore stopped the cluster. The restore saves them in the bootstrap node's
+ * data directory, so that the backup neither reinstates revoked tokens nor drops newer ones.
  */
 public final class PreservedTokens {
     private final AtomicFile file;
     private final Optional<TokensResponse> tokens;
     private boolean deleted;
 
-    /** @throws IOException if the file is there and cannot be read: to go on without it would let revoked tokens in */
+    /**
+     * @throws IOException if the file exists but is unreadable, since continuing without it would accept revoked tokens
+     */
     public PreservedTokens(Disk disk, Path dataDirectory) throws IOException {
         file = new AtomicFile(disk, dataDirectory.resolve(TokenApi.PRESERVED_TOKENS_FILE));
         Optional<byte[]> content = file.read();
@@ -38,7 +40,10 @@ public final class PreservedTokens {
         return tokens;
     }
 
-    /** Once the epoch is open, they are in its log. A later epoch must not meet them again. */
+    /**
+     * Deletes the file once the epoch is open and the tokens are in its log, so that a later epoch does not reapply
+     * them.
+     */
     public void delete() {
         if (tokens.isPresent() && !deleted) {
             try {

@@ -35,8 +35,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@link TokenService} of a running node. Changes run on the thread of {@link LeaderExecutor}, like joins: so no node of an
- * earlier version gets in between the check that all members read tokens and the first token.
+ * Implements {@link TokenService} on a running node. Changes run on the {@link LeaderExecutor} thread, as joins do, so
+ * that no older node can join between the check that all members support tokens and the first token write.
  */
 public final class RaftTokenService implements TokenService {
     private static final Logger log = LoggerFactory.getLogger(RaftTokenService.class);
@@ -52,7 +52,7 @@ public final class RaftTokenService implements TokenService {
     private final LongSupplier revision;
     private final Clock clock;
 
-    /** @param revision of this node's state */
+    /** @param revision the revision of this node's state */
     public RaftTokenService(
             NodeIdentity self,
             ReplicatedTokenStore tokenStore,
@@ -120,7 +120,7 @@ public final class RaftTokenService implements TokenService {
             requireUnused(secret);
             List<SecretHash> secrets = new ArrayList<>(List.of(secret));
             SecretHash before = token.secrets().get(0);
-            // The overlap never prolongs a secret, and never brings back one that has expired.
+            // The overlap never extends a secret's validity or reinstates an expired secret.
             long until =
                     Math.min(secret.sinceMs() + overlap, Objects.requireNonNullElse(token.expiresMs(), Long.MAX_VALUE));
             if (until > secret.sinceMs()) {
@@ -152,7 +152,7 @@ public final class RaftTokenService implements TokenService {
         });
     }
 
-    /** @param decision what to write; empty if that was done already */
+    /** @param decision supplies the mutation to write, or empty if the change was already made */
     private CompletableFuture<TokenChangeResponse> change(
             String action, String name, Supplier<Optional<Mutation>> decision) {
         return executor.submitAsLeader(gate, changes, () -> {
@@ -183,7 +183,10 @@ public final class RaftTokenService implements TokenService {
         }
     }
 
-    /** A member that does not know these records would refuse the new token, and take the revoked JWT. */
+    /**
+     * Checks the token limit and that all members support tokens. An older member would reject a new token and accept a
+     * revoked JWT.
+     */
     private void requireSupportAndCapacity() {
         List<String> outdated =
                 FormatNegotiation.incompatibleMembers(Map.of(TokenApi.FORMAT, TokenApi.FORMAT_VERSION), members);

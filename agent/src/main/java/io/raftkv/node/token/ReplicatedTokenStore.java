@@ -21,13 +21,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The tokens and the revoked JWTs of the state, as applied on this node. Requests read it without waiting; only the apply
- * thread changes it.
+ * Indexes the tokens and JWT revocations in this node's applied state. Reads never block, and only the apply thread
+ * writes.
  */
 public final class ReplicatedTokenStore implements SystemRecordCache, TokenStore {
     private static final String TOKEN_PREFIX = "token/";
     private static final String DENIAL_PREFIX = "denied/";
-    /** All threads read the time of a token's last use, so it is rarely written. */
+    /** Limits writes of a token's last-used time, which all threads read. */
     private static final long LAST_USED_RESOLUTION_MILLIS =
             Duration.ofMinutes(1).toMillis();
 
@@ -39,13 +39,16 @@ public final class ReplicatedTokenStore implements SystemRecordCache, TokenStore
     private final AtomicLong changes = new AtomicLong();
     private volatile boolean current;
 
-    /** Replaced as a whole with the state, so that no request meets half of a snapshot. */
+    /**
+     * The token indexes. They are replaced atomically with the state, so that no request sees a partially loaded
+     * snapshot.
+     */
     private final class Records {
         private final Map<String, StoredToken> byName = new ConcurrentHashMap<>();
         private final Map<String, StoredToken> byHash = new ConcurrentHashMap<>();
         private final Map<String, JwtRevocation> denials = new ConcurrentHashMap<>();
 
-        /** @return whether it is a record of these */
+        /** @return whether the key is a token or revocation record */
         boolean apply(Bytes key, StoredValue value) {
             String text = key.toUtf8();
             if (text.startsWith(TOKEN_PREFIX)) {
@@ -63,7 +66,7 @@ public final class ReplicatedTokenStore implements SystemRecordCache, TokenStore
             return true;
         }
 
-        /** The new one first: a secret that both have is never missing. */
+        /** Adds the new token before removing the old one, so that a secret they share is never missing. */
         private void applyToken(String name, StoredValue value) {
             StoredToken updated = value == null
                     ? null
@@ -100,7 +103,7 @@ public final class ReplicatedTokenStore implements SystemRecordCache, TokenStore
 
     @Override
     public void onApplied(Bytes key, StoredValue value) {
-        // Each change makes every watcher show its credentials again, and other records change every second.
+        // Ignore other records, which change every second: each counted change reauthenticates every watcher.
         if (records.apply(key, value)) {
             changes.incrementAndGet();
         }
@@ -111,7 +114,7 @@ public final class ReplicatedTokenStore implements SystemRecordCache, TokenStore
         return changes.get();
     }
 
-    /** The node has applied what its cluster had committed when it started. */
+    /** Records that the node has applied everything that was committed when it started. */
     public void markCaughtUp() {
         current = true;
     }
@@ -140,7 +143,7 @@ public final class ReplicatedTokenStore implements SystemRecordCache, TokenStore
         }
     }
 
-    /** Whether the state has records that versions 1.0 and 1.1 would ignore. */
+    /** Returns whether the state has records that versions 1.0 and 1.1 would ignore. */
     public boolean isUsed() {
         return size() > 0;
     }
@@ -154,7 +157,7 @@ public final class ReplicatedTokenStore implements SystemRecordCache, TokenStore
                 .filter(token -> token.cluster().equals(clusterId));
     }
 
-    /** @param revision of the state, read before this was called */
+    /** @param revision the state's revision, read before this call */
     TokensResponse list(long revision, boolean withHashes) {
         Records now = records;
         return new TokensResponse(
@@ -173,10 +176,11 @@ public final class ReplicatedTokenStore implements SystemRecordCache, TokenStore
     }
 
     /**
-     * What the entry that opens an epoch has to change. Tokens that this very cluster had until now take the place of all
-     * others. Those of a cluster that only stood in for it are added: clients still hold the ones of the backup.
+     * Returns the mutations for the entry that opens an epoch. Carried tokens from this same cluster replace all
+     * others. Tokens from an interim cluster are added instead, because clients still hold the backup's tokens.
      *
-     * @param carried what was in force on these machines before the restore; empty if nobody could be asked
+     * @param carried the tokens that were active on these hosts before the restore, or empty if no node could be
+     *     queried
      */
     public List<Mutation> forNewEpoch(Optional<TokensResponse> carried) {
         Records now = records;

@@ -7,21 +7,22 @@ import io.raftkv.api.access.TokensResponse;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The tokens of the cluster. Changes must run on the leader; on other nodes they fail with {@code NotLeaderException} and are
- * forwarded. They need no lease: nothing may keep an operator from revoking a token.
+ * Manages the cluster's tokens. Changes must run on the leader; on other nodes they fail with
+ * {@code NotLeaderException} and are forwarded. They need no operation lease, so that an operator can always revoke a
+ * token.
  */
 public interface TokenService {
-    /** From local knowledge; never waits. */
+    /** Lists the tokens from local state, without blocking. */
     TokensResponse list(boolean withHashes);
 
-    /** Repeating it is harmless. Fails with CONFLICT if the name is taken by another token. */
+    /** Creates a token. Idempotent; fails with CONFLICT if another token has the same name. */
     CompletableFuture<TokenChangeResponse> create(CreateTokenRequest request, String caller);
 
-    /** Gives a token a new secret. Repeating it is harmless. */
+    /** Gives a token a new secret. Idempotent. */
     CompletableFuture<TokenChangeResponse> rotate(RotateTokenRequest request);
 
     CompletableFuture<TokenChangeResponse> revoke(String name);
 
-    /** Revokes all JWTs with this {@code sub} that were issued until now. */
+    /** Revokes all JWTs issued so far with this {@code sub}. */
     CompletableFuture<TokenChangeResponse> deny(String subject);
 }

@@ -6,20 +6,22 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * A follower learns that an entry is committed only from the leader's next message, which may be a heartbeat away. While
- * somebody watches here, this asks for a ReadIndex round: that makes the leader send a heartbeat at once.
+ * Reduces watch latency on a follower by polling for the commit index. A follower learns of a commit only from the
+ * leader's next message, which may be a heartbeat interval away. While there are watchers, this class requests a
+ * ReadIndex round, which makes the leader send a heartbeat immediately.
  *
- * <p>It asks at once for an entry that comes when all before it are applied. Where entries follow each other closely, the
- * next one brings the news for free, so it asks only when none has come for a moment.
+ * <p>It polls immediately if an entry arrives when all earlier entries are applied. Under steady writes the next entry
+ * carries the commit index, so it polls only after a short idle period.
  *
- * <p>A round may not help. It ends too early if the entry is not committed yet. Or it hangs until the next heartbeat: the
- * leader tells a follower of no entry whose confirmation it has not got from it. So this asks again, ever more rarely.
+ * <p>A round may complete before the entry is committed. It may also stall until the next heartbeat, because the leader
+ * reports a commit to a follower only after that follower has acknowledged the entry. Polls are therefore retried with
+ * exponential backoff.
  */
 final class CommitIndexPoller {
     private static final long IDLE_NANOS = Duration.ofMillis(2).toNanos();
-    /** After a round that ended too early. */
+    /** The delay after a round that completed too early. */
     private static final long RETRY_DELAY_NANOS = 100_000;
-    /** With a round that has not ended; longer where the leader is far away. */
+    /** The minimum wait for a pending round. The wait grows with the round-trip time to the leader. */
     private static final long MIN_TIMEOUT_NANOS = Duration.ofMillis(1).toNanos();
 
     private static final int MAX_DOUBLINGS = 10;
@@ -32,10 +34,13 @@ final class CommitIndexPoller {
 
     private volatile Appended appended = new Appended(0, 0);
     private volatile long appliedIndex;
-    /** Entries without commands are applied unheard; only a round tells of them. */
+    /**
+     * The highest index confirmed by a round. Entries without commands trigger no apply callback, so only a round
+     * reveals them.
+     */
     private final AtomicLong confirmedIndex = new AtomicLong();
 
-    // Of the thread of the watches alone.
+    // Confined to the watch thread.
     private int roundsInFlight;
     private Appended lastPolled;
     private int retries;
@@ -64,7 +69,11 @@ final class CommitIndexPoller {
         return entries.index() <= Math.max(appliedIndex, confirmedIndex.get());
     }
 
-    /** Asks if it is time. @return after how many nanoseconds it wants to look again */
+    /**
+     * Starts a round if one is due.
+     *
+     * @return the nanoseconds until the next check
+     */
     long poll() {
         Appended last = appended;
         if (roundsInFlight == MAX_ROUNDS_IN_FLIGHT || isApplied(last) || node.isLeader()) {

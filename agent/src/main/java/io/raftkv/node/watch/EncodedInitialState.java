@@ -3,7 +3,7 @@ package io.raftkv.node.watch;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A content in the parts in which it is written. */
+/** A watch's initial state, encoded in the parts that are written to the client. */
 final class EncodedInitialState {
     final List<byte[]> parts = new ArrayList<>();
     long revision;

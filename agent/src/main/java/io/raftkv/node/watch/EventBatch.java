@@ -6,20 +6,20 @@ import java.util.Optional;
 
 /** Collects the changes for one write to a watcher. */
 final class EventBatch {
-    /** It takes changes until it has about so many bytes. */
+    /** The approximate size at which the batch is full. */
     static final int TARGET_BYTES = 64 << 10;
 
     private final WatchSpec watchSpec;
     private final List<KeyChangeEvent> changes = new ArrayList<>();
     private long bytes;
-    /** The first that it did not take. */
+    /** The first change that did not fit. */
     private KeyChangeEvent firstRejected;
 
     EventBatch(WatchSpec watchSpec) {
         this.watchSpec = watchSpec;
     }
 
-    /** @return false if it is full, and did not take the change */
+    /** @return false if the batch is full and the change was not added */
     boolean add(KeyChangeEvent change) {
         if (bytes >= TARGET_BYTES && (watchSpec.format().isSplittable() || !isSameCommand(change))) {
             firstRejected = change;
@@ -34,7 +34,7 @@ final class EventBatch {
         return changes;
     }
 
-    /** @param offered the revision up to which it was offered all changes */
+    /** @param offered the revision up to which all changes were offered to this batch */
     long coveredRevision(long offered) {
         if (firstRejected == null) {
             return offered;

@@ -12,11 +12,11 @@ import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 
 /**
- * Reads the content of ranges for watchers that begin anew. After a restart they all come at once: those with the same
- * subject share one reading, and the others take turns.
+ * Loads the initial state of key ranges for watchers that start or reset. After a restart all watchers reconnect at
+ * once, so identical subscriptions share one read and the rest are queued.
  */
 final class InitialStateLoader {
-    // One page of a listing.
+    // The same limits as one page of a listing.
     private static final int MAX_KEYS = 10_000;
     private static final long MAX_BYTES = 8 << 20;
 
@@ -31,9 +31,9 @@ final class InitialStateLoader {
     private long heldBytes;
 
     /**
-     * @param executor that of {@link WatchHub}
-     * @param maxHeldBytes no reading begins while contents of this size wait for their clients
-     * @param onLoaded hears that a watcher has its content now, or else the failure
+     * @param executor the executor of {@link WatchHub}
+     * @param maxHeldBytes no read starts while this many bytes are waiting to be sent to clients
+     * @param onLoaded notified when a watcher's initial state has loaded or failed
      */
     InitialStateLoader(
             WatchBackend node, Executor executor, long maxHeldBytes, BiConsumer<Watcher, Throwable> onLoaded) {
@@ -48,7 +48,7 @@ final class InitialStateLoader {
                 .add(watcher);
     }
 
-    /** The watcher has all of its content, or wants it no more. */
+    /** Releases the initial state after the watcher has received it or no longer needs it. */
     void release(Watcher watcher) {
         waiting.computeIfPresent(watcher.request.subject(), (watchSpec, watchers) -> {
             watchers.remove(watcher);
@@ -64,7 +64,7 @@ final class InitialStateLoader {
         return heldBytes >= maxHeldBytes && !waiting.isEmpty();
     }
 
-    /** Begins the readings for which there is room. */
+    /** Starts as many queued reads as the concurrency and memory limits allow. */
     void read() {
         while (!waiting.isEmpty() && activeReads < MAX_CONCURRENT_READS && heldBytes < maxHeldBytes) {
             WatchSpec watchSpec = waiting.keySet().iterator().next();

@@ -4,12 +4,13 @@ import io.raftkv.command.Bytes;
 import io.raftkv.statemachine.AppliedKeyChange;
 import io.raftkv.statemachine.ExpiryCause;
 
+/** The type of change that a watch event reports. */
 public enum KeyChangeKind {
     PUT,
-    /** A put whose value is too large to be told. */
+    /** A put whose value is too large to include. */
     OMITTED,
     DELETE,
-    /** Deleted because its time to live was over. */
+    /** Deleted because its TTL expired. */
     EXPIRED,
     /** Deleted because its session ended. */
     SESSION_ENDED;

@@ -5,23 +5,23 @@ import io.raftkv.statemachine.KeyRange;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** What watches need of their node. Nothing here waits; futures fail with {@link ApiException}. */
+/** The node operations that watches depend on. No method blocks; futures fail with {@link ApiException}. */
 public interface WatchBackend {
-    /** Why the node does not serve; empty while it does. */
+    /** Returns the reason that the node rejects requests, or empty while it is serving. */
     Optional<ApiException> rejection();
 
     boolean isLeader();
 
-    /** A ReadIndex round: completes when this node has applied all that was acknowledged before the call. */
+    /** Runs a ReadIndex round, which completes when this node has applied every write acknowledged before the call. */
     CompletableFuture<?> awaitReadIndex();
 
     /**
-     * Makes the leader send a heartbeat now. May fail with anything.
+     * Makes the leader send a heartbeat immediately. May fail with any exception.
      *
-     * @return its commit index, when this node has applied that
+     * @return the leader's commit index, once this node has applied it
      */
     CompletableFuture<Long> pollCommitIndex();
 
-    /** The keys of a range as this node has them now; it stops after so many keys or bytes. */
+    /** Reads a key range from local state, up to the given key and byte limits. */
     CompletableFuture<RangeContents> readRange(KeyRange range, boolean values, int maxKeys, long maxBytes);
 }

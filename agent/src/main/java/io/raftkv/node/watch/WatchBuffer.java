@@ -10,15 +10,15 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * The latest changes of the data space: all with a revision above {@link #oldest}, up to {@link #newest}. They lie in one
- * array that is used as a ring, so keeping them allocates nothing. Only the apply thread writes, and it never waits for a
- * reader's copying: a reader copies first, and then checks that it was not overtaken.
+ * Buffers recent changes to the data key space: all revisions above {@link #oldest}, up to {@link #newest}. Changes are
+ * stored in a single ring buffer, so storing them allocates nothing. Only the apply thread writes, and it never waits
+ * for a reader to copy: readers copy first and then check that the data was not overwritten.
  *
- * <p>Offsets count all bytes ever written. Every few KiB a mark says where the changes after a revision begin; the ring
- * forgets from mark to mark.
+ * <p>Offsets count all bytes ever written. Every few KiB, a mark records where the changes after a revision begin.
+ * Eviction advances from mark to mark.
  */
 final class WatchBuffer {
-    /** Holds the longest key with the longest value that is kept, and a mark's distance, with room to spare. */
+    /** Large enough for the longest key, the longest retained value and one mark interval, with headroom. */
     static final int MIN_BYTES = 256 << 10;
 
     private static final int MARK_INTERVAL_BYTES = 4 << 10;
@@ -27,14 +27,14 @@ final class WatchBuffer {
 
     private final byte[] ring;
 
-    // Of the apply thread alone.
+    // Confined to the apply thread.
     private final ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
     private long written;
     private int writeAt;
     private long lastRevision;
     private long lastMarked;
 
-    // A ring too; changed under the lock of this object.
+    // The marks also form a ring, guarded by this object's lock.
     private final long[] markOffsets;
     private final long[] markRevisions;
     private int firstMark;
@@ -42,13 +42,13 @@ final class WatchBuffer {
 
     /** Bytes before this offset may be overwritten. */
     private volatile long tail;
-    /** Bytes before this offset are whole commands. */
+    /** Bytes before this offset belong to completely written commands. */
     private volatile long end;
 
     private volatile long oldest;
     private volatile long newest;
 
-    /** @param revision of the state now */
+    /** @param revision the state's current revision */
     WatchBuffer(int bytes, long revision) {
         Check.argument(bytes >= MIN_BYTES, "a history of %s bytes is too small", bytes);
         ring = new byte[bytes];
@@ -57,17 +57,17 @@ final class WatchBuffer {
         reset(revision);
     }
 
-    /** The lowest revision after which all changes are known. */
+    /** Returns the lowest revision after which all changes are buffered. */
     long oldest() {
         return oldest;
     }
 
-    /** The revision of the state, as far as its changes are in here. */
+    /** Returns the revision up to which changes have been buffered. */
     long newest() {
         return newest;
     }
 
-    /** Forgets everything: the state has this revision now, and how it came to it is not known. */
+    /** Discards all changes, because the state has reached this revision through unknown changes. */
     synchronized void reset(long revision) {
         markCount = 0;
         lastRevision = revision;
@@ -78,7 +78,7 @@ final class WatchBuffer {
         newest = revision;
     }
 
-    /** @param revision of the state after these changes; those of the system space count too */
+    /** @param revision the state's revision after these changes, including changes to the system key space */
     void append(AppliedChanges trail, long revision, long nowNanos) {
         if (trail.after() != newest) {
             reset(trail.after());
@@ -133,7 +133,7 @@ final class WatchBuffer {
         }
         oldest = markRevisions[firstMark];
         tail = markOffsets[firstMark];
-        // Whoever sees a byte that is written after this also sees the new tail.
+        // A reader that sees a byte written after this fence also sees the new tail.
         VarHandle.storeStoreFence();
     }
 
@@ -153,10 +153,11 @@ final class WatchBuffer {
     }
 
     /**
-     * Visits the changes of wanted keys above one revision and up to another, in order, until the visitor says stop.
+     * Visits the changes to matching keys in the revision range (after, upTo], in order, until the visitor returns
+     * false.
      *
-     * @param upTo at most what {@link #newest} has said
-     * @return false if some of them are forgotten; those that were visited are right, but not all
+     * @param upTo at most a value that {@link #newest} has returned
+     * @return false if some changes were evicted; the visited changes are then correct but incomplete
      */
     boolean read(long after, long upTo, Predicate<Bytes> keyFilter, Predicate<KeyChangeEvent> visitor) {
         long limit = end;
@@ -205,7 +206,7 @@ final class WatchBuffer {
         return true;
     }
 
-    /** Of the last mark that has all changes after this revision behind it; -1 if there is none. */
+    /** Returns the offset of the last mark that precedes all changes after this revision, or -1 if there is none. */
     private synchronized long offsetOf(long after) {
         if (after < oldest) {
             return -1;
@@ -223,7 +224,7 @@ final class WatchBuffer {
         return markOffsets[slot(low)];
     }
 
-    /** @return whether the bytes are still those that were written at this offset */
+    /** @return false if the bytes may have been overwritten */
     private boolean copyOut(long offset, byte[] into) {
         int at = (int) (offset % ring.length);
         int first = Math.min(into.length, ring.length - at);

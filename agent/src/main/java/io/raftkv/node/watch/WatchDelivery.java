@@ -1,8 +1,10 @@
 package io.raftkv.node.watch;
 
 /**
- * @param bytes shared with other receivers
- * @param changes how many there are in it, not counting the content after a reset
- * @param dueNanos since when its first change could have been sent
+ * An encoded watch response that is ready to be written.
+ *
+ * @param bytes the encoded response, which is shared between clients
+ * @param changes the number of changes, excluding the initial state after a reset
+ * @param dueNanos the earliest time at which the first change could have been sent
  */
 public record WatchDelivery(byte[] bytes, int changes, long dueNanos) {}

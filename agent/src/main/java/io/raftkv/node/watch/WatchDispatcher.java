@@ -20,17 +20,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides what each watcher is sent next. New changes are read once and handed to those who wait for them. A watcher that
- * was busy meanwhile reads the history by itself later, from its position. Used by the thread of {@link WatchHub} alone.
+ * Dispatches changes to watchers. New changes are read once and fanned out to all waiting watchers. A watcher that was
+ * busy catches up later from its position in the watch buffer. Confined to the {@link WatchHub} thread.
  */
 final class WatchDispatcher {
     static final WatchTermination REVOKED =
             new WatchTermination(ErrorCode.UNAUTHENTICATED, AuthException.INVALID_TOKEN);
 
     private static final Logger LOG = LoggerFactory.getLogger(WatchDispatcher.class);
-    /** For so long watchers that are behind are served, before the next changes get their turn. */
+    /** The time spent on lagging watchers before new changes are dispatched again. */
     private static final long CATCH_UP_BUDGET_NANOS = Duration.ofMillis(1).toNanos();
-    /** New changes kept for their topics in one turn. Ranges may overlap, so the history does not bound these. */
+    /**
+     * The maximum number of new changes cached for topics in one pass. Ranges may overlap, so the watch buffer does not
+     * bound this.
+     */
     private static final int MAX_CACHED_CHANGES = 100_000;
 
     private final WatchBuffer buffer;
@@ -40,17 +43,17 @@ final class WatchDispatcher {
     private final InitialStateLoader initialStateLoader;
     /** Holds each watcher at most once, so {@code watch.max_streams} bounds it. */
     private final Queue<Watcher> readyQueue = new ArrayDeque<>();
-    /** What was encoded in this turn. */
+    /** The responses encoded in the current pass. */
     private final Map<Cursor, EncodedResponse> prepared = new HashMap<>();
 
-    /** Up to this revision, the topics know of their changes. Never in the middle of a command. */
+    /** The revision up to which changes have been dispatched to topics. Always at a command boundary. */
     private long dispatchedRevision;
 
     private long heldBytes;
 
     private record Cursor(WatchSpec subject, long position) {}
 
-    /** @param position of a watcher that has got it */
+    /** @param position a watcher's position after receiving this response */
     private record EncodedResponse(WatchResponse news, byte[] bytes, long position) {}
 
     /** The new changes of one topic. */
@@ -68,7 +71,7 @@ final class WatchDispatcher {
         }
     }
 
-    /** Sorts new changes by topic, as the history tells first the key of each and then the rest. */
+    /** Groups new changes by topic. The watch buffer supplies each key first, followed by the full change. */
     private final class ChangeGrouper {
         private final Map<WatchTopic, TopicChanges> byTopic = new LinkedHashMap<>();
         private final List<WatchTopic> matches = new ArrayList<>();
@@ -93,7 +96,10 @@ final class WatchDispatcher {
         }
     }
 
-    /** @param maxHeldBytes for writes under way, and as much again for contents */
+    /**
+     * @param maxHeldBytes the memory limit for in-flight writes; a separate limit of the same size applies to initial
+     *     states
+     */
     WatchDispatcher(
             WatchBuffer buffer, WatchBackend node, Executor executor, LongSupplier nanoClock, long maxHeldBytes) {
         this.buffer = buffer;
@@ -102,7 +108,7 @@ final class WatchDispatcher {
         this.initialStateLoader = new InitialStateLoader(node, executor, maxHeldBytes, this::onLoaded);
     }
 
-    /** The watcher's first round is confirmed. */
+    /** Starts a watcher after its first ReadIndex round has completed. */
     void begin(Watcher watcher) {
         WatchRequest request = watcher.request;
         if (watchIndex.all().isEmpty()) {
@@ -121,13 +127,13 @@ final class WatchDispatcher {
         }
     }
 
-    /** A round has confirmed that this node misses nothing. */
+    /** Schedules a bookmark after a ReadIndex round has confirmed that this node is up to date. */
     void scheduleBookmark(Watcher watcher) {
         watcher.bookmarkPending = true;
         enqueue(watcher);
     }
 
-    /** The write under way has left. */
+    /** Handles completion of the watcher's in-flight write. */
     void onSent(Watcher watcher) {
         heldBytes -= watcher.writingBytes;
         watcher.writingBytes = 0;
@@ -150,14 +156,14 @@ final class WatchDispatcher {
     }
 
     /**
-     * Ends a watch that is to go on elsewhere. The last bookmark of a quiet one is up to 15 seconds old, which a busy
-     * node's history does not reach, so it gets a new one.
+     * Ends a watch that should resume on another node, with a fresh bookmark. An idle watch's last bookmark can be 15
+     * seconds old, which is beyond a busy node's watch buffer.
      */
     void endWithBookmark(Watcher watcher, WatchTermination reason) {
         Long bookmark = null;
         boolean upToDate =
                 watcher.stage == WatcherStage.FOLLOWING && watcher.initialState == null && !watcher.isBehind();
-        // One that is owed has to cover its round, which what was handed out may not do yet.
+        // A pending bookmark must cover its ReadIndex round, which the dispatched revision may not do yet.
         if (upToDate && !watcher.bookmarkPending) {
             watcher.advanceIfCaughtUp(dispatchedRevision);
             bookmark = watcher.position;
@@ -180,12 +186,16 @@ final class WatchDispatcher {
         }
     }
 
-    /** Whether some watchers wait because too much is on its way to others. */
+    /** Returns whether any watcher is waiting because too much data is in flight to others. */
     boolean isBlockedOnMemory() {
         return (heldBytes >= maxHeldBytes && !readyQueue.isEmpty()) || initialStateLoader.isBlockedOnMemory();
     }
 
-    /** Sends what is due. @return whether more could be sent at once */
+    /**
+     * Sends pending responses.
+     *
+     * @return whether more can be sent immediately
+     */
     boolean deliver() {
         dispatch();
         long until = nanoClock.getAsLong() + CATCH_UP_BUDGET_NANOS;
@@ -212,7 +222,7 @@ final class WatchDispatcher {
             changeGrouper.byTopic.forEach(this::dispatch);
             return;
         }
-        // Anything may have changed. Each watcher finds out by itself whether the history still reaches it.
+        // Any key may have changed. Each watcher checks separately whether its position is still buffered.
         for (WatchTopic topic : watchIndex.all()) {
             for (Watcher watcher : topic.watchers) {
                 watcher.advanceIfCaughtUp(before);
@@ -246,7 +256,7 @@ final class WatchDispatcher {
         }
     }
 
-    /** @param cached all its changes after its position; empty if they have to be read */
+    /** @param cached all of the watcher's changes after its position, or empty if they must be read from the buffer */
     private void serve(Watcher watcher, List<KeyChangeEvent> cached) {
         if (watcher.writing) {
             watcher.wakeAfterWrite = true;
@@ -303,7 +313,7 @@ final class WatchDispatcher {
         watcher.watchSink.send(new WatchDelivery(next.bytes(), changes.size(), dueNanos), watcher.subscription);
     }
 
-    /** @return {@code null} if the history has moved past that place */
+    /** @return the response, or {@code null} if the position is no longer buffered */
     private EncodedResponse prepare(Cursor cursor, WatchTopic topic, List<KeyChangeEvent> cached) {
         EventBatch eventBatch = new EventBatch(cursor.subject());
         for (KeyChangeEvent change : cached) {
@@ -320,17 +330,17 @@ final class WatchDispatcher {
                 watchResponse, cursor.subject().encode(watchResponse), eventBatch.coveredRevision(dispatchedRevision));
     }
 
-    /** @param more whether it has more to get after this */
+    /** @param more whether more data is pending for the watcher */
     private void beginWrite(Watcher watcher, int bytes, boolean more) {
         heldBytes += bytes;
         watcher.writingBytes = bytes;
         watcher.writing = true;
         watcher.writingSinceNanos = nanoClock.getAsLong();
-        // Near the bound, others wait for the memory that this write holds.
+        // Near the limit, other watchers wait for the memory that this write holds.
         watcher.wakeAfterWrite = more || heldBytes >= maxHeldBytes / 2;
     }
 
-    /** The history cannot tell this watcher what happened after its position. */
+    /** Resets or ends a watcher whose position is outside the watch buffer. */
     private void handleCompacted(Watcher watcher) {
         if (watcher.request.initial()) {
             watcher.stage = WatcherStage.LOADING;

@@ -1,10 +1,10 @@
 package io.raftkv.node.watch;
 
-/** How news look on the wire. */
+/** Encodes watch responses in a wire format. */
 public interface WatchEncoder {
-    /** @throws io.raftkv.api.ApiException TOO_LARGE */
+    /** @throws io.raftkv.api.ApiException with TOO_LARGE if the response exceeds the format's limit */
     byte[] encode(WatchResponse watchResponse, boolean values);
 
-    /** Whether a client can take a command, or the content after a reset, in several deliveries. */
+    /** Returns whether a command, or the initial state after a reset, may be split across deliveries. */
     boolean isSplittable();
 }

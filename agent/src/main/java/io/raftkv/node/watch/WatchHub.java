@@ -12,11 +12,11 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
 /**
- * The watches of one node, and their one thread. It is started for the first watcher, and nothing wakes it while there is
- * none. Safe for any thread.
+ * Serves a node's watches on a single thread. The thread starts with the first watcher and stays parked while there are
+ * none. Thread-safe.
  */
 public final class WatchHub implements AutoCloseable {
-    /** Longer than the watchers of a drained node take to end. */
+    /** Longer than a draining node takes to end all its watches. */
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(3);
 
     private final WatchBuffer buffer;
@@ -31,15 +31,18 @@ public final class WatchHub implements AutoCloseable {
     private boolean started;
     private volatile boolean hasWatchers;
     private volatile boolean closed;
-    /** Of the thread alone: completed when no watcher is left. */
+    /** Completed when no watcher is left. Confined to the watch thread. */
     private CompletableFuture<Boolean> allEnded;
 
-    /** @param revision of the state now; the node is not asked anything before the first watcher comes */
+    /** @param revision the state's current revision; the node is not called until the first watcher arrives */
     public WatchHub(WatchBackend node, long revision, WatchLimits limits) {
         this(node, revision, limits, System::nanoTime);
     }
 
-    /** With a clock of its own, for who calls {@link #register} and {@link #runOnce} in place of the thread. */
+    /**
+     * Creates an instance with a custom clock, for callers that invoke {@link #register} and {@link #runOnce} instead
+     * of starting the thread.
+     */
     WatchHub(WatchBackend node, long revision, WatchLimits limits, LongSupplier nanoClock) {
         this.buffer = new WatchBuffer(Math.max(WatchBuffer.MIN_BYTES, limits.historyBytes()), revision);
         this.node = node;
@@ -48,7 +51,7 @@ public final class WatchHub implements AutoCloseable {
         this.commitPoller = new CommitIndexPoller(node, this::post, nanoClock);
     }
 
-    /** Entries were applied. Called by the apply thread, when reads show their effect already. */
+    /** Buffers applied changes. Called by the apply thread once they are visible to reads. */
     public void onApplied(AppliedChanges trail, StateHeader header) {
         buffer.append(trail, header.revision(), nanoClock.getAsLong());
         commitPoller.applied(header.applied().index());
@@ -57,7 +60,7 @@ public final class WatchHub implements AutoCloseable {
         }
     }
 
-    /** A snapshot took the place of the state. Called by the apply thread. */
+    /** Resets the buffer after a snapshot has replaced the state. Called by the apply thread. */
     public void onStateReplaced(StateHeader header) {
         buffer.reset(header.revision());
         commitPoller.applied(header.applied().index());
@@ -66,7 +69,7 @@ public final class WatchHub implements AutoCloseable {
         }
     }
 
-    /** The log ends at this index now. Called by the thread that appends. */
+    /** Records the new last log index. Called by the appending thread. */
     public void onAppended(long index) {
         if (hasWatchers && !node.isLeader()) {
             commitPoller.appended(index);
@@ -74,17 +77,17 @@ public final class WatchHub implements AutoCloseable {
         }
     }
 
-    /** A read that begins after this call shows every change up to this revision. */
+    /** Returns a revision up to which all changes are visible to any later read. */
     public long revision() {
         return buffer.newest();
     }
 
-    /** How many revisions a watch can reach back. */
+    /** Returns the number of past revisions from which a watch can resume. */
     public long bufferedRevisions() {
         return Math.max(0, buffer.newest() - buffer.oldest());
     }
 
-    /** Begins a watch. The receiver hears of it in any case, perhaps before this returns. */
+    /** Starts a watch. The {@code receiver} is always notified, possibly before this method returns. */
     public WatchSubscription open(WatchRequest request, WatchSink watchSink) {
         start();
         return register(request, watchSink);
@@ -93,7 +96,7 @@ public final class WatchHub implements AutoCloseable {
     WatchSubscription register(WatchRequest request, WatchSink watchSink) {
         Handle handle = new Handle(request, watchSink);
         post(() -> {
-            // Before the watcher looks at the history, or a change in between would wake nobody.
+            // Set before the watcher reads the buffer, to avoid a lost wakeup.
             hasWatchers = true;
             watcherRegistry.open(handle.watcher);
         });
@@ -107,7 +110,10 @@ public final class WatchHub implements AutoCloseable {
         }
     }
 
-    /** Waits until the watchers of a node that serves no more were told so, and disconnects those who do not listen. */
+    /**
+     * Waits until all watchers have been notified that the node stopped serving, and disconnects those that do not
+     * read.
+     */
     public void awaitEnded() {
         if (!hasWatchers) {
             return;
@@ -145,7 +151,11 @@ public final class WatchHub implements AutoCloseable {
         }
     }
 
-    /** Does all that is due. @return for how many nanoseconds nothing more will be */
+    /**
+     * Runs all due work.
+     *
+     * @return the nanoseconds until more work is due
+     */
     long runOnce() {
         try {
             for (Runnable event = inbox.poll(); event != null; event = inbox.poll()) {
@@ -158,7 +168,7 @@ public final class WatchHub implements AutoCloseable {
             }
             return hasWatchers ? Math.min(idleNanos, commitPoller.poll()) : idleNanos;
         } catch (RuntimeException defect) {
-            // Somebody may have missed a change. Clients continue from their bookmarks; the keys are not concerned.
+            // A watcher may have missed a change. Clients resume from their bookmarks, and stored keys are unaffected.
             watcherRegistry.endAll(WatchDispatcher.terminationFor(defect));
             return WatcherRegistry.CHECK_INTERVAL_NANOS;
         }
@@ -171,7 +181,10 @@ public final class WatchHub implements AutoCloseable {
             watcher = new Watcher(request, watchSink, this, nanoClock.getAsLong());
         }
 
-        /** Most writes have nothing behind them; the thread learns of those when it wakes up anyway. */
+        /**
+         * Wakes the watch thread only if work is waiting for this write. Otherwise the next wakeup handles the
+         * completion.
+         */
         @Override
         public void sent() {
             inbox.add(() -> watcherRegistry.onSent(watcher));

@@ -12,17 +12,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The ranges that are watched, and which of them hold a key. A single key is found by its hash. Every other range is
- * filed under a prefix that all its keys have, so a change costs one look for each length of prefix in use.
+ * Indexes watched ranges to find those that contain a key. Single keys are looked up by hash. Other ranges are indexed
+ * by their keys' common prefix, so a change costs one lookup per distinct prefix length.
  */
 final class WatchIndex {
     private final Map<KeyRange, WatchTopic> all = new HashMap<>();
     private final Map<Bytes, WatchTopic> byKey = new HashMap<>();
     private final Map<Bytes, List<WatchTopic>> byPrefix = new HashMap<>();
-    /** How many topics have a prefix of each length. */
+    /** The number of topics for each prefix length. */
     private final SortedMap<Integer, Integer> prefixLengths = new TreeMap<>();
 
-    /** @param revision up to which changes were handed out */
+    /** @param revision the revision up to which changes have been dispatched */
     WatchTopic add(KeyRange range, Watcher watcher, long revision) {
         WatchTopic topic = all.get(range);
         if (topic == null) {
@@ -60,7 +60,7 @@ final class WatchIndex {
         return all.values();
     }
 
-    /** Adds those that hold this key. */
+    /** Adds the topics that contain the key to {@code matches}. */
     void find(Bytes key, List<WatchTopic> matches) {
         WatchTopic exact = byKey.get(key);
         if (exact != null) {

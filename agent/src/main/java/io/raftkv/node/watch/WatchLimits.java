@@ -3,11 +3,13 @@ package io.raftkv.node.watch;
 import java.time.Duration;
 
 /**
- * @param historyBytes is raised to what the largest change needs
- * @param heldBytes for writes under way to all watchers together, and as much again for contents after a reset
- * @param bookmark a stream that was sent nothing for this long gets a bookmark
- * @param doubt watches end when no round was confirmed for this long
- * @param write a client that has not taken a write in this time is disconnected
+ * The memory limits and timeouts for watches.
+ *
+ * @param historyBytes the watch buffer size, raised if necessary to fit the largest change
+ * @param heldBytes the limit for all in-flight writes; a separate limit of the same size applies to initial states
+ * @param bookmark the idle time after which a stream gets a bookmark
+ * @param doubt the time without a successful ReadIndex round after which watches end
+ * @param write the write timeout after which a client is disconnected
  */
 public record WatchLimits(int historyBytes, long heldBytes, Duration bookmark, Duration doubt, Duration write) {
     private static final int HEAP_SHARES = 32;

@@ -4,10 +4,11 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What a client wants to follow.
+ * A client's request to watch a key range.
  *
- * @param after the revision up to which it knows everything; empty for "from now on"
- * @param initial whether it wants the whole content where there is no {@code after}, or the history does not reach it
- * @param patience empty for a stream. Otherwise it wants one delivery: the first change, or a bookmark after this time
+ * @param after the revision up to which the client has all changes, or empty to start at the current revision
+ * @param initial whether to send the range's full contents if {@code after} is absent or no longer buffered
+ * @param patience empty for a stream; otherwise the long-poll timeout. A long poll gets one delivery: the first change,
+ *     or a bookmark at the timeout
  */
 public record WatchRequest(WatchSpec subject, Optional<Long> after, boolean initial, Optional<Duration> patience) {}

@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What one delivery says.
+ * The contents of one delivery to a watcher.
  *
- * @param reset whether the content begins anew with it
- * @param bookmark up to which everything is told with it; empty if the next delivery continues its last command, or
- *     the content
+ * @param reset whether this response starts a new initial state
+ * @param bookmark the revision up to which all changes have been delivered, or empty if the next delivery continues the
+ *     last command or the initial state
  */
 public record WatchResponse(boolean reset, List<KeyChangeEvent> changes, Optional<Long> bookmark) {}

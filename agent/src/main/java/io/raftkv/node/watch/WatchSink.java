@@ -1,16 +1,18 @@
 package io.raftkv.node.watch;
 
-/** The client's end of a watch. Called on the thread of {@link WatchHub}: nothing here may wait. */
+/** Writes a watch's responses to its client. Methods are called on the {@link WatchHub} thread and must not block. */
 public interface WatchSink {
-    /** Whether its credentials still hold. Asked before each delivery, and ten times a second. */
+    /**
+     * Returns whether the client's credentials are still valid. Checked before each delivery and ten times per second.
+     */
     boolean isAuthorized();
 
-    /** Begins to send. Nothing more comes until the subscription hears {@code sent}. */
+    /** Starts a write. Nothing more is delivered until {@link WatchSubscription#sent} is called. */
     void send(WatchDelivery delivery, WatchSubscription subscription);
 
-    /** Begins to say why nothing more comes; the subscription hears {@code close} when that is said. */
+    /** Starts writing the termination reason, and calls {@link WatchSubscription#close} when it is written. */
     void end(WatchTermination watchTermination, WatchSubscription subscription);
 
-    /** Drops a client that does not take what is being sent. The subscription is closed already. */
+    /** Disconnects a client that is not reading. The subscription is already closed. */
     void disconnect();
 }

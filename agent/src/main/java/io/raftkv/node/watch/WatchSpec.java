@@ -2,7 +2,7 @@ package io.raftkv.node.watch;
 
 import io.raftkv.statemachine.KeyRange;
 
-/** Watchers with equal subjects get the same bytes for the same changes, which are encoded once. */
+/** The key range and encoding of a watch. Changes are encoded once for all watchers with equal specs. */
 public record WatchSpec(KeyRange range, boolean values, WatchEncoder format) {
     byte[] encode(WatchResponse watchResponse) {
         return format.encode(watchResponse, values);

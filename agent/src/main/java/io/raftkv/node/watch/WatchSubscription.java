@@ -1,11 +1,11 @@
 package io.raftkv.node.watch;
 
-/** The node's end of a watch. Safe for any thread; calls after {@link #close} do nothing. */
+/** The handle through which a connection controls its watch. Thread-safe; calls after {@link #close} have no effect. */
 public interface WatchSubscription {
-    /** The last delivery has left. */
+    /** Signals that the last delivery has been written. */
     void sent();
 
-    /** Asks for the next bookmark now. */
+    /** Requests the next bookmark immediately. */
     void requestBookmark();
 
     void close();

@@ -4,11 +4,11 @@ import io.raftkv.statemachine.KeyRange;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/** One range and its watchers. */
+/** A watched key range and its watchers. */
 final class WatchTopic {
     final KeyRange range;
     final Set<Watcher> watchers = new LinkedHashSet<>();
-    /** No key of the range has changed after this revision, as far as changes were handed out. */
+    /** No dispatched change to this range has a higher revision. */
     long lastChange;
 
     WatchTopic(KeyRange range, long lastChange) {

@@ -1,6 +1,6 @@
 package io.raftkv.node.watch;
 
-/** Where one watch stands. Only the thread of {@link WatchHub} touches it, unless a field says otherwise. */
+/** Holds the state of one watch. Confined to the {@link WatchHub} thread unless a field notes otherwise. */
 final class Watcher {
 
     final WatchRequest request;
@@ -9,12 +9,14 @@ final class Watcher {
     final long openedNanos;
 
     WatcherStage stage = WatcherStage.STARTING;
-    /** From its first round until it ends. */
+    /** Set from the first ReadIndex round until the watch ends. */
     WatchTopic topic;
-    /** It has all of its changes up to this revision; and all there are, unless its topic has a later one. */
+    /**
+     * The revision up to which the watcher has all its changes. It is caught up unless its topic has a later change.
+     */
     long position;
 
-    /** When a round should prove that its silence is real. */
+    /** The time at which a ReadIndex round should confirm that no change was missed. */
     long bookmarkDueNanos;
 
     boolean awaitingReadIndex;
@@ -22,7 +24,7 @@ final class Watcher {
     boolean queued;
     long loadingSinceNanos;
 
-    /** What it is being sent after a reset, and the part that comes next. */
+    /** The initial state that is being sent after a reset. */
     EncodedInitialState initialState;
 
     int nextPart;
@@ -30,9 +32,9 @@ final class Watcher {
 
     boolean writing;
     long writingSinceNanos;
-    /** What the write under way counts against the memory for deliveries. */
+    /** The bytes that the in-flight write counts against the delivery memory limit. */
     int writingBytes;
-    /** Whether something waits for the end of the write under way. Read by the thread that ends it. */
+    /** True if work is waiting for the in-flight write. Read by the thread that completes the write. */
     volatile boolean wakeAfterWrite;
 
     Watcher(WatchRequest request, WatchSink watchSink, WatchSubscription subscription, long nowNanos) {
@@ -42,7 +44,7 @@ final class Watcher {
         this.openedNanos = nowNanos;
     }
 
-    /** Whether nobody has decided yet that it ends. */
+    /** Returns whether termination has not yet begun. */
     boolean isLive() {
         return stage == WatcherStage.STARTING || stage == WatcherStage.LOADING || stage == WatcherStage.FOLLOWING;
     }
@@ -51,7 +53,7 @@ final class Watcher {
         return position < topic.lastChange;
     }
 
-    /** If it has all changes of its range, it has them up to this revision too. */
+    /** Advances the position to the given revision if the watcher has all changes to its range. */
     void advanceIfCaughtUp(long revision) {
         if (!isBehind()) {
             position = Math.max(position, revision);

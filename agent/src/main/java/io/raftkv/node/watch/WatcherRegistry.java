@@ -12,16 +12,18 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
 /**
- * All watchers of a node, and what time does to them: the rounds that begin them and prove their silence, and the
- * reasons for which they end. Used by the thread of {@link WatchHub} alone.
+ * Manages the lifecycle of a node's watchers. Runs the ReadIndex rounds that start watches and confirm bookmarks, and
+ * ends watches that time out or can no longer be served. Confined to the {@link WatchHub} thread.
  */
 final class WatcherRegistry {
     static final long CHECK_INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
-    /** So often a round is asked for while anybody watches, so that a node that is cut off notices it. */
+    /** The interval between ReadIndex rounds while there are watchers, so that the node detects a partition. */
     private static final long PROBE_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
-    /** The watchers of a node that is drained end in so many looks, so that not all clients return at once. */
+    /**
+     * The number of checks over which a draining node ends its watches, so that clients do not all reconnect at once.
+     */
     private static final int DRAIN_STEPS = 20;
-    /** In place of {@link WatchLimits#write}, while others wait for the memory that slow clients hold. */
+    /** Replaces {@link WatchLimits#write} while other watchers wait for memory that slow clients hold. */
     private static final long LOW_MEMORY_WRITE_TIMEOUT_NANOS =
             Duration.ofSeconds(1).toNanos();
 
@@ -43,7 +45,7 @@ final class WatcherRegistry {
     private long nextCheckNanos;
     private int roundsInFlight;
     private long confirmedNanos;
-    /** When the first round began that no confirmed one has followed; {@code null} if there is none. */
+    /** The start of the first round since the last successful one, or {@code null} if there is none. */
     private Long unconfirmedSinceNanos;
 
     private int drainBatchSize;
@@ -105,7 +107,11 @@ final class WatcherRegistry {
         watcher.watchSink.disconnect();
     }
 
-    /** Does what is due. @return after how many nanoseconds more will be, unless something happens before */
+    /**
+     * Runs all due work.
+     *
+     * @return the nanoseconds until more work is due, unless an event arrives first
+     */
     long runOnce() {
         long now = nanoClock.getAsLong();
         boolean probeDue = false;
@@ -180,7 +186,7 @@ final class WatcherRegistry {
         forNextRound.add(watcher);
     }
 
-    /** It counts for those who asked before it began. */
+    /** Starts a ReadIndex round, which is valid only for watchers that requested it before it started. */
     private void beginRound(long now) {
         List<Watcher> waiters = forNextRound;
         forNextRound = new ArrayList<>();
@@ -198,7 +204,7 @@ final class WatcherRegistry {
             unconfirmedSinceNanos = null;
         }
         for (Watcher watcher : waiters) {
-            // Who follows already asks again with the next look: an election is no reason to end.
+            // An established watcher retries at the next check, so that an election does not end its watch.
             watcher.awaitingReadIndex = false;
             if (watcher.stage == WatcherStage.STARTING && failure == null) {
                 watchDispatcher.begin(watcher);

@@ -1,14 +1,15 @@
 package io.raftkv.node.watch;
 
+/** The lifecycle stage of a watch. */
 enum WatcherStage {
-    /** Waits for its first round. */
+    /** Waiting for the first ReadIndex round. */
     STARTING,
-    /** Waits for the content of its range. */
+    /** Waiting for the range's initial state. */
     LOADING,
     FOLLOWING,
-    /** Is to be told why it ends, as soon as no write is under way. */
+    /** The termination reason will be sent once no write is in flight. */
     ENDING,
-    /** Is being told. */
+    /** The termination reason is being sent. */
     ENDED,
     CLOSED
 }

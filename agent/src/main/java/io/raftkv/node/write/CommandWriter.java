@@ -12,22 +12,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Writes commands of both key spaces to the log, and turns failures of the engine into what a client may conclude from
- * them. Once a command has been proposed, a timeout means that its outcome is unknown.
+ * Proposes commands for both key spaces and translates engine failures into client errors. Once a command has been
+ * proposed, a timeout means that its outcome is unknown.
  */
 public final class CommandWriter {
     private final Proposer proposer;
     private final Function<Throwable, ApiException> errorMapper;
     private final Duration requestTimeout;
 
-    /** @param errorMapper what a client may conclude from a failure of the engine */
+    /** @param errorMapper translates an engine failure into a client error */
     public CommandWriter(Proposer proposer, Function<Throwable, ApiException> errorMapper, Duration requestTimeout) {
         this.proposer = proposer;
         this.errorMapper = errorMapper;
         this.requestTimeout = requestTimeout;
     }
 
-    /** Fails with {@link ApiException}, or an exception that names the leader when nothing was proposed here. */
+    /**
+     * Proposes a command. The future fails with {@link ApiException}, or with an exception that identifies the leader
+     * if nothing was proposed on this node.
+     */
     public CompletableFuture<CommandResult> submit(Command command, RequestTrace trace) {
         return proposer.submit(command, trace)
                 .orTimeout(requestTimeout.toMillis(), TimeUnit.MILLISECONDS)
@@ -39,7 +42,7 @@ public final class CommandWriter {
                 });
     }
 
-    /** Waits for the result. Only for threads of our own that have nothing else to do, never for callbacks. */
+    /** Proposes a command and blocks for the result. Call only from a dedicated thread, never from a callback. */
     public CommandResult submitAndWait(Command command) {
         try {
             return submit(command, new RequestTrace()).join();

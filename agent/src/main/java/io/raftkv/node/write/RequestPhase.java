@@ -1,18 +1,16 @@
 package io.raftkv.node.write;
 
-/** A part of a request's way, in the order in which it passes them. */
+/** A phase of request processing, in execution order. */
 public enum RequestPhase {
-    /** On the way to the leader and back. */
+    /** The round trip to the leader. */
     FORWARD("forward"),
-    /** Waiting for a place in a group commit: earlier ones were full. */
+    /** Waiting to enter a group commit because earlier groups were full. */
     QUEUE("queue"),
     /** Waiting for the group to fill, within {@code wal.batch_wait_time}. */
     BATCH_WAIT("batch_wait"),
-    /**
-     * The leader's own write and force, which goes on beside those of the others and is part of {@link #QUORUM}.
-     */
+    /** The leader's write and fsync, which run in parallel with the followers' and are included in {@link #QUORUM}. */
     FORCE("force"),
-    /** From handing the entry over until a quorum has forced it. */
+    /** From proposing the entry until a quorum has fsynced it. */
     QUORUM("quorum"),
     /** From the commit to the result. */
     APPLY("apply"),
@@ -25,7 +23,7 @@ public enum RequestPhase {
         this.label = label;
     }
 
-    /** As it appears in headers and logs. */
+    /** Returns the name used in headers and logs. */
     public String label() {
         return label;
     }

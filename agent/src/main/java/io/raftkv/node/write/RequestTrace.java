@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.function.ObjLongConsumer;
 
 /**
- * Where the time of one request went: for the {@code Server-Timing} header and the line about a slow one. The thread that
- * completes the request's future writes it, and has finished when the future completes.
+ * Records a request's latency by phase, for the {@code Server-Timing} header and the slow request log. The thread that
+ * completes the request's future finishes writing the trace before completing it.
  */
 public final class RequestTrace implements ProposalTimingListener {
 
@@ -18,7 +18,7 @@ public final class RequestTrace implements ProposalTimingListener {
         Arrays.fill(nanos, -1);
     }
 
-    /** Records a part; a second time for the same part adds up. */
+    /** Records time spent in a phase. Repeated calls accumulate. */
     public void add(RequestPhase requestPhase, long durationNanos) {
         nanos[requestPhase.ordinal()] = Math.max(0, nanos[requestPhase.ordinal()]) + Math.max(0, durationNanos);
     }
@@ -34,12 +34,11 @@ public final class RequestTrace implements ProposalTimingListener {
         add(RequestPhase.APPLY, applyNanos);
     }
 
-    /** Whether there was such a part. */
+    /** Returns whether the phase occurred. */
     public boolean has(RequestPhase requestPhase) {
         return nanos[requestPhase.ordinal()] >= 0;
     }
 
-    /** A read was answered from the cache. */
     public void markCacheHit() {
         cacheHit = true;
     }
@@ -48,7 +47,7 @@ public final class RequestTrace implements ProposalTimingListener {
         return cacheHit;
     }
 
-    /** The request was the first in its cluster to use a time to live or a session. */
+    /** Marks the request as the cluster's first to use a TTL or a session. */
     public void markFormatsUpgraded() {
         formatsUpgraded = true;
     }
@@ -57,7 +56,7 @@ public final class RequestTrace implements ProposalTimingListener {
         return formatsUpgraded;
     }
 
-    /** Visits the parts that occurred, in order. */
+    /** Visits the phases that occurred, in order. */
     public void forEach(ObjLongConsumer<RequestPhase> visitor) {
         for (RequestPhase requestPhase : RequestPhase.values()) {
             if (nanos[requestPhase.ordinal()] >= 0) {

@@ -1,2 +1,2 @@
-/** The way of a command into the log, and where its time went. */
+/** Submits commands to the Raft log and traces their latency. */
 package io.raftkv.node.write;

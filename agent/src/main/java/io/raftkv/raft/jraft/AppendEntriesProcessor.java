@@ -15,19 +15,23 @@ import java.util.List;
 import java.util.concurrent.Executor;
 
 /**
- * Handles entries and heartbeats from the leader one after the other, and sends each answer as soon as it is ready.
+ * Processes the leader's entries and heartbeats sequentially, and sends each response as soon as it is ready.
  *
- * <p>The standard processor numbers the requests, and keeps an answer back until all earlier ones were sent. The
- * numbers start again with each connection. If a connection breaks, an answer that belongs to it is put among those of
- * the next connection. Nobody waits for its number there, so all answers after it are kept back. Heartbeats still work,
- * so the leader keeps leading, but it replicates nothing to this member for many minutes (sofa-jraft#648). Here this is
- * not needed: the leader itself puts the answers in order, by the number of its own request.
+ * <p>The default processor numbers requests per connection and holds a response until all earlier responses are sent.
+ * If a connection breaks, a late response can be queued on the next connection, where its unexpected sequence number
+ * blocks all later responses. Heartbeats still work, so the leader keeps its role but replicates nothing to this member
+ * for many minutes (sofa-jraft#648). The ordering is unnecessary, because the leader reorders responses by its own
+ * request numbers.
  */
 final class AppendEntriesProcessor extends NodeRequestProcessor<AppendEntriesRequest> {
     private final DiskOperationTracker diskOperationTracker;
     private LogManager log;
 
-    /** @param executor with one thread, because requests must be handled in the order in which they were sent */
+    /**
+     * Creates the processor.
+     *
+     * @param executor must be single-threaded, because requests must be handled in the order sent
+     */
     AppendEntriesProcessor(Executor executor, DiskOperationTracker diskOperationTracker) {
         super(executor, AppendEntriesResponse.getDefaultInstance());
         this.diskOperationTracker = diskOperationTracker;

@@ -21,19 +21,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Connects on threads of its own. The engine asks for connections while it holds its locks, and to look up a name or to
- * reach a host that is gone can take half a minute. So whoever asks waits only for the time that was given, and only
- * once for a host that does not answer. A candidate calls all voters one after the other, first for the pre-vote and
- * again for the vote, and answers nobody in the meantime. If some hosts are gone, this keeps the candidates in step, and
- * they take each other's votes again and again.
+ * An RPC client that connects on background threads. The engine requests connections while holding its locks, and a DNS
+ * lookup or a connection to a dead host can take 30 seconds. Callers therefore wait only for their timeout, and only
+ * once for an unresponsive host.
+ *
+ * <p>A candidate contacts all voters sequentially, for both the pre-vote and the vote, and handles no requests
+ * meanwhile. Waiting for dead hosts would keep candidates in lockstep and cause repeated split votes.
  */
 final class AsyncConnectRpcClient extends BoltRpcClient {
     private static final long UNREACHABLE_BACKOFF_NANOS = TimeUnit.MINUTES.toNanos(1);
-    /** The library lets a connection take as long as the request, and that may be a day for a snapshot. */
+    /** Connect timeout. The library would use the request's timeout, which may be a day for a snapshot. */
     private static final long DIAL_MILLIS_MAX = 5_000;
 
     private final Map<Endpoint, Long> backoffUntilNanos = new ConcurrentHashMap<>();
-    /** How many threads wait for a connection to it. Another thread that asks the library for one would wait too. */
+    /**
+     * Number of threads connecting to each endpoint. Any other thread that asked the library for that connection would
+     * also block.
+     */
     private final Map<Endpoint, Integer> pendingDials = new ConcurrentHashMap<>();
 
     private final PeerTrafficRecorder traffic = new PeerTrafficRecorder();
@@ -69,8 +73,9 @@ final class AsyncConnectRpcClient extends BoltRpcClient {
                         super.invokeSync(endpoint, pingRequest(), null, Math.min(timeoutMillis, DIAL_MILLIS_MAX));
                         super.invokeAsync(endpoint, sent, context, counted, timeoutMillis);
                     } catch (InterruptedException | RemotingException | RuntimeException failure) {
-                        // Never on the caller's thread, however soon it fails. The caller may hold the lock of a
-                        // replicator; the callback would take it a second time, and the engine releases it only once.
+                        // Never run the callback on the caller's thread, even after an immediate failure. The caller
+                        // may hold a replicator's lock; the callback would acquire it again, and the engine releases it
+                        // only once.
                         counted.complete(null, failure);
                     }
                     return null;
@@ -82,7 +87,10 @@ final class AsyncConnectRpcClient extends BoltRpcClient {
         }
     }
 
-    /** Before most requests the engine asks for a connection, and sends nothing without one. */
+    /**
+     * Counts a missing connection as a failure, because the engine calls this before most requests and then sends
+     * nothing.
+     */
     @Override
     public boolean checkConnection(Endpoint endpoint, boolean createIfAbsent) {
         boolean connected = super.checkConnection(endpoint, createIfAbsent && !pendingDials.containsKey(endpoint));
@@ -92,7 +100,7 @@ final class AsyncConnectRpcClient extends BoltRpcClient {
         return connected;
     }
 
-    /** The engine uses it to connect, and for nothing else. */
+    /** Sends a request with a bounded wait. The engine uses this method only to connect. */
     @Override
     public Object invokeSync(Endpoint endpoint, Object request, InvokeContext context, long timeoutMillis)
             throws InterruptedException, RemotingException {
@@ -105,7 +113,8 @@ final class AsyncConnectRpcClient extends BoltRpcClient {
         }
         try {
             Object response = dial(endpoint, () -> super.invokeSync(endpoint, request, context, timeoutMillis))
-                    .get(2 * timeoutMillis, TimeUnit.MILLISECONDS); // to connect, and to get the answer
+                    // One timeout each for the connection and the response.
+                    .get(2 * timeoutMillis, TimeUnit.MILLISECONDS);
             backoffUntilNanos.remove(endpoint);
             return response;
         } catch (ExecutionException | TimeoutException e) {

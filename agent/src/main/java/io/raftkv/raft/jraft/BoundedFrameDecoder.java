@@ -17,17 +17,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits the memory that the Raft port uses for incoming data. By itself, the transport waits for as many bytes as a
- * frame announces, up to two gibibytes, from anybody who connects. The process would run out of memory long before.
+ * Limits the memory that the Raft port uses for incoming data. By default, the transport buffers a frame's declared
+ * length, up to 2 GiB, from any client, which would exhaust the process's memory.
  *
- * <p>A frame is refused if its header announces more than this program ever sends. It is also refused when all
- * incomplete frames together get too large. In both cases, the connection is closed.
+ * <p>The connection is closed if a frame header declares more than an agent ever sends, or if the total size of all
+ * incomplete frames exceeds a limit.
  */
 final class BoundedFrameDecoder implements CommandDecoder {
     /**
-     * More than any entry that the configuration allows: the largest request body or batch, with its key, after as many
-     * small entries as the engine sends together. If it were less, such an entry would be sent and refused forever, and
-     * no write after it could be committed.
+     * Exceeds any entry that the configuration allows: the largest request body or batch with its key, plus the small
+     * entries that the engine sends with it. With a lower limit, such an entry would be resent and rejected forever,
+     * blocking all later writes.
      */
     static final int FRAME_BYTES_MAX = 80 << 20;
 
@@ -37,21 +37,28 @@ final class BoundedFrameDecoder implements CommandDecoder {
     private static final AtomicLong BUFFERED_BYTES = new AtomicLong();
     private static final long BUFFERED_BYTES_MAX =
             Math.max(FRAME_BYTES_MAX, Runtime.getRuntime().maxMemory() / 4);
-    /** Of class name (2), header (2) and content (4). */
+    /** Size of the length fields: class name (2), header (2) and content (4). */
     private static final int LENGTHS_BYTES = 8;
 
     private final CommandDecoder delegate;
     private final int typeOffset;
     private final int requestLengthsOffset;
 
-    /** @param typeOffset where the type stands in the header, which the versions of the protocol differ in */
+    /**
+     * Wraps a decoder.
+     *
+     * @param typeOffset the offset of the header's type field, which differs between protocol versions
+     */
     private BoundedFrameDecoder(CommandDecoder delegate, int typeOffset, int requestLengthsOffset) {
         this.delegate = delegate;
         this.typeOffset = typeOffset;
         this.requestLengthsOffset = requestLengthsOffset;
     }
 
-    /** For every connection of this process, in both directions. Call it once, before the first connection. */
+    /**
+     * Installs the limit for all inbound and outbound connections in this process. Call once, before the first
+     * connection.
+     */
     static void install() {
         try {
             // Registers the transport's own protocols, which the lines below replace.
@@ -99,7 +106,8 @@ final class BoundedFrameDecoder implements CommandDecoder {
     }
 
     /**
-     * The length of the frame that begins at the reader index, -1 until it is known; too large for one that is none.
+     * Returns the length of the frame at the reader index, -1 if it is not yet known, or {@code Long.MAX_VALUE} if the
+     * header is invalid.
      */
     private long length(ByteBuf in) {
         int start = in.readerIndex();
@@ -111,7 +119,7 @@ final class BoundedFrameDecoder implements CommandDecoder {
         if (!request && type != RpcCommandType.RESPONSE) {
             return Long.MAX_VALUE;
         }
-        // Where a request has a timeout of four bytes, a response has a status of two.
+        // A response has a two-byte status in place of a request's four-byte timeout.
         int offset = request ? requestLengthsOffset : requestLengthsOffset - Short.BYTES;
         if (in.readableBytes() < offset + LENGTHS_BYTES) {
             return -1;
@@ -124,7 +132,11 @@ final class BoundedFrameDecoder implements CommandDecoder {
                 : (long) offset + LENGTHS_BYTES + name + header + content;
     }
 
-    /** Sets what this channel has gathered. @return false when that is too much together with the others */
+    /**
+     * Records the number of bytes buffered for a channel.
+     *
+     * @return false if the total for all channels exceeds the limit
+     */
     private static boolean reserve(Channel channel, long bytes) {
         Long before = channel.attr(BUFFERED).get();
         if (before == null) {

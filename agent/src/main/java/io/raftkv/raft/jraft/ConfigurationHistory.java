@@ -6,14 +6,18 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * Which configuration is valid at which index, as far back as the log goes. The log thread updates it; the engine's
- * apply thread and status calls read it. The engine's own reports of committed configurations are incomplete: they
- * never contain nonvoters, and a change without a joint stage is not reported at all.
+ * Tracks the active Raft configuration at each index in the log. Updated by the log thread, and read by the apply
+ * thread and status calls. The engine's own callbacks for committed configurations are incomplete: they omit nonvoters
+ * and any change without a joint stage.
  */
 final class ConfigurationHistory {
     private final ConcurrentSkipListMap<Long, GroupConfiguration> byIndex = new ConcurrentSkipListMap<>();
 
-    /** @param initial valid before the first entry */
+    /**
+     * Creates a history.
+     *
+     * @param initial the membership before the first entry
+     */
     ConfigurationHistory(Membership initial) {
         byIndex.put(0L, GroupConfiguration.stable(initial));
     }
@@ -22,22 +26,24 @@ final class ConfigurationHistory {
         byIndex.put(index, configuration);
     }
 
-    /** Members in force once the entry at {@code index} counts. */
+    /** Returns the membership once the entry at {@code index} has taken effect. */
     Membership membershipAt(long index) {
         return byIndex.floorEntry(Math.max(0, index)).getValue().membership();
     }
 
-    /** Index of the configuration in force at {@code index}; 0 for the initial one. */
+    /** Returns the index of the configuration that is active at {@code index}, or 0 for the initial configuration. */
     long activeIndexAt(long index) {
         return byIndex.floorKey(Math.max(0, index));
     }
 
-    /** The log dropped every entry above {@code lastIndexKept}. */
+    /** Discards the configurations above {@code lastIndexKept}. */
     void truncateSuffix(long lastIndexKept) {
         byIndex.tailMap(lastIndexKept, false).clear();
     }
 
-    /** The log dropped entries below {@code firstIndexKept}; what is in force there is still known. */
+    /**
+     * Discards the configurations below {@code firstIndexKept}, except the configuration that is active at that index.
+     */
     void truncatePrefix(long firstIndexKept) {
         Map.Entry<Long, GroupConfiguration> active = byIndex.floorEntry(firstIndexKept);
         if (active != null && active.getKey() > 0) {

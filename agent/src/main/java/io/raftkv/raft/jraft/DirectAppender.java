@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Appends entries on the calling thread. The engine's own {@code apply} hands each entry to another thread, which
- * gathers those that came together. Our proposer has gathered them already, so that would only cost a wake-up.
+ * Appends entries on the calling thread. The engine's {@code apply} hands each entry to a batching thread, which would
+ * only add a wakeup because the proposer has already batched the commands.
  */
 final class DirectAppender {
     private static final Logger LOG = LoggerFactory.getLogger(DirectAppender.class);
@@ -29,7 +29,11 @@ final class DirectAppender {
     private final MethodHandle setDone;
     private final MethodHandle setTerm;
 
-    /** @throws IllegalStateException if this version of the engine works in another way */
+    /**
+     * Looks up the engine's append path.
+     *
+     * @throws IllegalStateException if this engine version is incompatible
+     */
     DirectAppender(NodeImpl node) {
         this.node = node;
         try {
@@ -52,7 +56,11 @@ final class DirectAppender {
         return lookup.findSetter(type, name, value).asType(MethodType.methodType(void.class, Object.class, value));
     }
 
-    /** @throws OutcomeUnknownException if the engine fails meanwhile: the entry may be in the log already */
+    /**
+     * Appends one entry.
+     *
+     * @throws OutcomeUnknownException if the engine fails, because the entry may already be in the log
+     */
     void append(ByteBuffer data, Closure done) {
         LogEntry entry = new LogEntry();
         entry.setData(data);
@@ -66,7 +74,7 @@ final class DirectAppender {
             append.invoke(node, tasks);
         } catch (Error e) {
             throw e;
-        } catch (Throwable e) { // what a method handle declares
+        } catch (Throwable e) { // declared by method handles
             LOG.error("the engine failed while it appended an entry", e);
             throw new OutcomeUnknownException("the engine failed while it appended the entry: " + e);
         }

@@ -4,28 +4,28 @@ import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.util.RepeatedTimer;
 
 /**
- * The timer with which a member notices that its leader is gone. The engine does not start it on a node that starts
- * without a vote, and forgets to start it when the node gets one. If the leader then dies, this node never starts an
- * election. A running timer does no harm on a node without a vote, because the node checks the configuration before it
- * starts an election. So a joining node starts it at its first contact. A leader ignores it.
+ * Controls the engine's election timer. The engine does not start the timer on a node that starts as a nonvoter, even
+ * after promotion, so that node would never start an election if the leader died. A joining node therefore starts the
+ * timer at its first contact. This is harmless: a nonvoter checks the configuration before starting an election, and a
+ * leader ignores the timer.
  */
 final class ElectionTimer {
     private ElectionTimer() {}
 
-    /** Does nothing where it runs already. */
+    /** Starts the timer unless it is already running. */
     static void start(NodeImpl node) {
         of(node).start();
     }
 
-    /** Lets the whole time pass again before it fires. */
+    /** Restarts the full timeout. */
     static void reset(NodeImpl node) {
         of(node).reset();
     }
 
     /**
-     * Does at once what happens when the timer fires: if the leader is not trusted any more, the member asks for
-     * pre-votes. The timer's own {@code runOnceNow} would do it under the timer's lock, and that is the wrong order
-     * ({@link EngineInternals}): with another candidate's request at the same moment, both would wait for ever.
+     * Runs the timeout handler immediately, which requests pre-votes if the leader is no longer considered valid. The
+     * timer's {@code runOnceNow} would hold the timer's lock, violating the lock order (see {@link EngineInternals})
+     * and deadlocking with a concurrent vote request.
      */
     static void fireNow(NodeImpl node) {
         reset(node);

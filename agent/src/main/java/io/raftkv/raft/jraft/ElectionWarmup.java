@@ -7,9 +7,9 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 
 /**
- * Runs the code that an election sends and answers its messages with. The first time takes longer than a whole hand-over,
- * and no client should wait for that. The messages are of a term that is over for everybody, so every version refuses them
- * and changes nothing (Raft paper, section 5.1).
+ * Warms up the code that sends and handles election messages. Its first run takes longer than an entire leadership
+ * transfer, and would otherwise delay clients. The messages carry a stale term, so every version rejects them without
+ * side effects (Raft paper, section 5.1).
  */
 final class ElectionWarmup {
     private static final long STALE_TERM = -1;
@@ -17,7 +17,7 @@ final class ElectionWarmup {
 
     private ElectionWarmup() {}
 
-    /** Does not wait for the answers. */
+    /** Sends the warm-up messages to a peer without waiting for responses. */
     static void warmUp(NodeImpl node, PeerId peer) {
         String self = node.getNodeId().getPeerId().toString();
         RequestVoteRequest vote = RequestVoteRequest.newBuilder()
@@ -37,7 +37,7 @@ final class ElectionWarmup {
                 .build();
         node.getRpcService().requestVote(peer.getEndpoint(), vote, null);
         node.getRpcService().timeoutNow(peer.getEndpoint(), timeoutNow, DEFAULT_TIMEOUT, null);
-        // A leader reads answers by reflection. Stale entries would be a warning in the other's log, so none are sent.
+        // A leader reads responses by reflection. No stale entries are sent, because the peer would log a warning.
         AppendEntriesResponse.getDefaultInstance().getAllFields();
     }
 }

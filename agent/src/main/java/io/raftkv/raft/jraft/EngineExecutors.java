@@ -8,14 +8,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Our own threads for the engine.
+ * The executors that RaftKV runs for the engine.
  *
- * @param completions one; completes proposals when many were applied together
- * @param snapshots one; makes checkpoints and publishes them
- * @param entries one; takes entries and heartbeats from the leader, and requests for votes
- * @param lock one; only asks whether the engine's lock can be had, for {@link Watchdog}
- * @param installs a few; each waits until a snapshot from the leader has arrived, or a later one takes its place
- * @param requests a few; answer all other requests of members
+ * @param completions one thread that completes proposals when many are applied together
+ * @param snapshots one thread that creates and publishes checkpoints
+ * @param entries one thread that handles the leader's entries and heartbeats, and vote requests
+ * @param lock one thread that probes the engine's lock for {@link Watchdog}
+ * @param installs a small pool whose threads wait until a snapshot from the leader has arrived or is superseded
+ * @param requests a small pool for all other peer requests
  */
 record EngineExecutors(
         ExecutorService completions,
@@ -29,7 +29,7 @@ record EngineExecutors(
 
     private static final int REQUEST_THREADS = 8;
     private static final int REQUESTS_WAITING_MAX = 4096;
-    /** Each holds one run of applied entries; the engine's own queue of proposals bounds how many there can be. */
+    /** Each task holds one batch of applied entries. The engine's proposal queue bounds their number. */
     private static final int COMPLETIONS_WAITING_MAX = 65_536;
 
     private static final int SNAPSHOTS_WAITING_MAX = 4;

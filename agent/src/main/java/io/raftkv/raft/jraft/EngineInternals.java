@@ -5,17 +5,20 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 
 /**
- * A part of the engine or its libraries that we need and that they have no call for, found by its name.
+ * Provides reflective access to parts of the engine and its libraries that have no public API.
  *
- * <p>Whoever uses it from a thread of ours has to keep the engine's order of locks: first the node's lock, after it
- * those of the timers, the replicators, the ballot box, the snapshot executor and the log manager, one at a time. A
- * thread that holds one of these never asks for the node's lock. {@code NodeImpl.stepDown} takes most of them in this
- * order.
+ * <p>Callers on RaftKV threads must follow the engine's lock order: first the node's lock, then, one at a time, the
+ * locks of the timers, replicators, ballot box, snapshot executor and log manager. A thread that holds one of these
+ * must never acquire the node's lock. {@code NodeImpl.stepDown} takes most of them in this order.
  */
 final class EngineInternals {
     private EngineInternals() {}
 
-    /** @throws IllegalStateException if this version of the engine has no such field */
+    /**
+     * Reads a field.
+     *
+     * @throws IllegalStateException if this engine version has no such field
+     */
     static <T> T field(Object owner, String name, Class<T> type) {
         try {
             return type.cast(field(owner, name).get(owner));
@@ -24,7 +27,11 @@ final class EngineInternals {
         }
     }
 
-    /** @throws IllegalStateException if this version of the engine has no such field */
+    /**
+     * Sets a field.
+     *
+     * @throws IllegalStateException if this engine version has no such field
+     */
     static void set(Object owner, String name, long value) {
         try {
             field(owner, name).setLong(owner, value);
@@ -34,9 +41,9 @@ final class EngineInternals {
     }
 
     /**
-     * Calls the method of this name that has as many parameters.
+     * Invokes the method with the given name and number of parameters.
      *
-     * @throws IllegalStateException if this version of the engine has no such method, or if it fails
+     * @throws IllegalStateException if this engine version has no such method, or if the method fails
      */
     static void call(Object owner, String name, Object... arguments) {
         try {
@@ -50,7 +57,10 @@ final class EngineInternals {
         }
     }
 
-    /** No stream: this runs first when a leader has died, and its lambdas would be linked while clients wait. */
+    /**
+     * Finds a method without using streams. This first runs during a failover, where linking lambdas would delay
+     * clients.
+     */
     private static Method method(Object owner, String name, int parameters) throws NoSuchMethodException {
         for (Method method : owner.getClass().getDeclaredMethods()) {
             if (method.getName().equals(name) && method.getParameterCount() == parameters) {

@@ -4,12 +4,12 @@ import com.alipay.remoting.TimerHolder;
 import com.alipay.remoting.serialization.SerializerManager;
 import java.time.Duration;
 
-/** Settings of the engine's libraries that hold for the whole process; system properties that an operator set win. */
+/** Applies process-wide settings for the engine's libraries. System properties set by the operator take precedence. */
 final class EngineProperties {
     private static final int CHANNEL_LOW_MARK_BYTES = 32 << 20;
 
     /**
-     * The engine treats a member as unreachable if its channel is full. So the largest frame must fit, with some
+     * The engine treats a member with a full channel as unreachable, so the largest frame must fit along with some
      * heartbeats and small entries.
      */
     static final int CHANNEL_HIGH_MARK_BYTES = BoundedFrameDecoder.FRAME_BYTES_MAX + (16 << 20);
@@ -18,18 +18,18 @@ final class EngineProperties {
 
     private EngineProperties() {}
 
-    /** To be called before any class of the engine is touched. */
+    /** Applies the settings. Must be called before any engine class is used. */
     static void apply() {
         setIfAbsent("bolt.channel_write_buf_low_water_mark", Integer.toString(CHANNEL_LOW_MARK_BYTES));
         setIfAbsent("bolt.channel_write_buf_high_water_mark", Integer.toString(CHANNEL_HIGH_MARK_BYTES));
         // Otherwise the library looks for its own logging configuration, with methods that logback no longer has.
         setIfAbsent("sofa.middleware.log.disable", "true");
         setIfAbsent("sofa.middleware.log.internal.level", "ERROR");
-        // The engine's messages were generated before protobuf 22, which warns about each type once on standard error.
-        // What it warns about needs somebody who can already talk to the Raft port.
+        // The engine's messages were generated before protobuf 22, which warns once per type on standard error.
+        // Exploiting the reported issue requires access to the Raft port.
         setIfAbsent("com.google.protobuf.use_unsafe_pre22_gencode", "true");
-        // The library that sends the engine's requests measures their time limits with a clock that ticks for ever, a
-        // hundred times a second. The limits are much longer.
+        // The RPC library's timeout timer ticks 100 times a second even when idle. The timeouts do not need that
+        // resolution.
         EngineInternals.set(TimerHolder.getTimer(), "tickDuration", REQUEST_TIMER_TICK.toNanos());
         SerializerManager.addSerializer(SerializerManager.Hessian2, new RejectingSerializer());
     }

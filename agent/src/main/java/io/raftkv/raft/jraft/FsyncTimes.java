@@ -2,12 +2,15 @@ package io.raftkv.raft.jraft;
 
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/** How long this node's own write and force took, for the last few thousand entries. One writer, any readers. */
+/**
+ * Records the duration of the local write and fsync for the last few thousand entries. Supports one writer and any
+ * number of readers.
+ */
 final class FsyncTimes {
-    /** A power of two, and more than the number of entries that can be between force and apply. */
+    /** A power of two that exceeds the number of entries that can be fsynced but not yet applied. */
     static final int ENTRIES_KEPT = 4096;
 
-    /** The answer for an entry that was not forced here recently, or not yet. */
+    /** Returned for an entry that is too old or has not been fsynced locally. */
     static final long UNKNOWN = -1;
 
     private final AtomicLongArray indexes = new AtomicLongArray(ENTRIES_KEPT);

@@ -10,11 +10,11 @@ import com.google.protobuf.Message;
 import java.util.concurrent.Executor;
 
 /**
- * Answers a leader that sends its snapshot.
+ * Handles a leader's InstallSnapshot requests, and acknowledges stale snapshots without downloading them.
  *
- * <p>A leader whose answers were lost may think a member further behind than it is. The engine would fetch the snapshot, refuse it
- * as stale, and get the same one again, until the leader makes its next. But what a member has applied is committed, so it has all
- * that the snapshot holds. It says so, and the leader goes on with the entries after it.
+ * <p>After lost responses, a leader may underestimate a member's progress. The engine would download the snapshot and
+ * reject it as stale, repeatedly, until the leader takes a new snapshot. Applied entries are committed, so the member
+ * already has the snapshot's content. It reports success, and the leader continues with the subsequent entries.
  */
 final class InstallSnapshotProcessor extends InstallSnapshotRequestProcessor {
     InstallSnapshotProcessor(Executor executor) {
@@ -24,7 +24,7 @@ final class InstallSnapshotProcessor extends InstallSnapshotRequestProcessor {
     @Override
     public Message processRequest0(RaftServerService service, InstallSnapshotRequest request, RpcRequestClosure done) {
         Node node = (Node) service;
-        // The engine's index, not the state's: a state can be ahead of the log that the leader would continue.
+        // Use the engine's index, because the state can be ahead of the log that the leader would continue.
         if (!node.getNodeState().isActive()
                 || node.getLastAppliedLogIndex() <= request.getMeta().getLastIncludedIndex()) {
             return super.processRequest0(service, request, done);

@@ -53,23 +53,21 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A member of a SOFAJRaft group. */
+/** Implements {@link RaftEngine} with SOFAJRaft. */
 public final class JraftEngine implements RaftEngine {
     static {
         EngineProperties.apply();
     }
 
-    /** Readers that may wait while a round is in progress. */
+    /** Maximum number of reads that may wait while a round is in flight. */
     static final int READERS_WAITING_MAX = 16_384;
 
-    /**
-     * A round that was sent to a dead leader ends only with its timeout; the new leader may answer long before.
-     */
+    /** A round sent to a dead leader ends only when it times out, and the new leader may respond much sooner. */
     private static final Duration READ_ROUND_OVERLAP_DELAY = Duration.ofMillis(250);
 
     private static final int READ_ROUNDS_MAX = 8;
     private static final Duration READ_ROUND_TIMEOUT = Duration.ofSeconds(2);
-    /** The engine would measure the time with a thread that wakes up every millisecond, for ever. */
+    /** Disables the engine's timeout, whose timer thread would permanently wake every millisecond. */
     private static final int NO_ENGINE_TIMEOUT = -1;
 
     static final int SNAPSHOT_CALLERS_WAITING_MAX = 256;
@@ -97,7 +95,7 @@ public final class JraftEngine implements RaftEngine {
     private final RequestCoalescer<SnapshotManifest> snapshotRounds =
             new RequestCoalescer<>(this::snapshotRound, SNAPSHOT_CALLERS_WAITING_MAX);
 
-    /** Snapshots that the engine does not learn of, so that it does not shorten its log. */
+    /** Coalesces snapshots that bypass the engine, so that it does not compact its log. */
     private final RequestCoalescer<SnapshotManifest> publicationRounds =
             new RequestCoalescer<>(this::publicationRound, SNAPSHOT_CALLERS_WAITING_MAX);
 
@@ -110,7 +108,7 @@ public final class JraftEngine implements RaftEngine {
     private LeaderFailureDetector leaderFailureDetector;
     private Watchdog watchdog;
     private Lock lock;
-    /** The engine may count entries of a run that failed as applied, so it confirms no read afterwards. */
+    /** No reads are confirmed after a failure, because the engine may count a failed batch of entries as applied. */
     private volatile boolean failed;
 
     private volatile CachedStatus cachedStatus = new CachedStatus(new Configuration(), Optional.empty(), 0, 0);
@@ -147,11 +145,12 @@ public final class JraftEngine implements RaftEngine {
     }
 
     /**
-     * Starts the engine: it reads its files, applies what is committed, listens, and may lead at once when alone.
+     * Starts the engine, which reads its files, applies committed entries and opens its port. A single node may become
+     * the leader immediately.
      *
-     * @param credentials for mutual TLS with the other members; empty for none
-     * @param plain counts only with credentials
-     * @throws IOException if the port cannot be bound, or log, snapshot and vote on disk do not fit together
+     * @param credentials the credentials for mutual TLS with other members, or empty for plaintext
+     * @param plain ignored without credentials
+     * @throws IOException if the port cannot be bound, or if the stored log, snapshot and vote are inconsistent
      */
     public static RaftEngine start(
             EngineOptions options, Optional<CertificateReloader> credentials, PlaintextMode plain) throws IOException {
@@ -199,7 +198,7 @@ public final class JraftEngine implements RaftEngine {
         progress = new ReplicationProgress(node, groupId);
         AbstractClientService clientService = (AbstractClientService) node.getRpcService();
         traffic = ((AsyncConnectRpcClient) clientService.getRpcClient())
-                .traffic(); // the engine lets go of it when it is closed
+                .traffic(); // saved here because the engine releases its client on close
         if (port != null) {
             leaderFailureDetector = new LeaderFailureDetector(
                     node, clientService.getRpcClient(), voteGrantedNanos, options.electionTimeout());
@@ -237,7 +236,7 @@ public final class JraftEngine implements RaftEngine {
                         () -> {}));
     }
 
-    /** If the log is empty after a snapshot, it does not know the term of the snapshot's last entry. */
+    /** Returns the last entry's ID. If the log is empty after a snapshot, the term comes from the snapshot. */
     private LogId lastEntry() {
         long lastTerm = options.wal().wal().lastTerm();
         return new LogId(
@@ -304,8 +303,8 @@ public final class JraftEngine implements RaftEngine {
     }
 
     /**
-     * Threads that serve clients ask this all the time, and must not wait with the engine. So this waits only a moment
-     * for the engine's lock, and else tells what somebody saw before.
+     * Returns the status, using cached values if the engine's lock is not available promptly. Request threads call this
+     * frequently and must not block on the engine.
      */
     @Override
     public EngineStatus status() {
@@ -334,7 +333,7 @@ public final class JraftEngine implements RaftEngine {
                 history.membershipAt(commit));
     }
 
-    /** What can only be read under the engine's lock. */
+    /** The status fields that can be read only under the engine's lock. */
     private record CachedStatus(
             Configuration configuration, Optional<PeerAddress> leader, long commitIndex, long lastLogIndex) {}
 
@@ -412,7 +411,10 @@ public final class JraftEngine implements RaftEngine {
         return changes.remove(peer);
     }
 
-    /** The engine forgets its open proposals when it steps down, even those that are committed. So they end first. */
+    /**
+     * Drains pending proposals before the transfer, because the engine drops them when it steps down, even if they are
+     * committed.
+     */
     @Override
     public CompletableFuture<Void> transferLeadership(PeerAddress to) {
         Status status = inFlight.drainAndRun(
@@ -432,7 +434,7 @@ public final class JraftEngine implements RaftEngine {
             return rejected(ProposalRejectionReason.STOPPED, "the engine is closed");
         }
         Optional<SnapshotManifest> newest = newestSnapshot();
-        // If asked again without new entries, the engine would cut its log at the snapshot and keep no margin.
+        // A repeated snapshot without new entries would make the engine truncate its log with no margin.
         if (newest.isPresent() && newest.get().index() >= node.getLastAppliedLogIndex()) {
             return CompletableFuture.completedFuture(newest.get());
         }
@@ -474,7 +476,10 @@ public final class JraftEngine implements RaftEngine {
                 EngineInternals.field(node, "logManager", LogManager.class).getFirstLogIndex());
     }
 
-    /** A replicator reads the log under its own lock, which {@code getNextIndex} takes and releases. */
+    /**
+     * Waits for log reads in progress. A replicator reads under its own lock, which {@code getNextIndex} acquires and
+     * releases.
+     */
     private void awaitReplicators() {
         if (node != null) {
             EngineInternals.field(node, "replicatorGroup", ReplicatorGroup.class)
@@ -488,7 +493,10 @@ public final class JraftEngine implements RaftEngine {
         return diskOperationTracker.stall();
     }
 
-    /** The engine refuses a transfer until the leader has applied its first entry, which a stalled one may never do. */
+    /**
+     * Steps down directly. The engine rejects a transfer until the leader has applied its first entry, which a stalled
+     * leader may never do.
+     */
     @Override
     public void stepDown() {
         Status reason = new Status(RaftError.EPERM, "the leader stepped down because its disk is stalled");
@@ -523,7 +531,9 @@ public final class JraftEngine implements RaftEngine {
         }
     }
 
-    /** A second caller would go on to close what the engine still uses, so it waits for the first one. */
+    /**
+     * Waits for a concurrent close, so that this caller does not go on to close resources that the engine still uses.
+     */
     private void awaitClosed() {
         try {
             if (!closed.await(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS)) {

@@ -9,9 +9,10 @@ import io.raftkv.raft.ProposalRejectionReason;
 import java.util.concurrent.TimeoutException;
 
 /**
- * What the engine's error codes say about the effect of a request. The engine uses EPERM both for "not the leader",
- * when nothing was proposed, and for "leader stepped down", when the entry may still be committed. It uses EBUSY both
- * for a full queue and for a leader that is handing over. Only the text distinguishes them. Every error that is not known to be harmless counts as an unknown outcome.
+ * Maps the engine's status codes to exceptions that state whether a request had an effect. The engine uses EPERM both
+ * for "not the leader", when nothing was proposed, and for "leader stepped down", when the entry may still commit. It
+ * uses EBUSY both for a full queue and for a leadership transfer. Only the message distinguishes them. Any error that
+ * is not known to be harmless is an unknown outcome.
  */
 final class JraftErrorMapper {
     private static final String STEPPED_DOWN = "stepped down";
@@ -21,7 +22,7 @@ final class JraftErrorMapper {
 
     static RuntimeException ofProposal(Status status) {
         return switch (status.getRaftError()) {
-            // While it hands over, nobody leads: the request can wait for the next leader.
+            // There is no leader during a transfer, so the request can wait for the next leader.
             case EBUSY ->
                 new ProposalRejectedException(
                         messageContains(status, TRANSFERRING)
@@ -38,9 +39,8 @@ final class JraftErrorMapper {
     }
 
     /**
-     * A read changes nothing, so every failure is a rejection, or only says that there is no answer yet. The engine has
-     * no code for heartbeats that too few members answered. With EAGAIN a new leader says that it has not committed
-     * anything so far.
+     * Maps a failed read to a rejection or a timeout, because reads have no side effects. The engine has no code for a
+     * heartbeat round that missed quorum. EAGAIN means that a new leader has not yet committed an entry.
      */
     static Exception ofRead(Status status) {
         return switch (status.getRaftError()) {

@@ -20,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** {@link EngineFiles} for SOFAJRaft: its snapshot directory is {@code raft/snapshot}. */
+/** Implements {@link EngineFiles} for SOFAJRaft, whose snapshot directory is {@code raft/snapshot}. */
 public final class JraftFiles implements EngineFiles {
     static {
         EngineProperties.apply();
@@ -33,7 +33,11 @@ public final class JraftFiles implements EngineFiles {
     private final Path snapshots;
     private final TermAndVoteFile termAndVote;
 
-    /** @param raftDirectory {@code <data dir>/raft}; created by the first write */
+    /**
+     * Creates an instance without accessing the disk.
+     *
+     * @param raftDirectory {@code <data dir>/raft}, which the first write creates
+     */
     public JraftFiles(Disk disk, Path raftDirectory) {
         this.disk = disk;
         this.raftDirectory = raftDirectory;
@@ -77,7 +81,7 @@ public final class JraftFiles implements EngineFiles {
         disk.syncDirectory(raftDirectory);
     }
 
-    /** The one snapshot that the engine will start from; empty when there is none. */
+    /** Returns the snapshot that the engine will start from, if any. */
     Optional<SnapshotMeta> placedSnapshot() throws IOException {
         List<Path> directories = disk.list(snapshots).stream()
                 .filter(path -> path.getFileName().toString().startsWith(SnapshotLayout.PREFIX))

@@ -23,9 +23,9 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * Our log as the engine's log. Each batch from the engine gets one append and one force; then the engine may answer the
- * leader. The engine's log thread appends and truncates; replicators read at the same time. Every failure is fatal,
- * because the engine would otherwise continue to answer from memory.
+ * Adapts the WAL to JRaft's log storage. Each batch gets one append and one fsync, after which the engine may
+ * acknowledge it. The engine's log thread appends and truncates while replicators read concurrently. Every failure is
+ * fatal, because the engine would otherwise keep responding from memory.
  */
 final class JraftLogStorage implements LogStorage {
     private final RecoveredWal recovered;
@@ -42,9 +42,11 @@ final class JraftLogStorage implements LogStorage {
     private final Consumer<Throwable> fatal;
 
     /**
-     * @param bootstrapIndex configurations up to here are read as {@code self} alone
-     * @param onAppended hears the last index after each force
-     * @param awaitReaders returns when the reads that replicators have begun are finished
+     * Creates the adapter.
+     *
+     * @param bootstrapIndex configurations up to this index are read as containing only {@code self}
+     * @param onAppended receives the last index after each fsync
+     * @param awaitReaders blocks until the replicators' reads in progress have finished
      */
     JraftLogStorage(
             RecoveredWal recovered,
@@ -90,7 +92,7 @@ final class JraftLogStorage implements LogStorage {
 
     @Override
     public void shutdown() {
-        // The owner of the engine closes the log after all threads of the engine have ended.
+        // The engine's owner closes the log after all engine threads have stopped.
     }
 
     @Override
@@ -152,7 +154,7 @@ final class JraftLogStorage implements LogStorage {
     @Override
     public boolean truncatePrefix(long firstIndexKept) {
         if (firstIndexKept > wal.lastIndex() + 1) {
-            // A snapshot ahead of everything here replaced the state; it was published before this call.
+            // A snapshot beyond the end of the log replaced the state. It was published before this call.
             return runOrFail(() -> {
                 history.truncatePrefix(firstIndexKept);
                 wal.reset(firstIndexKept);

@@ -10,30 +10,29 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The engine's settings, and a check that its files fit together before it reads them. */
+/** Builds the JRaft options, and verifies that the log and snapshot are consistent before the engine reads them. */
 final class JraftOptionsFactory {
-    /** Entries that the engine may put into one force; the byte limit below is what counts. */
+    /** Maximum entries per fsync. The byte limit below is the effective bound. */
     private static final int APPLY_BATCH = 256;
 
     private static final int APPEND_BUFFER_BYTES = 2 << 20;
     private static final int SNAPSHOT_CHUNK_BYTES = 512 << 10;
     /**
-     * When its share of a cycle is used up, the engine waits for a whole second. With shorter cycles, most of the
-     * bandwidth would be lost.
+     * The engine waits a full second once a cycle's quota is used, so shorter cycles would waste most of the bandwidth.
      */
     private static final int THROTTLE_CYCLES_PER_SECOND = 1;
 
     /**
-     * The engine keeps entries in memory until they are applied. A follower that catches up receives them faster than
-     * it applies them. Above this share of the heap it refuses more for a moment, and the leader sends them again. A
-     * leader then refuses writes as overload; the limit on request bodies normally comes first.
+     * Limits the heap share of unapplied entries, which the engine keeps in memory. A follower that is catching up
+     * receives entries faster than it applies them. Above the limit, it temporarily rejects entries and the leader
+     * resends them. A leader rejects writes as overload, although the limit on request bodies normally applies first.
      */
     private static final int UNAPPLIED_HEAP_DIVISOR = 4;
 
     /**
-     * What a leader may have sent to one member without an answer, as a share of the heap. The engine counts only
-     * messages, and keeps each one twice until it is answered. With its standard limit of 256, a member that has to catch
-     * up with large values takes the leader's whole heap.
+     * Limits the heap share of a leader's unacknowledged messages to one member. The engine counts only messages, and
+     * keeps two copies of each until it is acknowledged. With the default limit of 256, a member catching up on large
+     * values exhausts the leader's heap.
      */
     private static final int IN_FLIGHT_HEAP_DIVISOR = 8;
 
@@ -47,7 +46,10 @@ final class JraftOptionsFactory {
 
     private JraftOptionsFactory() {}
 
-    /** Group ids must start with a letter. Another epoch is another group, so its members do not hear each other. */
+    /**
+     * Returns the group ID, which must start with a letter. It includes the epoch, so that members of different epochs
+     * cannot communicate.
+     */
     static String groupId(EngineOptions options) {
         return "raftkv-" + options.clusterId() + "-e" + options.epoch();
     }
@@ -70,18 +72,18 @@ final class JraftOptionsFactory {
         node.setSnapshotIntervalSecs(0);
         node.setDisableCli(true);
         node.setEnableMetrics(true);
-        // If a member stops while it answers, it must not block a reader for the standard five seconds.
+        // A member that stops mid-response must not block a read for the default five seconds.
         node.setRpcDefaultTimeout(2 * electionTimeoutMillis);
-        // A candidate calls one voter after the other, and its time is limited. Hosts that are gone must not use it up.
+        // A candidate contacts voters sequentially, and dead hosts must not use up its election timeout.
         node.setRpcConnectTimeoutMs(Math.max(1, electionTimeoutMillis / CONNECTS_PER_ELECTION_TIMEOUT));
-        // With the standard limit of five minutes, a large snapshot would start again and again. A broken connection
-        // shows that the receiver has died.
+        // With the default of five minutes, a large transfer would restart forever. A dead receiver is detected by its
+        // broken connection.
         node.setRpcInstallSnapshotTimeout(INSTALL_SNAPSHOT_MILLIS_MAX);
         if (options.snapshotBandwidthBytes() > 0) {
             node.setSnapshotThrottle(
                     new ThroughputSnapshotThrottle(options.snapshotBandwidthBytes(), THROTTLE_CYCLES_PER_SECOND));
         }
-        // The standard timers wake up every millisecond, which costs a tenth of a processor on an idle node.
+        // The default timers wake every millisecond, which costs 10% of a CPU on an idle node.
         node.setSharedElectionTimer(true);
         node.setSharedVoteTimer(true);
         node.setSharedStepDownTimer(true);
@@ -95,8 +97,10 @@ final class JraftOptionsFactory {
     }
 
     /**
-     * @throws IOException if log and snapshot do not fit: the engine would silently discard the log, or start with a
-     *     gap
+     * Verifies that the log continues the snapshot. Otherwise the engine would silently discard the log or start with a
+     * gap.
+     *
+     * @throws IOException if they are inconsistent
      */
     static void checkLogMatchesSnapshot(Wal wal, Optional<SnapshotMeta> snapshot) throws IOException {
         long snapshotIndex = snapshot.map(SnapshotMeta::getLastIncludedIndex).orElse(0L);
@@ -114,10 +118,10 @@ final class JraftOptionsFactory {
         }
     }
 
-    /** As many as have room, but no more than the engine would allow by itself. */
+    /** Returns the number of in-flight messages that fit the heap budget, capped at the engine's default. */
     static int maxInFlightMessages(long entryBytesMax, long heapBytes) {
         RaftOptions defaults = new RaftOptions();
-        // It fills a message up to this size, and then the last entry may still be a large one.
+        // The engine fills a message up to the body size, and the last entry may then be of maximum size.
         long messageBytes = defaults.getMaxBodySize() + entryBytesMax;
         long capacity = heapBytes / IN_FLIGHT_HEAP_DIVISOR / (COPIES_PER_MESSAGE * messageBytes);
         return (int) Math.max(IN_FLIGHT_MESSAGES_MIN, Math.min(defaults.getMaxReplicatorInflightMsgs(), capacity));

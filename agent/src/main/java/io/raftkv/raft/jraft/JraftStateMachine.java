@@ -29,16 +29,21 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The engine calls this when entries are committed, always on its apply thread. */
+/**
+ * Adapts the replicated state to JRaft's state machine interface. The engine calls it with committed entries, always on
+ * the apply thread.
+ */
 final class JraftStateMachine extends StateMachineAdapter {
-    /** Entries in one commit of the key space: large enough to share its cost, small enough to answer soon. */
+    /**
+     * Maximum entries per key space commit: large enough to amortize the commit, and small enough to keep latency low.
+     */
     static final int BATCH_ENTRIES_MAX = 256;
-    /** Bytes in one commit of the key space. */
+    /** Maximum bytes per key space commit. */
     static final long BATCH_BYTES_MAX = 8L << 20;
 
     /**
-     * So few results are told on the apply thread, because waking another one would take longer. More of them would
-     * keep the next run waiting.
+     * Up to this many results are completed on the apply thread, which is faster than waking another thread. More would
+     * delay the next batch.
      */
     private static final int INLINE_COMPLETIONS_MAX = 8;
 
@@ -83,7 +88,7 @@ final class JraftStateMachine extends StateMachineAdapter {
             }
         } catch (Throwable e) {
             fatal.accept(e);
-            // No entry of this run may count as applied, and no later entry may be applied after it.
+            // No entry in this batch may count as applied, and no later entry may be applied.
             entries.setErrorAndRollback(1, new Status(RaftError.ESTATEMACHINE, "apply failed"));
         }
     }
@@ -116,7 +121,7 @@ final class JraftStateMachine extends StateMachineAdapter {
                 .sum();
         if (waiting > INLINE_COMPLETIONS_MAX) {
             completions.execute(() -> complete(batch, proposals, applied, applyStartNanos));
-        } else if (waiting > 0) { // elsewhere, nobody waits
+        } else if (waiting > 0) { // only the proposing node has waiters
             complete(batch, proposals, applied, applyStartNanos);
         }
     }
@@ -136,7 +141,7 @@ final class JraftStateMachine extends StateMachineAdapter {
         }
     }
 
-    /** Entries below {@code index} are committed, so a configuration among them is valid now. */
+    /** Records the latest configuration below {@code index}, where all entries are committed. */
     private void recordMembershipBefore(long index) {
         long activeIndex = history.activeIndexAt(index - 1);
         if (activeIndex > recordedConfigurationIndex) {
@@ -146,8 +151,8 @@ final class JraftStateMachine extends StateMachineAdapter {
     }
 
     /**
-     * Notes the engine's current index, which is the lowest index that the checkpoint will contain. Another thread
-     * makes the checkpoint, because it would block all writes here.
+     * Records the engine's current index, which is the lower bound for the checkpoint's index. The checkpoint is
+     * created on another thread, so that it does not block writes.
      */
     @Override
     public void onSnapshotSave(SnapshotWriter writer, Closure done) {
@@ -164,8 +169,8 @@ final class JraftStateMachine extends StateMachineAdapter {
     }
 
     /**
-     * At the start, the state is already loaded. Later, a snapshot comes from a leader whose log no longer reaches back
-     * to ours.
+     * Installs a snapshot. At startup, the state is already loaded. Later snapshots come from a leader that has
+     * compacted entries this node needs.
      */
     @Override
     public boolean onSnapshotLoad(SnapshotReader reader) {

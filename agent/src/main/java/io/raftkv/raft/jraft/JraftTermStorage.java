@@ -15,12 +15,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores term and vote in our own file. The engine continues even if it could not store a vote, so a failure here ends
- * the process: a node that loses its vote can elect two leaders in one term.
+ * Stores JRaft's term and vote in a {@link TermAndVoteFile}. A failed write is fatal, because the engine would continue
+ * regardless, and a node that loses its vote can elect two leaders in one term.
  *
- * <p>A directory that somebody has deleted is no such failure. The node's identity went with it, so no later process can
- * vote as this one, and memory keeps the vote for as long as it matters. To end the process would lose the files that only
- * it still has open.
+ * <p>A deleted data directory is the exception. The node's identity was deleted with it, so no later process can vote
+ * as this node, and keeping the vote in memory is sufficient. Exiting would lose the deleted files that this process
+ * still has open.
  */
 final class JraftTermStorage implements RaftMetaStorage {
     private static final Logger log = LoggerFactory.getLogger(JraftTermStorage.class);
@@ -37,7 +37,11 @@ final class JraftTermStorage implements RaftMetaStorage {
         this.fatal = fatal;
     }
 
-    /** @throws IOException if the file is damaged, because a node that has lost its vote must not vote again */
+    /**
+     * Loads the stored term and vote.
+     *
+     * @throws IOException if the file is damaged, because a node that has lost its vote must not vote again
+     */
     void load() throws IOException {
         TermReadResult result = file.read();
         if (result instanceof TermReadResult.Whole intact) {
@@ -58,7 +62,7 @@ final class JraftTermStorage implements RaftMetaStorage {
 
     @Override
     public void shutdown() {
-        // Every change was forced when it was made.
+        // Every change has already been fsynced.
     }
 
     @Override

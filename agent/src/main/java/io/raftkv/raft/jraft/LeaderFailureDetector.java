@@ -25,23 +25,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices at once that the leader's process is gone. The engine waits until it has heard nothing for the election
- * timeout, because silence can also mean a busy machine or network. A refused connection cannot: the machine answers,
- * and nobody listens on the leader's port. So when a connection from another member closes, this asks that port, and
- * only if it refuses, the member stops trusting the leader and asks for pre-votes. Each member has to find out by
- * itself: whoever still hears the leader refuses its pre-vote, so a wrong conclusion deposes nobody.
+ * Detects that the leader's process has exited, without waiting for the election timeout. Silence may only mean a busy
+ * host or network, but a refused connection proves that nothing is listening on the leader's port. When a peer's
+ * connection closes, this class probes that port and, only if the connection is refused, invalidates the leader and
+ * requests pre-votes.
+ *
+ * <p>Each member detects the failure independently. A member that still hears from the leader rejects the pre-vote, so
+ * a false positive cannot depose the leader.
  */
 final class LeaderFailureDetector implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderFailureDetector.class);
-    /** The kernel closes what a dead process had open one after the other, and the port may still be among the rest. */
+    /** The kernel closes a dead process's sockets one at a time, so the port may still be open at the first probe. */
     private static final int PROBES_MAX = 4;
 
     private static final long STEP_MILLIS_MAX = 100;
     private static final int STEPS_PER_ELECTION_TIMEOUT = 10;
     private static final int STEPS_PER_SLOT = 3;
-    /** Half a step apart, as the questions are: the others may need one or two more to find out. */
+    /**
+     * Attempts are half a step apart, like the probes, because other members may need one or two more probes to detect
+     * the failure.
+     */
     private static final int ATTEMPTS_PER_SLOT = 3;
-    /** In election timeouts; the first connection to a member takes longer than a vote. */
+    /**
+     * The ping interval in election timeouts. Pings open connections in advance, because a first connection takes
+     * longer than a vote.
+     */
     private static final int ELECTION_TIMEOUTS_PER_PING = 30;
 
     private final NodeImpl node;
@@ -54,7 +62,11 @@ final class LeaderFailureDetector implements AutoCloseable {
     private final ScheduledExecutorService scheduler =
             Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory("leader-loss"));
 
-    /** @param voteGrantedNanos when this member last granted a vote or a pre-vote */
+    /**
+     * Creates and starts the detector.
+     *
+     * @param voteGrantedNanos the time at which this member last granted a vote or pre-vote
+     */
     LeaderFailureDetector(NodeImpl node, RpcClient client, AtomicLong voteGrantedNanos, Duration electionTimeout) {
         this.node = node;
         this.client = client;
@@ -68,7 +80,10 @@ final class LeaderFailureDetector implements AutoCloseable {
                 TimeUnit.MILLISECONDS);
     }
 
-    /** Followers hear only the leader. To vote for one another in time, they need connections of their own. */
+    /**
+     * Pings the other voters. Followers otherwise talk only to the leader, and need open connections to each other for
+     * a fast election.
+     */
     private void ping() {
         boolean isVoter = node.getNodeState() == State.STATE_FOLLOWER
                 && node.getCurrentConf().contains(self());
@@ -86,13 +101,13 @@ final class LeaderFailureDetector implements AutoCloseable {
                 ElectionWarmup.warmUp(node, peer);
             }
         } catch (RemotingException down) {
-            // The next greeting may find it.
+            // The next ping retries.
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /** A connection from another member has closed, whichever it was. */
+    /** Starts probing the leader after a connection from any member has closed. */
     void connectionClosed() {
         PeerId leader = node.getLeaderId();
         boolean following = leader != null && !leader.isEmpty() && !leader.equals(self());
@@ -113,7 +128,10 @@ final class LeaderFailureDetector implements AutoCloseable {
         }
     }
 
-    /** If a step fails, the engine's own timer notices the loss, and the next one is looked at again. */
+    /**
+     * Runs a step. If it fails, the engine's election timer handles this leader failure, and detection resumes with the
+     * next.
+     */
     private void runStep(Runnable step) {
         try {
             step.run();
@@ -127,7 +145,7 @@ final class LeaderFailureDetector implements AutoCloseable {
         if (refusesConnection(leader)) {
             LOG.info("the leader's process has exited leader={}", leader);
             expireLeader();
-            ElectionTimer.reset(node); // it would not wait for this one's turn
+            ElectionTimer.reset(node); // the timer would not wait for this member's slot
             CampaignSchedule campaignSchedule = campaignSchedule(leader);
             runAfter(campaignSchedule.millisUntil(0), () -> campaign(leader, campaignSchedule, 0));
         } else if (attempt < PROBES_MAX) {
@@ -137,7 +155,10 @@ final class LeaderFailureDetector implements AutoCloseable {
         }
     }
 
-    /** Until the leader is heard again, this member grants pre-votes, and may ask for them. */
+    /**
+     * Expires the last leader contact, so that this member grants and may request pre-votes until it hears from the
+     * leader again.
+     */
     private void expireLeader() {
         EngineInternals.set(node, "lastLeaderTimestamp", Utils.monotonicMs() - electionTimeoutMillis);
     }
@@ -151,13 +172,17 @@ final class LeaderFailureDetector implements AutoCloseable {
     }
 
     /**
-     * Candidates that stand at the same moment take each other's votes, and then wait for a whole election timeout. So the
-     * members take turns, and each tries only at the beginning of its own.
+     * Staggers the members' campaigns. Simultaneous candidates split the vote and then wait a full election timeout, so
+     * each member campaigns only at the start of its own time slot.
      *
-     * @param place of this member, from 0
+     * @param place this member's zero-based position
      */
     record CampaignSchedule(int place, int members, long stepMillis, long beginNanos) {
-        /** When a try of this member is due, counted from the beginning. @param attempt from 0 */
+        /**
+         * Returns the offset from the schedule's start at which an attempt is due.
+         *
+         * @param attempt the zero-based attempt number
+         */
         long dueMillis(int attempt) {
             long slot = (long) (attempt / ATTEMPTS_PER_SLOT) * members + place;
             return slot * STEPS_PER_SLOT * stepMillis + attempt % ATTEMPTS_PER_SLOT * stepMillis / 2;
@@ -168,7 +193,7 @@ final class LeaderFailureDetector implements AutoCloseable {
         }
     }
 
-    /** Again until there is a leader, for one election timeout. After that, the engine's own timer does it. */
+    /** Campaigns until a leader is elected, for at most one election timeout. The engine's timer then takes over. */
     private void campaign(PeerId leader, CampaignSchedule campaignSchedule, int attempt) {
         PeerId known = node.getLeaderId();
         boolean elected = known != null && !known.isEmpty() && !known.equals(leader);

@@ -3,7 +3,7 @@ package io.raftkv.raft.jraft;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
-/** Something that an engine which is alive does soon after it was asked. */
+/** A task that the watchdog submits and that a healthy engine completes promptly. */
 final class LivenessProbe {
     final String failureMessage;
     final String thread;
@@ -14,9 +14,11 @@ final class LivenessProbe {
     private int missedChecks;
 
     /**
-     * @param failureMessage of its absence
-     * @param thread name of the only thread of {@code executor}
-     * @param task returns once there is an answer
+     * Creates a probe.
+     *
+     * @param failureMessage the message to report if the probe does not complete
+     * @param thread the name of the only thread of {@code executor}
+     * @param task a task that returns once the engine responds
      */
     LivenessProbe(String failureMessage, String thread, Executor executor, Runnable task) {
         this.failureMessage = failureMessage;

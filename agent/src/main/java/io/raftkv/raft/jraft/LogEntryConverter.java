@@ -10,7 +10,7 @@ import io.raftkv.wal.WalEntry;
 import io.raftkv.wal.WalEntryType;
 import java.nio.ByteBuffer;
 
-/** Log entries as the engine holds them and as our log stores them. */
+/** Converts between JRaft log entries and WAL entries. */
 final class LogEntryConverter {
     private static final byte[] EMPTY = new byte[0];
 
@@ -75,7 +75,7 @@ final class LogEntryConverter {
                 PeerConverter.fromEngine(entry.getOldLearners()));
     }
 
-    /** The bytes of a buffer, shared where it spans its whole array: values are copied often enough elsewhere. */
+    /** Returns a buffer's bytes, without copying if the buffer spans its entire backing array. */
     static byte[] array(ByteBuffer buffer) {
         if (buffer.hasArray() && buffer.arrayOffset() == 0 && buffer.remaining() == buffer.array().length) {
             return buffer.array();

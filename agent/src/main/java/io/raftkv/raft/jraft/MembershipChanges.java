@@ -18,14 +18,18 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Changes the configuration by one member at a time, so that the majorities before and after always share a member
- * (Raft thesis, section 4.1). Every call may be repeated: it succeeds if the change is already done.
+ * Changes the configuration one member at a time, so that the old and new quorums always overlap (Raft thesis, section
+ * 4.1). All calls are idempotent.
  */
 final class MembershipChanges {
     private final Node node;
     private final Supplier<Membership> current;
 
-    /** @param current the configuration as this leader has it, committed or not */
+    /**
+     * Creates an instance for a node.
+     *
+     * @param current supplies the leader's latest configuration, committed or not
+     */
     MembershipChanges(Node node, Supplier<Membership> current) {
         this.node = node;
         this.current = current;
@@ -41,7 +45,10 @@ final class MembershipChanges {
         });
     }
 
-    /** Promotion takes two steps, because the engine refuses a configuration in which a nonvoter becomes a voter. */
+    /**
+     * Adds a voter. Promotion takes two steps, because the engine rejects a configuration that turns a nonvoter into a
+     * voter.
+     */
     CompletableFuture<Void> addVoter(PeerAddress peer) {
         return onLeader(() -> {
             Membership membership = current.get();
@@ -64,8 +71,9 @@ final class MembershipChanges {
     }
 
     /**
-     * The engine first asks a new voter how far it is, and then waits for an answer that says it has caught up. If the answer is
-     * quicker, no other one comes until somebody writes, and until then every change of members is refused.
+     * Works around a race in the engine, which probes a new voter before it starts waiting for a response that shows
+     * the voter has caught up. If the response arrives first, no other follows until the next write, and all membership
+     * changes are rejected meanwhile.
      */
     private void recheckCaughtUp(PeerId peer) {
         ThreadId lock = EngineInternals.field(node, "replicatorGroup", ReplicatorGroup.class)
@@ -75,7 +83,7 @@ final class MembershipChanges {
             return;
         }
         try {
-            // Before the first answer, the engine assumes that the member has everything.
+            // Before the first response, the engine assumes that the member has the entire log.
             if (EngineInternals.field(replicator, "hasSucceeded", Boolean.class)) {
                 EngineInternals.call(replicator, "notifyOnCaughtUp", RaftError.SUCCESS.getNumber(), false);
             }
@@ -91,8 +99,8 @@ final class MembershipChanges {
             if (membership.voters().contains(peer)) {
                 return change(closure -> node.removePeer(peerId, closure));
             }
-            // Also for a node that is neither: the engine refuses while another change is in progress, for example the
-            // one that gives this node its vote.
+            // Call the engine even for a non-member, so that it rejects the removal during another change, such as this
+            // peer's promotion.
             return change(closure -> node.removeLearners(List.of(peerId), closure));
         });
     }

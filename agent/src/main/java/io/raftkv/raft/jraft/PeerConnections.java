@@ -15,16 +15,16 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * How a member connects to the others. If data is not acknowledged for some seconds, the connection is closed and
- * replaced. TCP by itself would double the time between its attempts: after a partition of one minute, a member would
- * be silent for most of another minute. The engine finds this class through {@code META-INF/services}.
+ * Creates the RPC clients for connections to peers. A connection is replaced if its data stays unacknowledged for a few
+ * seconds. With TCP's exponential backoff alone, a member would stay unreachable for almost another minute after a
+ * one-minute partition. The engine loads this class through {@code META-INF/services}.
  */
 @SPI(priority = 1)
 public final class PeerConnections extends BoltRaftRpcFactory {
-    /** {@code TCP_USER_TIMEOUT} (RFC 5482); long enough for some five attempts on a network that loses packets. */
+    /** The {@code TCP_USER_TIMEOUT} (RFC 5482), which allows about five attempts on a lossy network. */
     static final int USER_TIMEOUT_MILLIS = 5_000;
 
-    /** For the engine. */
+    /** Called by the engine's service loader. */
     public PeerConnections() {}
 
     @Override
@@ -41,7 +41,10 @@ public final class PeerConnections extends BoltRaftRpcFactory {
         return client;
     }
 
-    /** The engine applies this to a member's client before it makes the first connection; its own is none. */
+    /**
+     * Returns the TLS setup, which the engine applies to a client before its first connection. The engine has no
+     * default setup.
+     */
     @Override
     public ConfigHelper<com.alipay.sofa.jraft.rpc.RpcClient> defaultJRaftClientConfigHelper(RpcOptions options) {
         Optional<PeerTls> tls = options instanceof NodeOptions member
@@ -59,7 +62,7 @@ public final class PeerConnections extends BoltRaftRpcFactory {
                 .toList();
     }
 
-    /** Without epoll, this option is unknown, and connections wait as long as TCP does. */
+    /** Sets {@code TCP_USER_TIMEOUT}. Without epoll, the option is unsupported and TCP's default timeout applies. */
     private static final class UserTimeout extends ChannelHandlerAdapter {
         @Override
         public void handlerAdded(ChannelHandlerContext context) {

@@ -7,7 +7,7 @@ import io.raftkv.raft.PeerAddress;
 import java.util.Collection;
 import java.util.List;
 
-/** Converts addresses and memberships between the engine's types and ours. A host stays text and is never resolved. */
+/** Converts addresses and memberships between JRaft and RaftKV types. Host names are never resolved. */
 final class PeerConverter {
     private PeerConverter() {}
 
@@ -27,7 +27,11 @@ final class PeerConverter {
         return new PeerAddress(peer.getIp(), peer.getPort());
     }
 
-    /** @param peers may be {@code null}, as the engine leaves absent lists */
+    /**
+     * Converts a list of peers.
+     *
+     * @param peers may be {@code null}, which the engine uses for an absent list
+     */
     static List<PeerAddress> fromEngine(Collection<PeerId> peers) {
         return peers == null
                 ? List.of()

@@ -20,9 +20,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Mutual TLS on the Raft port. The transport's own stays off: it wants the private key in a file of its own, for the whole
- * process, and checks no names. These handlers stand before the transport's on each connection, and take the credentials
- * that are current then. On the wire both are the same, so members of versions 1.0 and 1.1 notice nothing.
+ * Provides mutual TLS on the Raft port. The transport's built-in TLS is disabled because it requires a separate,
+ * process-wide key file and does not verify names. These handlers precede the transport's handlers, and use the
+ * credentials that are current when a connection opens. The wire protocol is identical, so members on versions 1.0 and
+ * 1.1 remain compatible.
  */
 final class PeerTls {
     static final String NO_TLS = "the peer does not use TLS";
@@ -44,7 +45,11 @@ final class PeerTls {
         return plain != PlaintextMode.REFUSED;
     }
 
-    /** @param front made anew for each connection; the transport names them by their classes */
+    /**
+     * Returns a hook that inserts handlers before the transport's handlers.
+     *
+     * @param front creates new handlers for each connection; the transport names them by class
+     */
     static ExtendedNettyChannelHandler prependHandlers(Supplier<List<ChannelHandler>> front) {
         return new ExtendedNettyChannelHandler() {
             @Override
@@ -59,12 +64,12 @@ final class PeerTls {
         };
     }
 
-    /** For a connection that the Raft port has accepted. */
+    /** Creates the TLS handler for an accepted connection. */
     SslHandler serverHandler() {
         return new SslHandler(serverEngine());
     }
 
-    /** For a connection that this member is about to make. */
+    /** Creates the handlers for an outgoing connection. */
     List<ChannelHandler> clientHandlers() {
         return plain == PlaintextMode.USED
                 ? List.of()
@@ -72,8 +77,8 @@ final class PeerTls {
     }
 
     /**
-     * One handshake in memory. The first of a process loads so much code that it can take longer than the engine waits for
-     * a connection.
+     * Performs an in-memory handshake. A process's first handshake loads so many classes that it can exceed the
+     * engine's connect timeout.
      */
     void warmUp() {
         EmbeddedChannel accepted = new EmbeddedChannel(new SslHandler(serverEngine()));
@@ -86,7 +91,7 @@ final class PeerTls {
             }
             caller.finishAndReleaseAll();
             accepted.finishAndReleaseAll();
-        } catch (Exception e) { // the channel also throws checked ones, without declaring them
+        } catch (Exception e) { // the channel also throws undeclared checked exceptions
             LOG.warn("this member would reject its own certificate reason=\"{}\"", e.getMessage());
         }
     }
@@ -111,7 +116,7 @@ final class PeerTls {
         return engine;
     }
 
-    /** Without {@code raft.tls.peer_name}, the certificate of a member need not name its host. */
+    /** Creates a client engine, which verifies the member's host name only if {@code raft.tls.peer_name} is set. */
     private SSLEngine clientEngine(InetSocketAddress member) {
         if (files.files().usage().peerName().isEmpty()) {
             return configureClient(files.current().context().createSSLEngine());
@@ -124,7 +129,7 @@ final class PeerTls {
         return engine;
     }
 
-    /** Gives way to TLS in the only call that knows the name of the host. Nothing can be sent before that call. */
+    /** Installs the TLS handler on connect, the only callback that has the host name. No data can be sent earlier. */
     private final class TlsConnectHandler extends ChannelOutboundHandlerAdapter {
         @Override
         public void connect(

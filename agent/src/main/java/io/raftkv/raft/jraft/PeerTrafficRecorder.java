@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts what this member asks the others, and what comes back. */
+/** Counts this member's requests to each peer and their responses. */
 final class PeerTrafficRecorder {
     private final Map<Endpoint, Counts> byMember = new ConcurrentHashMap<>();
 
@@ -24,7 +24,7 @@ final class PeerTrafficRecorder {
         private final LongAdder heartbeatNanos = new LongAdder();
     }
 
-    /** @return the callback to send the request with */
+    /** Records a request and returns the callback to send it with. */
     InvokeCallback recordRequest(Endpoint member, Object request, InvokeCallback callback) {
         Counts counts = byMember.computeIfAbsent(member, ignored -> new Counts());
         counts.sentBytes.add(serializedSize(request));
@@ -32,12 +32,15 @@ final class PeerTrafficRecorder {
         return new CountingCallback(counts, heartbeat ? System.nanoTime() : 0, callback);
     }
 
-    /** The engine computes this anyway for each message that it sends, and the message remembers it. */
+    /**
+     * Returns the message's size. This is free, because the engine computes it for each sent message and the message
+     * caches it.
+     */
     private static long serializedSize(Object message) {
         return message instanceof MessageLite known ? known.getSerializedSize() : 0;
     }
 
-    /** A request could not even be sent. */
+    /** Records a request that could not be sent. */
     void recordFailure(Endpoint member) {
         byMember.computeIfAbsent(member, ignored -> new Counts()).failures.increment();
     }
@@ -55,7 +58,12 @@ final class PeerTrafficRecorder {
         return traffic;
     }
 
-    /** @param heartbeatNanos when a heartbeat was sent; 0 for other requests, which wait for disks */
+    /**
+     * Records a response before delegating.
+     *
+     * @param heartbeatNanos the time at which a heartbeat was sent; 0 for other requests, whose latency includes disk
+     *     I/O
+     */
     private record CountingCallback(Counts counts, long heartbeatNanos, InvokeCallback callback)
             implements InvokeCallback {
         @Override

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The connections to a Raft port that have not proved who they are. The oldest makes room for a new one: a member needs a
- * moment for its proof, so those who only hold connections open cannot keep it out. Safe for any thread.
+ * Limits the Raft port's unauthenticated connections by evicting the oldest. A member authenticates quickly, so clients
+ * that hold idle connections cannot lock it out. Thread-safe.
  */
 final class PendingHandshakes {
     static final int CONNECTIONS_MAX = 256;

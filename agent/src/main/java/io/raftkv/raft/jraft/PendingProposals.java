@@ -8,14 +8,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
-/** The proposals whose outcome is not known yet. Safe for any thread. */
+/** Tracks the proposals whose outcome is not yet known. Thread-safe. */
 final class PendingProposals {
     private final Set<Proposal> pending = ConcurrentHashMap.newKeySet();
     private final AtomicInteger drainers = new AtomicInteger();
 
-    /** @return false if the proposal must not be made; otherwise it is open until it has {@link #onCompleted} */
+    /**
+     * Registers a proposal, which is pending until {@link #onCompleted} is called.
+     *
+     * @return false if the proposal must be rejected
+     */
     boolean admit(Proposal proposal) {
-        // In this order: either a closer sees the proposal, or the proposal sees the closer.
+        // The order ensures that either a draining thread sees the proposal, or this thread sees the drain.
         pending.add(proposal);
         if (drainers.get() == 0) {
             return true;
@@ -37,7 +41,10 @@ final class PendingProposals {
         return List.copyOf(pending);
     }
 
-    /** Admits no more, waits for the open ones but no longer than {@code timeout}, takes the step, and admits again. */
+    /**
+     * Stops admitting proposals, waits up to {@code timeout} for the pending proposals, runs the action and resumes
+     * admission.
+     */
     <T> T drainAndRun(Duration timeout, Supplier<T> action) {
         drainers.incrementAndGet();
         try {

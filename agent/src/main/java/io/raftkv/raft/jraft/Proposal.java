@@ -8,15 +8,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * One entry in progress. The engine keeps it together with the entry and returns it to the state machine, which then
- * need not decode what this node has encoded itself.
+ * An in-flight proposal. The engine keeps it with the log entry and passes it to the state machine, so the proposing
+ * node does not need to decode its own commands.
  */
 final class Proposal implements Closure {
     private final CommandGroup group;
     private final Consumer<Proposal> onCompleted;
     private final CompletableFuture<ProposalResult> future = new CompletableFuture<>();
 
-    /** @param onCompleted hears when its outcome is known */
+    /**
+     * Creates a proposal.
+     *
+     * @param onCompleted called when the outcome is known
+     */
     Proposal(CommandGroup group, Consumer<Proposal> onCompleted) {
         this.group = group;
         this.onCompleted = onCompleted;
@@ -30,7 +34,7 @@ final class Proposal implements Closure {
         return future;
     }
 
-    /** Applied here. */
+    /** Completes the proposal after it has been applied locally. */
     void succeed(ProposalResult proposalResult) {
         onCompleted.accept(this);
         future.complete(proposalResult);
@@ -42,7 +46,8 @@ final class Proposal implements Closure {
     }
 
     /**
-     * The engine gives up on the entry. Success is never reported here; the state machine reports it with the results.
+     * Fails the proposal when the engine abandons the entry. Success is reported only by the state machine, with the
+     * results.
      */
     @Override
     public void run(Status status) {

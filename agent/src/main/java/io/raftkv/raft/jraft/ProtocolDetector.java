@@ -11,11 +11,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Stands first on each connection that the Raft port accepts, until its first byte says what it speaks: TLS, the engine's
- * plain protocol, or nothing that this port takes.
+ * Detects from its first byte whether a connection to the Raft port uses TLS, the engine's plaintext protocol or an
+ * unsupported protocol. This is the first handler on each accepted connection.
  */
 final class ProtocolDetector extends ByteToMessageDecoder {
-    /** A member that has connected and has nothing to say sends its first heartbeat after 15 seconds. */
+    /** An idle member sends its first heartbeat 15 seconds after connecting. */
     static final Duration FIRST_BYTE_TIMEOUT = Duration.ofSeconds(20);
 
     private final Optional<PeerTls> tls;
@@ -51,7 +51,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
         if (RaftTrafficClassifier.isTlsStart(first) && tls.isPresent()) {
             switchToTls(context, tls.get().serverHandler());
         } else if (RaftTrafficClassifier.isPlaintextStart(first) && acceptsPlaintext()) {
-            // Without TLS there is nothing to prove.
+            // Plaintext connections have no handshake.
             pendingHandshakes.remove(context.channel());
             context.pipeline().remove(this);
         } else {
@@ -64,7 +64,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
         return tls.map(PeerTls::acceptsPlaintext).orElse(true);
     }
 
-    /** The handshake has a time limit of its own. */
+    /** Replaces this handler with the TLS handler, which has its own handshake timeout. */
     private void switchToTls(ChannelHandlerContext context, SslHandler handler) {
         handler.handshakeFuture().addListener(handshake -> {
             if (handshake.isSuccess()) {

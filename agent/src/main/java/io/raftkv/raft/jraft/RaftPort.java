@@ -19,8 +19,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * The Raft port. It listens only on its own address, and accepts only messages of the Raft protocol. The engine's
- * standard server listens on every interface, and lets anybody who connects change the membership.
+ * Opens the Raft port, which listens only on the configured address and accepts only Raft protocol messages. The
+ * engine's default server listens on all interfaces and lets any client change the membership.
  */
 final class RaftPort {
     private static final String ANY_INTERFACE = "0.0.0.0";
@@ -35,8 +35,9 @@ final class RaftPort {
     private RaftPort() {}
 
     /**
-     * @param threads those of this member
-     * @param lastEntry of this member's log
+     * Starts the server.
+     *
+     * @param lastEntry supplies the ID of this member's last log entry
      * @param voteGrantedNanos see {@link VoteRequestProcessor}
      * @throws IOException if the address cannot be bound
      */
@@ -60,7 +61,8 @@ final class RaftPort {
         server.registerProcessor(new AppendEntriesProcessor(threads.entries(), diskOperationTracker));
         server.registerProcessor(new GetFileRequestProcessor(executor));
         server.registerProcessor(new InstallSnapshotProcessor(threads.installs()));
-        // In turn with the entries. A vote that the winner's first entries overtake makes the engine forget its leader.
+        // Votes share the entries' thread. If the winner's first entries overtook its vote request, the engine would
+        // clear its known leader.
         server.registerProcessor(new VoteRequestProcessor(threads.entries(), lastEntry, voteGrantedNanos));
         server.registerProcessor(new PingRequestProcessor(executor));
         server.registerProcessor(new TimeoutNowRequestProcessor(executor));

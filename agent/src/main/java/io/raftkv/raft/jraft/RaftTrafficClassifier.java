@@ -2,9 +2,9 @@ package io.raftkv.raft.jraft;
 
 import java.nio.charset.StandardCharsets;
 
-/** Distinguishes requests of another member's engine from anything else that may arrive at a Raft port. */
+/** Distinguishes another member's Raft requests from other traffic on a Raft port. */
 public final class RaftTrafficClassifier {
-    /** How many bytes of a connection are needed for that. */
+    /** Number of initial bytes needed to classify a connection. */
     public static final int PREFIX_BYTES = 256;
 
     private static final int BOLT_V1 = 1;
@@ -17,8 +17,10 @@ public final class RaftTrafficClassifier {
     private RaftTrafficClassifier() {}
 
     /**
-     * @param prefix the first bytes of a connection
-     * @param tls whether to look for a call by TLS, of which only the start of a handshake is visible
+     * Returns whether a connection starts like a Raft request.
+     *
+     * @param prefix the connection's first bytes
+     * @param tls whether to expect TLS, in which case only the start of the handshake is checked
      */
     public static boolean isRequest(byte[] prefix, boolean tls) {
         if (prefix.length < 2) {

@@ -10,7 +10,7 @@ import io.raftkv.raft.PeerAddress;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 
-/** What the engine asks us for: storages for log and term, what we know of its voters, and how to call them. */
+/** Supplies JRaft with the log and term storage, the voters' known log positions and the peer TLS settings. */
 final class RaftkvServiceFactory extends DefaultJRaftServiceFactory {
     private final JraftLogStorage log;
     private final JraftTermStorage term;
@@ -29,7 +29,7 @@ final class RaftkvServiceFactory extends DefaultJRaftServiceFactory {
         return tls;
     }
 
-    /** See {@link EngineOptions}. */
+    /** Returns a committed index that the voter's log is known to have reached, or 0. See {@link EngineOptions}. */
     long knownMatchIndex(PeerId voter) {
         return reached.applyAsLong(PeerConverter.fromEngine(voter));
     }

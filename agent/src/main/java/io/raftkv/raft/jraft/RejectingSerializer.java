@@ -5,12 +5,12 @@ import com.alipay.remoting.serialization.Serializer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Replaces Hessian on the Raft port. Every Raft message is a protobuf type with its own serializer. Only objects that
- * nobody sends on purpose would reach the general serializer. Letting callers name classes to instantiate has led to
- * remote code execution (CVE-2024-46983).
+ * Replaces Hessian on the Raft port and rejects all deserialization. Every Raft message is a protobuf type with its own
+ * serializer, so no legitimate message reaches the generic serializer. Letting callers name classes to instantiate has
+ * led to remote code execution (CVE-2024-46983).
  */
 final class RejectingSerializer implements Serializer {
-    /** An error on its way back. The other side only needs its text. */
+    /** Serializes an error response as text, which is all that the peer needs. */
     @Override
     public byte[] serialize(Object object) {
         return String.valueOf(object).getBytes(StandardCharsets.UTF_8);

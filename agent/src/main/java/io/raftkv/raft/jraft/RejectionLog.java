@@ -6,7 +6,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Says why connections were ended, but not each time: anybody can be refused at will, and a member calls ten times a second. */
+/**
+ * Logs rejected connections at a limited rate, because any client can trigger a rejection and a member retries ten
+ * times a second.
+ */
 final class RejectionLog {
     private static final Logger LOG = LoggerFactory.getLogger(RejectionLog.class);
     private static final long WARNING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);

@@ -16,14 +16,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How far each member is, read from the gauges that the engine registers for each replicator. The engine only says
- * whether it heard from a member within its lease. So the time of the last contact is exact to one election timeout,
- * and only if somebody asks regularly.
+ * Reads each member's replication progress from the engine's replicator gauges. The engine reports only whether a
+ * member responded within the leader's lease, so the last contact time is accurate to one election timeout, and only if
+ * it is polled regularly.
  */
 final class ReplicationProgress {
     private static final long UNKNOWN = 0;
     private static final long NEVER = -1;
-    /** Number of {@code Replicator.RunningState.INSTALLING_SNAPSHOT}, which is not public in the engine. */
+    /** Ordinal of {@code Replicator.RunningState.INSTALLING_SNAPSHOT}, which is not public. */
     private static final long INSTALLING_SNAPSHOT = 3;
 
     private final Node node;
@@ -35,7 +35,7 @@ final class ReplicationProgress {
         this.groupId = groupId;
     }
 
-    /** Empty unless this node leads. */
+    /** Returns each peer's progress, or an empty map unless this node is the leader. */
     Map<PeerAddress, PeerProgress> read() {
         MetricRegistry registry = node.getNodeMetrics().getMetricRegistry();
         Map<PeerAddress, PeerProgress> result = new HashMap<>();
@@ -62,7 +62,8 @@ final class ReplicationProgress {
     }
 
     /**
-     * Known only while entries are sent: before the first answer, the engine assumes that the member has everything.
+     * Returns the match index, which is known only while replicating. Before the first response, the engine assumes
+     * that the member has the entire log.
      */
     private long matchIndex(MetricRegistry registry, PeerId peer) {
         long state = gauge(registry, name(peer) + "state");
@@ -70,15 +71,18 @@ final class ReplicationProgress {
     }
 
     /**
-     * A new leader assumes that every member is alive when it starts to send. But it sends entries or a snapshot only
-     * to members that have answered.
+     * Returns whether the member has responded. A new leader initially considers all members alive, but sends entries
+     * or a snapshot only after a response.
      */
     private boolean hasResponded(MetricRegistry registry, PeerId peer) {
         return gauge(registry, name(peer) + "append-entries-times") > 0
                 || gauge(registry, name(peer) + "install-snapshot-times") > 0;
     }
 
-    /** The state does not help here: a single late heartbeat changes it, although the snapshot transfer continues. */
+    /**
+     * Checks the running state, because one late heartbeat changes the replicator's state even though the snapshot
+     * transfer continues.
+     */
     private boolean isInstalling(MetricRegistry registry, PeerId peer) {
         try {
             return gauge(registry, name(peer) + "running-state") == INSTALLING_SNAPSHOT;

@@ -15,8 +15,8 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * The engine's own snapshot directory, as its {@code LocalSnapshotStorage} reads it: {@code snapshot_<index>/} with
- * plain file names, and one metadata file, which is a protobuf message after its length and the name of its type.
+ * Defines the snapshot directory layout that the engine's {@code LocalSnapshotStorage} reads: {@code snapshot_<index>/}
+ * with plain file names and one metadata file. The metadata is a protobuf message preceded by its type name and length.
  */
 final class SnapshotLayout {
     static final String META_FILE = "__raft_snapshot_meta";
@@ -36,7 +36,7 @@ final class SnapshotLayout {
                 addresses(meta.getOldLearnersList()));
     }
 
-    /** The content of {@link #META_FILE}. */
+    /** Encodes the content of {@link #META_FILE}. */
     static byte[] meta(LogPosition position, Membership membership, Collection<String> fileNames) {
         SnapshotMeta.Builder snapshot =
                 SnapshotMeta.newBuilder().setLastIncludedIndex(position.index()).setLastIncludedTerm(position.term());
@@ -58,7 +58,11 @@ final class SnapshotLayout {
                 .array();
     }
 
-    /** @throws IOException unless {@code content} is what {@link #meta} writes */
+    /**
+     * Decodes the metadata file.
+     *
+     * @throws IOException if {@code content} is not in the format of {@link #meta}
+     */
     static SnapshotMeta decodeMeta(byte[] content) throws IOException {
         ByteBuffer buffer = ByteBuffer.wrap(content);
         try {

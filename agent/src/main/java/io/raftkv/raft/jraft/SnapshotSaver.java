@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes a snapshot on its own thread, then gives the engine a copy made of hard links. The engine shortens its log
- * only after it got its copy, so our snapshot is always durable before that.
+ * Publishes a snapshot on a dedicated thread, then gives the engine a hard-linked copy. The engine compacts its log
+ * only after receiving the copy, so the published snapshot is always durable first.
  */
 final class SnapshotSaver {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotSaver.class);
@@ -68,7 +68,7 @@ final class SnapshotSaver {
         return result;
     }
 
-    /** Why the last attempt failed; {@code null} if it succeeded. */
+    /** Returns the last attempt's failure, or {@code null} if it succeeded. */
     IOException failure() {
         return failure;
     }
@@ -92,18 +92,24 @@ final class SnapshotSaver {
         }
     }
 
-    /** A failed snapshot costs only disk space: the log is kept, and a later snapshot starts with new files. */
+    /**
+     * Handles a failed snapshot. Unless the disk has failed, it costs only disk space: the log is kept, and the next
+     * snapshot starts with new files.
+     */
     private IOException handleFailure(Exception cause) {
         if (isDiskFailure(cause)) {
-            // The next snapshot would share the file by hard link and force it again. That may succeed and prove
-            // nothing, and then the log with the same data would be deleted.
+            // The next snapshot would hard-link the same file and fsync it again. That could succeed without making the
+            // data durable, and the log with the same data would then be deleted.
             fatal.accept(cause);
         }
         LOG.warn("snapshot failed reason={}", cause.toString());
         return cause instanceof IOException known ? known : new IOException(cause.getMessage(), cause);
     }
 
-    /** A full disk is different: there will be space again, and no data is in doubt in the meantime. */
+    /**
+     * Returns whether the disk has failed. A full disk does not count, because it is recoverable and leaves no data in
+     * doubt.
+     */
     private static boolean isDiskFailure(Exception failure) {
         return FsyncFailedException.isCauseOf(failure)
                 || failure instanceof KeySpaceException stateFailure && !stateFailure.isOutOfSpace();

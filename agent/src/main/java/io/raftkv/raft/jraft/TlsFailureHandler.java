@@ -5,7 +5,10 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.NotSslRecordException;
 import javax.net.ssl.SSLException;
 
-/** Ends a connection on which TLS failed, and says why. With TLS 1.3, a caller learns it only after its handshake. */
+/**
+ * Logs a TLS failure and closes the connection. With TLS 1.3, a client sees a rejection only after its handshake has
+ * completed.
+ */
 final class TlsFailureHandler extends ChannelInboundHandlerAdapter {
     private final RejectionLog log;
 
@@ -23,7 +26,7 @@ final class TlsFailureHandler extends ChannelInboundHandlerAdapter {
         context.close();
     }
 
-    /** A library's words may have what the other side sent. */
+    /** Returns a sanitized reason, because the library's message may contain data from the peer. */
     private static String reason(SSLException failure) {
         return failure instanceof NotSslRecordException
                 ? PeerTls.NO_TLS

@@ -17,15 +17,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers requests for votes and for pre-votes (Raft thesis, section 9.6).
+ * Handles vote and pre-vote requests (Raft thesis, section 9.6).
  *
- * <p>The engine refuses a pre-vote to a candidate that is not in its own configuration. Suppose a voter was down while
- * a member was replaced: it learns about the new member only from a leader's log. If the leader has died in the
- * meantime, the new member may be the only one that can lead, and would be refused for ever. So a candidate gets the
- * pre-vote here if it could get the vote, which does not depend on the configuration. A node that follows a leader
- * still refuses.
+ * <p>The engine denies a pre-vote to a candidate outside its configuration. However, a voter that was down during a
+ * member replacement learns of the new member only from a leader's log. If the leader has since died, the new member
+ * may be the only electable node, and would be denied forever. This processor therefore grants a pre-vote whenever it
+ * could grant the vote, which does not depend on the configuration. A node that has a leader still denies it.
  *
- * <p>A member that has lost a part of its log gives no vote to a candidate that knows it ({@link VoterMatchIndexField}).
+ * <p>A member that has lost part of its log denies its vote if the request reveals the loss (see
+ * {@link VoterMatchIndexField}).
  */
 final class VoteRequestProcessor extends RequestVoteRequestProcessor {
     private static final Logger LOG = LoggerFactory.getLogger(VoteRequestProcessor.class);
@@ -35,8 +35,10 @@ final class VoteRequestProcessor extends RequestVoteRequestProcessor {
     private final AtomicLong lastLoggedIndex = new AtomicLong();
 
     /**
-     * @param lastEntry of this member's log; may be slightly out of date, because a pre-vote is not binding
-     * @param voteGrantedNanos is set to the time of each vote and pre-vote that this member grants
+     * Creates the processor.
+     *
+     * @param lastEntry supplies this member's last log entry; may be slightly stale, because a pre-vote is not binding
+     * @param voteGrantedNanos set to the current time whenever this member grants a vote or pre-vote
      */
     VoteRequestProcessor(Executor executor, Supplier<LogId> lastEntry, AtomicLong voteGrantedNanos) {
         super(executor);
@@ -47,7 +49,7 @@ final class VoteRequestProcessor extends RequestVoteRequestProcessor {
     @Override
     public Message processRequest0(RaftServerService service, RequestVoteRequest request, RpcRequestClosure done) {
         if (hasLostEntries(request)) {
-            // A pre-vote asks for the next term. An answer with a higher term than its own would depose the candidate.
+            // A pre-vote carries the next term. A response above the candidate's current term would make it step down.
             return RequestVoteResponse.newBuilder()
                     .setTerm(request.getPreVote() ? request.getTerm() - 1 : request.getTerm())
                     .setGranted(false)

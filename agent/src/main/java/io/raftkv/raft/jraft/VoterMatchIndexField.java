@@ -9,13 +9,13 @@ import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnknownFieldSet.Field;
 
 /**
- * What a candidate adds to its request for a vote: how far the voter's own log had once reached. A voter with a shorter
- * log has lost entries that it confirmed, so its vote could elect a leader that lacks them as well.
+ * Extends a vote request with the index that the voter's log is known to have reached. A voter with a shorter log has
+ * lost acknowledged entries, so its vote could elect a leader that also lacks them.
  *
- * <p>It is a field that the engine's message does not have. Members of version 1.0.0 ignore it.
+ * <p>The index is sent as an unknown protobuf field, which members on version 1.0.0 ignore.
  */
 final class VoterMatchIndexField {
-    /** Far above the engine's own fields. */
+    /** Chosen far above the engine's field numbers. */
     private static final int FIELD_NUMBER = 1_000;
 
     private VoterMatchIndexField() {}
@@ -36,7 +36,7 @@ final class VoterMatchIndexField {
         return request.toBuilder().setUnknownFields(fields).build();
     }
 
-    /** 0 where the candidate does not know. */
+    /** Returns the index in the request, or 0 if the candidate sent none. */
     static long read(RequestVoteRequest request) {
         return request.getUnknownFields().getField(FIELD_NUMBER).getVarintList().stream()
                 .mapToLong(Long::longValue)

@@ -20,13 +20,12 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Notices that this process hangs, so that it ends and its service starts it again. It hangs if threads wait for each
- * other's locks, or if a {@link LivenessProbe} of life does not come.
+ * Detects a hung engine, so that the process exits and the service manager restarts it. A hang is a deadlock or a
+ * {@link LivenessProbe} that does not complete.
  *
- * <p>What counts is how often this has looked, not how much time has passed. So a machine that stood still, or has far
- * more to do than it can, does not look like a process that hangs. Nor does a node that has much to apply: its queue may
- * be full for minutes, and whoever adds to it waits with the engine's lock. A stalled disk is no hang either,
- * because a restart cannot cure it.
+ * <p>The watchdog counts checks instead of elapsed time, so a paused or overloaded machine is not mistaken for a hang.
+ * Neither is an apply backlog, although the queue may be full for minutes while producers block holding the engine's
+ * lock. A stalled disk does not count either, because a restart cannot fix it.
  */
 final class Watchdog implements AutoCloseable {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
@@ -44,8 +43,10 @@ final class Watchdog implements AutoCloseable {
     private long lastApplied;
 
     /**
-     * @param applied index of the last entry
-     * @param fatal gets an {@link EngineHangsException}
+     * Creates a watchdog.
+     *
+     * @param applied supplies the last applied index
+     * @param fatal receives an {@link EngineHangsException}
      */
     Watchdog(List<LivenessProbe> probes, LongSupplier applied, BooleanSupplier diskStalled, Consumer<Throwable> fatal) {
         this.probes = probes;
@@ -63,7 +64,7 @@ final class Watchdog implements AutoCloseable {
     void check() {
         Set<Long> now = deadlocked();
         Set<Long> stillDeadlocked = new HashSet<>(now);
-        stillDeadlocked.retainAll(deadlocked); // whoever waits with a time limit finds a way out
+        stillDeadlocked.retainAll(deadlocked); // a deadlock with a timed wait resolves itself
         deadlocked = now;
         if (!stillDeadlocked.isEmpty()) {
             fatal.accept(
@@ -97,7 +98,7 @@ final class Watchdog implements AutoCloseable {
         StackTraceElement[] stackTrace = matches.stream()
                 .limit(1)
                 .flatMap(thread -> Arrays.stream(thread.getStackTrace()))
-                .dropWhile(frame -> frame.getClassName().startsWith("java") // how a thread waits is no news
+                .dropWhile(frame -> frame.getClassName().startsWith("java") // skip the JDK's own wait frames
                         || frame.getClassName().startsWith("jdk"))
                 .toArray(StackTraceElement[]::new);
         return new EngineHangsException(description + ": " + names, stackTrace);

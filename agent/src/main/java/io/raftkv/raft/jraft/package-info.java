@@ -1,17 +1,16 @@
 /**
- * SOFAJRaft behind our port: the only package that imports {@code com.alipay}.
+ * Implements the Raft engine interface with SOFAJRaft. This is the only package that imports {@code com.alipay}.
  *
- * <p>The engine decides who leads and what is committed, and nothing else. It stores its log in our
- * {@link io.raftkv.wal.Wal}, its term and vote in our {@link io.raftkv.raft.TermAndVoteFile}, its state in ours; its
- * own snapshot directory is a disposable copy of hard links, rebuilt before every start. Any failure of log, vote,
- * state or snapshot goes to {@link io.raftkv.raft.EngineListener#fatal}, because the engine by itself would only enter
- * an error state and go on answering.
+ * <p>The engine decides only leadership and commitment. RaftKV stores the log ({@link io.raftkv.wal.Wal}), the term and
+ * vote ({@link io.raftkv.raft.TermAndVoteFile}) and the state. The engine's snapshot directory is a disposable
+ * hard-linked copy that is rebuilt before each start. Any log, vote, state or snapshot failure goes to
+ * {@link io.raftkv.raft.EngineListener#fatal}, because the engine would only enter an error state and keep responding.
  *
- * <p>Members reach each other over connections of the engine's library, made by {@link
- * io.raftkv.raft.jraft.PeerConnections}, which does not leave it to TCP how long a dead one is kept. A closed one makes
- * {@link io.raftkv.raft.jraft.LeaderFailureDetector} look whether the leader's process is gone, so that nobody waits for it.
+ * <p>{@link io.raftkv.raft.jraft.PeerConnections} creates the connections between members and bounds how long a dead
+ * connection stays open. When a connection closes, {@link io.raftkv.raft.jraft.LeaderFailureDetector} checks whether
+ * the leader's process has exited, which speeds up failover.
  *
- * <p>Threads: the engine's apply thread drives the state; its log thread appends; one thread of ours publishes
- * snapshots and one completes proposals. Neighbours: {@code raft}, {@code wal}, {@code disk}, {@code snapshot}.
+ * <p>The engine's apply thread drives the state, and its log thread appends. One RaftKV thread publishes snapshots and
+ * another completes proposals. Related packages: {@code raft}, {@code wal}, {@code disk} and {@code snapshot}.
  */
 package io.raftkv.raft.jraft;

@@ -12,7 +12,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
-/** Ids of the backups in all repositories that have a name, for completion. */
+/** Supplies the backup IDs in all named local repositories for shell completion. */
 public final class BackupIdCompletions implements Iterable<String> {
     @Override
     public Iterator<String> iterator() {
@@ -21,13 +21,13 @@ public final class BackupIdCompletions implements Iterable<String> {
             for (NamedRepository location :
                     ContextStore.open(Optional.empty(), System.getenv()).repositories()) {
                 Optional<Path> directory = location.address().directory();
-                if (directory.isPresent()) { // a TAB key does not wait for a network
+                if (directory.isPresent()) { // completion must not wait for the network
                     Repository local = Repository.open(DirectoryStorage.of(directory.get()));
                     local.catalog().entries().forEach(entry -> ids.add(entry.id()));
                 }
             }
         } catch (IOException | CtlException e) {
-            return ids.iterator(); // a TAB key is no place to complain about a disk that is not mounted
+            return ids.iterator(); // completion ignores errors, such as an unmounted disk
         }
         return ids.iterator();
     }

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** A secret as people store it: with a line end of Windows, in quotes, or copied with the name of its scheme. */
+/** Parses a bearer token from user input, tolerating Windows line endings, quotes and a leading scheme name. */
 public final class BearerToken {
     private static final Pattern SCHEME = Pattern.compile("(?i)^(authorization\\s*:\\s*)?bearer\\s+");
 
@@ -21,7 +21,11 @@ public final class BearerToken {
 
     private BearerToken() {}
 
-    /** @throws CtlException if the path of a token file is really a secret; the message does not repeat it */
+    /**
+     * Rejects a token that was passed as the path of a token file.
+     *
+     * @throws CtlException if the path looks like a secret; the message does not repeat it
+     */
     static void rejectAsPath(Path file) {
         if (SECRET.matcher(file.toString()).find() && !Files.exists(file)) {
             throw new CtlException(
@@ -32,7 +36,7 @@ public final class BearerToken {
         }
     }
 
-    /** @return empty if the text does not hold one token */
+    /** Returns the token, or empty if the text does not contain exactly one. */
     static Optional<String> parse(String text) {
         String token = unquote(SCHEME.matcher(unquote(text)).replaceFirst(""));
         boolean isPrintable = token.chars().allMatch(each -> each > ' ' && each < 127);
@@ -41,8 +45,10 @@ public final class BearerToken {
     }
 
     /**
-     * @param source where the text is from, for the message
-     * @throws CtlException if it is no token, or one that has lost or gained something
+     * Parses and validates a token.
+     *
+     * @param source the text's source, for error messages
+     * @throws CtlException if the text is not a token, or has missing or extra characters
      */
     public static String parse(String text, String source) {
         if (ASSIGNMENT.matcher(unquote(text)).find()) {

@@ -3,7 +3,7 @@ package io.raftkv.ctl.cli;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** For commands that change something: show the plan first, or confirm in advance. */
+/** The {@code --dry-run}, {@code --yes} and {@code --confirm} options of commands that make changes. */
 public final class ChangeOptions {
     @Option(names = "--dry-run", description = "Show the plan without making changes.")
     private boolean dryRun;

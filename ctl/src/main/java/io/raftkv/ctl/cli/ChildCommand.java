@@ -15,17 +15,20 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** A program of the user's with its arguments, given after {@code --}. It gets the caller's environment, and the same cluster. */
+/**
+ * A user command given after {@code --}. It runs with the caller's environment, plus variables that select the same
+ * cluster.
+ */
 public final class ChildCommand {
     private static final String DELIMITER = "--";
-    /** As {@code execvp}(3) has it. */
+    /** The default search path of {@code execvp}(3). */
     private static final String DEFAULT_PATH = "/bin:/usr/bin";
-    /** The system's words, as Java 17 and later versions wrap them. */
+    /** Extracts the operating system's error text from the exception messages of Java 17 and later. */
     private static final Pattern SYSTEM_ERROR =
             Pattern.compile("(?s)^(?:error=\\d+, |Exec failed, error: \\d+ \\()([^)]*).*");
 
     private static final Pattern FIRST_LINE_WITH_CR = Pattern.compile("#![^\\n]*\\r\\n");
-    /** As much as Linux reads of it. */
+    /** The longest shebang line that Linux reads. */
     private static final int FIRST_LINE_BYTES_MAX = 256;
 
     private final List<String> commandLine;
@@ -40,10 +43,10 @@ public final class ChildCommand {
     }
 
     /**
-     * Only what stands behind the delimiter is run: an argument too many must not be taken for a program.
+     * Returns the command after the delimiter. The delimiter is required, so that a stray argument is never executed.
      *
-     * @param parsed the last parameters of {@code spec}
-     * @return empty if they are none, or not exactly what follows the delimiter
+     * @param parsed the trailing parameters of {@code spec}
+     * @return empty if there are none, or if they are not exactly the arguments after the delimiter
      */
     public static Optional<List<String>> afterDelimiter(CommandSpec spec, List<String> parsed) {
         List<String> program = parsed.indexOf(DELIMITER) == 0 ? parsed.subList(1, parsed.size()) : parsed;
@@ -53,13 +56,13 @@ public final class ChildCommand {
         return followsDelimiter ? Optional.of(program) : Optional.empty();
     }
 
-    /** The arguments that may be options of raftkvctl itself. */
+    /** Returns the arguments before the delimiter, which may be raftkvctl's own options. */
     public static List<String> beforeDelimiter(List<String> arguments) {
         int delimiter = arguments.indexOf(DELIMITER);
         return delimiter < 0 ? arguments : arguments.subList(0, delimiter);
     }
 
-    /** Of the program, as it was given. */
+    /** Returns the program name as the user specified it. */
     public String name() {
         return commandLine.get(0);
     }
@@ -96,9 +99,9 @@ public final class ChildCommand {
     }
 
     /**
-     * The file that would be run, for who must know before the time has come.
+     * Resolves the executable, so that callers can fail early.
      *
-     * @throws CtlException if there is none
+     * @throws CtlException if there is no usable executable
      */
     public Path program() {
         List<Path> candidates = name().contains("/") ? List.of(Path.of(name())) : candidates(name(), searchPath());
@@ -120,7 +123,10 @@ public final class ChildCommand {
         return program;
     }
 
-    /** The system would look for an interpreter whose name ends with CR, and say only "not found". */
+    /**
+     * Detects a shebang line that ends in CR LF. The kernel would include the CR in the interpreter's name and report
+     * only "not found".
+     */
     private static boolean isScriptWithCrLf(Path program) {
         try (InputStream in = Files.newInputStream(program)) {
             return FIRST_LINE_WITH_CR
@@ -131,12 +137,12 @@ public final class ChildCommand {
         }
     }
 
-    /** Where programs are looked for. */
+    /** Returns {@code PATH}, or its default. */
     public static String searchPath() {
         return System.getenv().getOrDefault("PATH", DEFAULT_PATH);
     }
 
-    /** A program in one of these directories, which are written as in {@code PATH}. */
+    /** Searches for an executable in a {@code PATH}-style list of directories. */
     public static Optional<Path> find(String name, String directories) {
         return executable(candidates(name, directories));
     }
@@ -154,7 +160,6 @@ public final class ChildCommand {
                 .findFirst();
     }
 
-    /** Why it did not start, in one line. */
     private String startFailureMessage(IOException problem) {
         Throwable cause = problem.getCause() == null ? problem : problem.getCause();
         return "cannot run " + name() + ": "

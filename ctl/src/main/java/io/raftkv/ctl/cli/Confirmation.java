@@ -11,7 +11,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
-/** Shows a plan and asks whether to carry it out. */
+/** Shows a plan and asks the operator to confirm it. */
 public final class Confirmation {
     private static final int ANSWER_BYTES_MAX = 1024;
 
@@ -29,16 +29,19 @@ public final class Confirmation {
         this.showConsequences = showConsequences;
     }
 
-    /** The same, but shows the consequences even if the plan was confirmed in advance: for changes that lose data. */
+    /**
+     * Returns a copy that prints the consequences even if the plan was confirmed in advance. Use it for changes that
+     * lose data.
+     */
     public Confirmation showConsequences() {
         return new Confirmation(invocation, options, true);
     }
 
     /**
-     * For changes of a cluster.
+     * Confirms a change to a cluster.
      *
-     * @return false after a dry run: the caller is done
-     * @throws CtlException if the answer was no, or nobody could be asked
+     * @return false after a dry run, in which case the caller must stop
+     * @throws CtlException if the operator declines or cannot be prompted
      */
     public boolean confirm(Plan plan) throws IOException {
         Context context = invocation.context();
@@ -50,7 +53,7 @@ public final class Confirmation {
         return rolling.outageAccepted() ? confirm(plan, rolling.cluster()) : confirm(plan);
     }
 
-    /** For everyday changes: asks only if the context is protected. */
+    /** Confirms a routine change, prompting only if the context is protected. */
     public boolean confirmIfProtected(Plan plan) throws IOException {
         if (invocation.context().isProtected() || options.dryRun()) {
             return confirm(plan);
@@ -58,12 +61,17 @@ public final class Confirmation {
         return true;
     }
 
-    /** For harmless everyday changes: never asks, not even in a protected context; only a dry run stops it. */
+    /** Allows a harmless change without prompting, even in a protected context. Returns false only for a dry run. */
     public boolean proceedUnlessDryRun(Plan plan) throws IOException {
         return !options.dryRun() || confirm(plan, null);
     }
 
-    /** @param requiredName what has to be typed, e.g. a protected context's name; {@code null} when yes is enough */
+    /**
+     * Confirms a plan.
+     *
+     * @param requiredName the name that the operator must type, such as a protected context's name, or {@code null} if
+     *     "yes" is enough
+     */
     public boolean confirm(Plan plan, String requiredName) throws IOException {
         Output output = invocation.output();
         if (options.dryRun()) {
@@ -99,7 +107,7 @@ public final class Confirmation {
         }
     }
 
-    /** Some names to confirm are ids of clusters, which may be written in capitals. */
+    /** Compares the names after normalization, because a cluster ID may be typed in uppercase. */
     private static boolean matchesName(String answer, String name) {
         return Context.clusterId(answer).equals(Context.clusterId(name));
     }

@@ -7,7 +7,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
-/** Names of contexts, for completion. */
+/** Supplies the context names for shell completion. */
 public final class ContextNameCompletions implements Iterable<String> {
     @Override
     public Iterator<String> iterator() {
@@ -16,7 +16,7 @@ public final class ContextNameCompletions implements Iterable<String> {
                     .map(Context::name)
                     .iterator();
         } catch (CtlException e) {
-            return List.<String>of().iterator(); // a TAB key is no place to complain about a file
+            return List.<String>of().iterator(); // completion ignores errors in the context file
         }
     }
 }

@@ -6,11 +6,10 @@ import java.io.UncheckedIOException;
 import java.util.Properties;
 import picocli.CommandLine.IVersionProvider;
 
-/** The version of this program, written into it by the build. */
+/** Provides the version of raftkvctl, which is set by the build. */
 public final class CtlVersion implements IVersionProvider {
     public static String text() {
-        // The class archive has the jar's manifest at hand, whereas a resource is searched for in all modules and
-        // jars.
+        // Prefer the manifest, which is in the class archive. A resource lookup searches all modules and jars.
         String manifestVersion = CtlVersion.class.getPackage().getImplementationVersion();
         if (manifestVersion != null) {
             return manifestVersion;

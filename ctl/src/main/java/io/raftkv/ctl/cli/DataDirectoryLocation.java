@@ -2,5 +2,5 @@ package io.raftkv.ctl.cli;
 
 import io.raftkv.ctl.base.host.OfflineAgentRunner;
 
-/** Where it lies, and the program that reads it there. */
+/** A data directory and the agent binary that reads it on its host. */
 public record DataDirectoryLocation(OfflineAgentRunner agent, String directory) {}

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The data that a command reads: a directory on this machine, or that of a node in the inventory, on its host. */
+/** The options that select a data directory, either on this machine or on an inventory node's host. */
 public final class DataDirectoryOptions {
     @Parameters(arity = "0..1", paramLabel = "DATA_DIR", description = "Data directory on this machine.")
     private Path directory;

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * GNU {@code env}, as the last step before a user's command. It sets the signal state, which Java cannot do, and restores the
- * variables that a shell in between would change or drop.
+ * Runs a user's command through GNU {@code env}. This sets the signal state, which Java cannot do, and restores the
+ * variables that an intermediate shell would change or drop.
  */
 record EnvWrapper(Path path) {
     private static final String CARRIER = "_RAFTKVCTL_V";

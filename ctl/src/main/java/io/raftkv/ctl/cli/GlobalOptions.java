@@ -24,7 +24,7 @@ import java.util.Optional;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
-/** The options that every command understands, and their defaults from environment and context. */
+/** The options shared by all commands, with their defaults from the environment and the context. */
 public final class GlobalOptions {
     public static final List<String> NAMES_WITH_VALUE = List.of(
             "--context",
@@ -125,7 +125,7 @@ public final class GlobalOptions {
     @Option(names = "--no-color", scope = ScopeType.INHERIT, description = "Disable colored output (or set NO_COLOR).")
     private boolean noColor;
 
-    /** The context that was named on the command line. */
+    /** Returns the context named on the command line, if any. */
     public Optional<String> contextName() {
         return Optional.ofNullable(contextName);
     }
@@ -164,7 +164,7 @@ public final class GlobalOptions {
                         "use table, wide, json, yaml, name or markdown"));
     }
 
-    /** The time given by flag or environment, else empty: each command has its own default. */
+    /** Returns the timeout from the flag or the environment, or empty so that the command can apply its own default. */
     Optional<Duration> explicitTimeout(Map<String, String> environment) {
         String text = timeout != null ? timeout : environment.getOrDefault("RAFTKVCTL_TIMEOUT", "");
         if (text.isEmpty()) {
@@ -185,7 +185,7 @@ public final class GlobalOptions {
         return explicitTimeout(environment).orElse(DEFAULT_TIMEOUT);
     }
 
-    /** Flags alone, for the command that writes them into a context. */
+    /** Returns only the endpoints from the flag, for the command that saves them in a context. */
     public List<String> explicitEndpoints() {
         return endpoints == null ? List.of() : urls("--endpoints", String.join(",", endpoints));
     }
@@ -201,7 +201,7 @@ public final class GlobalOptions {
                 Optional.ofNullable(caFile), Optional.ofNullable(certificateFile), Optional.ofNullable(keyFile));
     }
 
-    /** The variables with which a raftkvctl that this one starts asks the same cluster, whichever is the current one by then. */
+    /** Returns the variables that make a child raftkvctl use the same cluster, even if the current context changes. */
     public Map<String, String> variablesForChildren(Context chosen, Map<String, String> environment) {
         Map<String, String> variables = new HashMap<>();
         if (contextStore(environment).contexts().stream()
@@ -225,8 +225,9 @@ public final class GlobalOptions {
     }
 
     /**
-     * Flags over environment over files. A context named by a flag keeps its own endpoints unless a flag gives others;
-     * endpoints without a named context make a context of their own, without anybody's token, inventory or protection.
+     * Resolves the effective context. Flags override the environment, which overrides files. A context named by a flag
+     * keeps its endpoints unless another flag overrides them. Endpoints without a context name form an ad hoc context
+     * with no stored token, inventory or protection.
      */
     Context context(Map<String, String> environment) {
         Context chosen = chosenContext(environment);
@@ -238,9 +239,9 @@ public final class GlobalOptions {
     }
 
     /**
-     * Uses the context of that name if none is given: for operations that belong to one context.
+     * Selects the named context if none was specified, for operations that belong to one context.
      *
-     * @throws CtlException when another one is given
+     * @throws CtlException if a different context was specified
      */
     void requireContext(String name, Map<String, String> environment) {
         String given = contextName != null ? contextName : environment.getOrDefault("RAFTKVCTL_CONTEXT", "");
@@ -286,7 +287,7 @@ public final class GlobalOptions {
         return urls;
     }
 
-    /** The bearer token, from the first of: flag, environment, context. */
+    /** Returns the bearer token from the flag, the environment or the context, in that order. */
     public Optional<String> token(Context context, Map<String, String> environment) {
         Optional<Path> file = tokenFile(environment);
         if (file.isPresent()) {
@@ -307,7 +308,7 @@ public final class GlobalOptions {
                 () -> file.filter(Files::isRegularFile).flatMap(regular -> token(context, environment)));
     }
 
-    /** The file named by flag or environment, which wins over that of the context. */
+    /** Returns the token file from the flag or the environment, which overrides the context's file. */
     public Optional<Path> tokenFile(Map<String, String> environment) {
         String file = environment.getOrDefault("RAFTKVCTL_TOKEN_FILE", "");
         return explicitTokenFile().or(() -> file.isBlank() ? Optional.empty() : Optional.of(TildeExpander.of(file)));

@@ -4,7 +4,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** A word that only groups commands: alone it is a usage error that lists them. */
+/**
+ * The base class for commands that only group subcommands. Running one alone is a usage error that lists the
+ * subcommands.
+ */
 public abstract class GroupCommand implements Runnable {
     @Spec
     private CommandSpec spec;

@@ -7,7 +7,7 @@ import io.raftkv.ctl.base.output.CtlException;
 import java.util.Locale;
 import picocli.CommandLine.TypeConversionException;
 
-/** {@code --access}: whom a new cluster serves, from its first start on. */
+/** The values of {@code --access}, which sets whether a new cluster is secured from its first start. */
 public enum InitialAccess {
     /** TLS on both ports, and a token for every request that is not public. */
     SECURED,
@@ -32,12 +32,16 @@ public enum InitialAccess {
                 "'" + text + "' is not one of " + String.join(", ", new InitialAccessCompletions()));
     }
 
-    /** Versions 1.0 and 1.1 know neither tokens nor the settings that came with them. */
+    /** Returns whether the agent supports tokens and the related settings. Versions 1.0 and 1.1 do not. */
     public static boolean supportsTokens(BinaryFormats agent) {
         return agent.formats().getOrDefault(TokenApi.FORMAT, 1) >= TokenApi.FORMAT_VERSION;
     }
 
-    /** @throws CtlException if this program cannot be closed from its first start on */
+    /**
+     * Checks that the agent's version can start as a secured cluster.
+     *
+     * @throws CtlException if the version is too old
+     */
     public static void requireSecurable(BinaryFormats agent, String remedy) {
         if (!supportsTokens(agent)) {
             throw new CtlException(

@@ -3,7 +3,7 @@ package io.raftkv.ctl.cli;
 import java.util.Iterator;
 import java.util.List;
 
-/** The values that shell completion offers. */
+/** Supplies the values of {@code --access} for shell completion. */
 public final class InitialAccessCompletions implements Iterable<String> {
     @Override
     public Iterator<String> iterator() {

@@ -37,7 +37,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import picocli.CommandLine;
 
-/** What one run of a command works with: its cluster, its client, its output. Each is created on first use. */
+/**
+ * Holds the resources for one run of a command, such as its context, client and output. The context and connections are
+ * created on first use.
+ */
 public final class Invocation implements Closeable {
     private final ExtensionRegistry registry;
     private final GlobalOptions options;
@@ -60,7 +63,7 @@ public final class Invocation implements Closeable {
         this.output = output;
     }
 
-    /** The same, for a command within this one: what it prints goes to the conversation. */
+    /** Returns an invocation for a nested command, whose results are printed as progress output. */
     public Invocation nested() {
         Invocation nested = new Invocation(registry, options, environment, output.toStderr());
         nested.context = context;
@@ -69,9 +72,9 @@ public final class Invocation implements Closeable {
     }
 
     /**
-     * Runs a command that only looks, on the same cluster and over the same connections to its hosts. Several may run at once.
+     * Runs a read-only command against the same cluster, reusing the host connections. May be called concurrently.
      *
-     * @param timeout in place of the one that the user gave
+     * @param timeout overrides the user's timeout
      */
     public void runReadOnly(LeafCommand command, Output to, Duration timeout) throws IOException {
         Invocation other = new Invocation(registry, options, environment, to);
@@ -81,7 +84,7 @@ public final class Invocation implements Closeable {
         try {
             command.exitStatus(other);
         } finally {
-            other.reloadContext(); // closes its client, and leaves the hosts open
+            other.reloadContext(); // closes its client, but keeps the shared host connections open
         }
     }
 
@@ -94,7 +97,7 @@ public final class Invocation implements Closeable {
         return output;
     }
 
-    /** The result. */
+    /** Prints the command's result. */
     public void print(CommandReport report) {
         output.print(report);
     }
@@ -127,8 +130,8 @@ public final class Invocation implements Closeable {
     }
 
     /**
-     * The cluster whose backups a command works on if several share a repository: the one whose id the context names. A
-     * machine that only stores backups needs no context.
+     * Returns the context's cluster ID, which selects the backups in a shared repository. Also returns empty without a
+     * context, because a machine that only stores backups needs none.
      */
     public Optional<String> pinnedCluster() {
         try {
@@ -138,13 +141,13 @@ public final class Invocation implements Closeable {
         }
     }
 
-    /** For operations that belong to one context: uses that one, and refuses any other that is given. */
+    /** Selects the context that an operation belongs to, and rejects any other that was specified. */
     public void requireContext(String name) {
         options.requireContext(name, environment);
         context = null;
     }
 
-    /** The stored context has changed: from now on, {@link #context} and {@link #client} follow it. */
+    /** Discards the cached {@link #context} and {@link #client} after the stored context has changed. */
     public void reloadContext() {
         if (client != null) {
             client.close();
@@ -153,15 +156,15 @@ public final class Invocation implements Closeable {
         context = null;
     }
 
-    /** From now on this context counts, although no file has it. */
+    /** Switches to a context that is not stored in any file. */
     public void useContext(Context unstored) {
         reloadContext();
         context = unstored;
     }
 
     /**
-     * This command may replace the cluster that the context names with another one, or find another one there: from now
-     * on, {@link #client} talks to whichever cluster answers.
+     * Disables the cluster ID check in {@link #client}, for commands that may replace the context's cluster or find a
+     * different one at its endpoints.
      */
     public void allowAnyCluster() {
         if (client != null && !anyCluster) {
@@ -171,7 +174,7 @@ public final class Invocation implements Closeable {
         anyCluster = true;
     }
 
-    /** This command belongs to a journalled operation: agents and audit trails record which one. */
+    /** Associates this command with a journaled operation, whose ID the agents and audit logs record. */
     void operation(String id) {
         operation = id;
         if (client != null) {
@@ -180,9 +183,9 @@ public final class Invocation implements Closeable {
     }
 
     /**
-     * What a journal says that an operation is.
+     * Returns the implementation of a journaled operation's kind.
      *
-     * @throws CtlException when a newer raftkvctl began it
+     * @throws CtlException if the kind is unknown because a newer raftkvctl started the operation
      */
     public OperationKind kindOf(Operation operation) {
         String name = operation.begun().kind();
@@ -201,7 +204,7 @@ public final class Invocation implements Closeable {
                 UserAuditLog.of(environment), OperatorIdentity.of(environment), CtlVersion.text(), argv, output::warn);
     }
 
-    /** What is known of this command so far, for the audit trail; makes no requests. */
+    /** Returns the context, cluster and operation known so far, for the audit log. Sends no requests. */
     CommandAuditScope auditScope() {
         return new CommandAuditScope(
                 context == null ? null : context.name(),
@@ -215,7 +218,7 @@ public final class Invocation implements Closeable {
         return options.contextStore(environment);
     }
 
-    /** Uses the lease that is held, if any. Callers that outlive one step must ask for it again. */
+    /** Returns the cluster's client, which uses the held lease, if any. Callers must not cache it across steps. */
     public AgentClient client() {
         if (client == null) {
             OperatorIdentity self = OperatorIdentity.of(environment);
@@ -240,7 +243,7 @@ public final class Invocation implements Closeable {
         return client().at(addresses.choose(client(), node, configured));
     }
 
-    /** From here on every call of {@link #client} names this lease. */
+    /** Makes subsequent requests through {@link #client} carry this lease. */
     public void useLease(HeldLease lease) {
         leasedClient = lease.client();
     }
@@ -249,15 +252,15 @@ public final class Invocation implements Closeable {
         leasedClient = null;
     }
 
-    /** The same agents, with as much time for a change of the membership as it may need. */
+    /** Returns a copy of the client with a timeout long enough for a membership change. */
     AgentClient withMembershipTimeout(AgentClient agents) {
         return agents.withTimeout(explicitTimeout().orElse(LiveCluster.MEMBERSHIP_CHANGE_TIMEOUT));
     }
 
     /**
-     * Makes one change of the membership, under a lease of its own.
+     * Performs one membership change under its own lease.
      *
-     * @param description it is, as others shall read it
+     * @param description the description shown to other operators
      */
     public <T> T changeMembers(String description, Function<AgentClient, T> change) {
         try (HeldLease lease = HeldLease.take(client(), description)) {
@@ -265,12 +268,12 @@ public final class Invocation implements Closeable {
         }
     }
 
-    /** What procedures work on. */
+    /** Returns the cluster interface that procedures use. */
     public Cluster cluster() {
         return new LiveCluster(this);
     }
 
-    /** Whether requests of this command have a token. */
+    /** Returns whether this command's requests carry a token. */
     public boolean hasToken() {
         return options.token(context(), environment).isPresent();
     }
@@ -309,7 +312,7 @@ public final class Invocation implements Closeable {
         return new ClusterProbe(client(), context(), timeout(), addresses);
     }
 
-    /** The way to the machines and services of the nodes. */
+    /** Returns the connections to the nodes' hosts and services. */
     public synchronized Hosts hosts() {
         if (hosts == null) {
             hosts = new Hosts(environment, registry.services());
@@ -317,17 +320,17 @@ public final class Invocation implements Closeable {
         return hosts;
     }
 
-    /** The time given by the user, else ten seconds. */
+    /** Returns the effective timeout, which defaults to ten seconds. */
     public Duration timeout() {
         return timeoutOverride != null ? timeoutOverride : options.timeout(environment);
     }
 
-    /** The time given by the user, if any. */
+    /** Returns the timeout that the user specified, if any. */
     public Optional<Duration> explicitTimeout() {
         return options.explicitTimeout(environment);
     }
 
-    /** Whether a question can be asked and answered. */
+    /** Returns whether the user can be prompted interactively. */
     public boolean canPrompt() {
         return !options.noInput()
                 && output.console().inTerminal()

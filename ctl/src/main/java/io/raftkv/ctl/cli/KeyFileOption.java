@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** The key of encrypted archives. There is no option for the key itself. */
+/**
+ * The {@code --key-file} option, which locates the archives' encryption key. The key itself cannot be passed as an
+ * option.
+ */
 public final class KeyFileOption {
     private static final String VARIABLE = "RAFTKVCTL_KEY_FILE";
 
@@ -26,7 +29,11 @@ public final class KeyFileOption {
                     + " 'key_file' in the context file).")
     private Path keyFile;
 
-    /** @param configured of the repository in the context file */
+    /**
+     * Returns the key file from the option, the environment or the context file, in that order.
+     *
+     * @param configured the repository's key file in the context file
+     */
     public Optional<Path> file(Invocation invocation, Optional<Path> configured) {
         String variable = invocation.environment().getOrDefault(VARIABLE, "");
         return Optional.ofNullable(keyFile)
@@ -35,12 +42,12 @@ public final class KeyFileOption {
     }
 
     /**
-     * If a key is given for archives, they must be encrypted: somebody who can write to their directory could put other
-     * archives there, but could not encrypt them. A key from the environment variable is used if needed, and demands
-     * nothing.
+     * Checks that the archives are encrypted if a key was specified. An attacker with write access to the directory
+     * could substitute archives, but could not encrypt them. A key from the environment variable is used when needed,
+     * but does not trigger this check.
      *
-     * @param configured of the repository in the context file
-     * @throws BackupKeyException if one of them is not encrypted
+     * @param configured the repository's key file in the context file
+     * @throws BackupKeyException if an archive is not encrypted
      */
     public void requireEncrypted(Optional<Path> configured, List<Path> archives) throws IOException {
         if (keyFile == null && configured.isEmpty()) {
@@ -57,9 +64,10 @@ public final class KeyFileOption {
     }
 
     /**
-     * The same check for a catalogued backup: whoever can write to its repository can also forge its entry.
+     * Applies the same check to a catalog entry, because anyone who can write to the repository can also forge an
+     * entry.
      *
-     * @throws CtlException if a key is named for a backup that was catalogued as one without
+     * @throws CtlException if a key was specified but the entry is marked as unencrypted
      */
     public void requireEncryptedEntry(NamedRepository location, CatalogEntry entry) {
         if (entry.keyId() == null && (keyFile != null || location.isEncrypted())) {
@@ -72,7 +80,11 @@ public final class KeyFileOption {
         }
     }
 
-    /** @throws BackupKeyException if the file is no key, or open to others */
+    /**
+     * Reads the key, if a key file is configured.
+     *
+     * @throws BackupKeyException if the file contains no valid key or is accessible to other users
+     */
     public Optional<BackupKey> key(Invocation invocation, Optional<Path> configured) throws IOException {
         Optional<Path> file = file(invocation, configured);
         return file.isPresent() ? Optional.of(BackupKey.read(file.get())) : Optional.empty();

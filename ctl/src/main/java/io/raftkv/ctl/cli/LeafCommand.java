@@ -6,7 +6,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** A command that does something, as opposed to one that only groups others. Most are a {@link CtlCommand}. */
+/** The base class for executable commands, as opposed to command groups. Most commands extend {@link CtlCommand}. */
 public abstract class LeafCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
@@ -26,21 +26,21 @@ public abstract class LeafCommand implements Callable<Integer> {
         }
     }
 
-    /** Whether this run may change something, and so belongs into the audit trail. */
+    /** Returns whether this run may make changes and must therefore be recorded in the audit log. */
     protected boolean isMutating() {
         return RedactedCommandLine.isMutating(spec);
     }
 
-    /** Whether the command line has this option: its value does not tell, if it has a default. */
+    /** Returns whether the option appears on the command line, which its value cannot show if it has a default. */
     protected final boolean isGiven(String option) {
         return spec.commandLine().getParseResult().hasMatchedOption(option);
     }
 
     /**
-     * Does the work.
+     * Runs the command.
      *
-     * @return what the process ends with, from 0 to 255
-     * @throws io.raftkv.ctl.base.output.CtlException whenever the command ends without a result
+     * @return the process's exit status, from 0 to 255
+     * @throws io.raftkv.ctl.base.output.CtlException if the command fails without a result
      */
     protected abstract int exitStatus(Invocation invocation) throws IOException;
 }

@@ -29,9 +29,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
-/** The cluster of the context: its agents over HTTP, its machines through the hosts. */
+/**
+ * Implements {@link Cluster} for the current context, reaching agents over HTTP and machines through their host
+ * connections.
+ */
 final class LiveCluster implements Cluster {
-    /** An agent that changes the membership waits up to a minute for the others. */
+    /** Exceeds the one minute for which an agent waits for other nodes during a membership change. */
     static final Duration MEMBERSHIP_CHANGE_TIMEOUT = Duration.ofSeconds(75);
 
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
@@ -104,7 +107,7 @@ final class LiveCluster implements Cluster {
         }
     }
 
-    /** @param entry empty for one that only the others know */
+    /** A node of the live cluster. Its inventory entry is empty if only the other members know it. */
     private final class LiveNode implements ManagedNode {
         private final String id;
         private final Optional<NodeEntry> entry;
@@ -147,7 +150,7 @@ final class LiveCluster implements Cluster {
             return invocation.client().at(http());
         }
 
-        /** Ignores what this process already knows of the cluster: a moment ago it may have been in another epoch. */
+        /** Returns a client without cached cluster state, because the epoch may have just changed. */
         private AgentClient freshClient() {
             Context context = invocation.context();
             Context nodeContext = Context.of(id, List.of(http())).withTls(context.tls());
@@ -175,7 +178,10 @@ final class LiveCluster implements Cluster {
             }
         }
 
-        /** Empty when it does not tell: also where {@code auth.public_stats} is off and the token has expired. */
+        /**
+         * Returns the node's Raft statistics, or empty if unavailable, for example when {@code auth.public_stats} is
+         * off and the token has expired.
+         */
         private static Optional<RaftStats> raftStats(AgentClient agent) {
             try {
                 return Optional.of(agent.stats().raft());
@@ -184,7 +190,7 @@ final class LiveCluster implements Cluster {
             }
         }
 
-        /** The agent answers when the drain is complete; meanwhile, a second request asks for its progress. */
+        /** Drains the node. The drain request blocks until completion, so separate requests poll its progress. */
         @Override
         public DrainResponse drain(Duration timeout, Consumer<DrainResponse> progress) {
             AgentClient agent = agent();
@@ -195,7 +201,7 @@ final class LiveCluster implements Cluster {
                 try {
                     progress.accept(agent.withTimeout(PROBE_TIMEOUT).drainStatus());
                 } catch (CtlException ignored) {
-                    // Only the answer counts.
+                    // Progress is best effort; only the drain response matters.
                 }
                 deadline.pause(timeouts().look());
             }

@@ -7,7 +7,7 @@ import io.raftkv.ctl.base.output.CtlException;
 import java.util.List;
 import picocli.CommandLine.Parameters;
 
-/** A node of the inventory, for what needs its host. */
+/** The argument that selects a node from the inventory, for commands that need its host. */
 public final class NodeArgument {
     @Parameters(paramLabel = "ID", description = "Node ID.")
     private String id;
@@ -16,7 +16,11 @@ public final class NodeArgument {
         return id;
     }
 
-    /** @throws CtlException when the inventory does not have it, naming those that it has */
+    /**
+     * Returns the node's inventory entry.
+     *
+     * @throws CtlException if there is none; the error lists the known nodes
+     */
     public NodeEntry entry(Invocation invocation) {
         return entry(invocation.context(), id);
     }
@@ -35,9 +39,9 @@ public final class NodeArgument {
     }
 
     /**
-     * Every node of the inventory, for what needs their hosts.
+     * Returns all nodes in the inventory.
      *
-     * @throws CtlException when it has none
+     * @throws CtlException if the inventory is empty
      */
     public static List<NodeEntry> all(Context context) {
         if (context.nodes().isEmpty()) {

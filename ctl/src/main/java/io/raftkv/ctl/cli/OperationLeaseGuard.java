@@ -13,12 +13,12 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The lease that a journalled operation holds while it changes its cluster. It is checked before each step; while it is
- * held, {@link Invocation#client} names it in every call. If it is lost, the operation stops before its next step.
+ * Holds the operation lease while a journaled operation changes its cluster. The lease is checked before each step, and
+ * the operation stops if it was lost. While it is held, {@link Invocation#client} sends it with every request.
  */
 final class OperationLeaseGuard implements StepPermit, AutoCloseable {
     private static final int TITLE_MAX = 160;
-    /** A cluster that has a majority has a leader by then. */
+    /** A cluster with a quorum elects a leader within this time. */
     private static final Duration ELECTION_MAX = Duration.ofSeconds(10);
 
     private static final Duration RECLAIM_TIMEOUT = Duration.ofSeconds(3);
@@ -38,13 +38,17 @@ final class OperationLeaseGuard implements StepPermit, AutoCloseable {
                 (title.length() > TITLE_MAX ? title.substring(0, TITLE_MAX) : title) + " (operation " + id + ")";
     }
 
-    /** Called before an operation is resumed or ended: takes over the lease that a killed process may have left. */
+    /** Takes over any lease left by a killed process. Called before an operation is resumed or ended. */
     void reclaim() {
         held = HeldLease.reclaim(invocation.client().withTimeout(RECLAIM_TIMEOUT), operation);
         held.ifPresent(invocation::useLease);
     }
 
-    /** @throws CtlException exit code 9 when somebody else has it, or took it over */
+    /**
+     * Acquires or checks the lease if the step needs it.
+     *
+     * @throws CtlException with exit code 9 if another process holds the lease or has taken it over
+     */
     @Override
     public void require(int number, Step step) {
         if (!policy.steps().test(number)) {
@@ -73,7 +77,7 @@ final class OperationLeaseGuard implements StepPermit, AutoCloseable {
     }
 
     private void acquire() {
-        // One of its own: a client remembers the epoch that it saw, and a restore founds the next one.
+        // Use a separate client, because a client caches the epoch it has seen and a restore starts a new one.
         AgentClient fresh = invocation.client().withTimeout(acquireTimeout());
         try {
             HeldLease lease = HeldLease.reacquire(fresh, operation);
@@ -89,9 +93,10 @@ final class OperationLeaseGuard implements StepPermit, AutoCloseable {
     }
 
     /**
-     * A cluster that is down gives no lease and needs none, and its nodes still have to be started again.
+     * Continues without a lease. A cluster that is down cannot grant one and needs none, but its nodes must still be
+     * restarted.
      *
-     * @throws CtlException the one given, when this operation is for living clusters only, or the cluster lives
+     * @throws CtlException the given exception, if the operation requires a running cluster or the cluster is available
      */
     private void continueWithoutLease(CtlException cause) {
         if (!policy.withoutCluster() || !isClusterUnavailable(cause)) {
@@ -106,13 +111,13 @@ final class OperationLeaseGuard implements StepPermit, AutoCloseable {
         }
     }
 
-    /** If the cluster may be lost, the wait for it is shorter than for one that should be alive. */
+    /** Returns the timeout for acquiring the lease, which is capped if the cluster is allowed to be down. */
     private Duration acquireTimeout() {
         Duration given = invocation.timeout();
         return policy.withoutCluster() && given.compareTo(ELECTION_MAX) > 0 ? ELECTION_MAX : given;
     }
 
-    /** No agent answers, or not in time, or no node leads: a restore may be needed in each of these cases. */
+    /** Returns whether the cluster is unreachable, timed out or has no leader. Each case may call for a restore. */
     private static boolean isClusterUnavailable(CtlException e) {
         return e.exitCode() == ExitCode.NO_LEADER
                 || e.exitCode() == ExitCode.TIMEOUT

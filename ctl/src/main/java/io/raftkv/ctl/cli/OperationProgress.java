@@ -11,8 +11,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One line per step on stderr: on a terminal, a moving line with the elapsed time while the step runs, and a line that
- * stays once it is over.
+ * Prints one line per operation step to stderr. On a terminal, the line shows the elapsed time while the step runs and
+ * becomes permanent when it finishes.
  */
 public final class OperationProgress implements OperationListener, AutoCloseable {
     private static final long TICK_MILLIS = 100;
@@ -71,7 +71,10 @@ public final class OperationProgress implements OperationListener, AutoCloseable
             }
         }
 
-        /** The work after the last byte can take a while: a bar that stays at 100 % would look stuck. */
+        /**
+         * Replaces any progress bar with a status line, because work can continue after the last byte and a bar at 100%
+         * would look stuck.
+         */
         @Override
         public void note(String text) {
             synchronized (OperationProgress.this) {

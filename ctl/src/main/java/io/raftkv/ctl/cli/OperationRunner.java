@@ -29,7 +29,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** How a command carries out a procedure: journalled, shown step by step, with a hint on how to continue. */
+/**
+ * Runs, resumes and aborts journaled operations. It shows each step's progress and explains how to continue after a
+ * failure.
+ */
 public final class OperationRunner {
     private final Invocation invocation;
     private final Output output;
@@ -52,7 +55,7 @@ public final class OperationRunner {
         return store;
     }
 
-    /** Begins a procedure, and returns when it is done. */
+    /** Runs a procedure to completion. */
     public Operation execute(OperationKind kind, Procedure procedure, String id) throws IOException {
         try (OperationLeaseGuard lease = lease(kind, id, procedure.title(), procedure.parameters())) {
             store.requireFree(procedure.subject());
@@ -65,7 +68,7 @@ public final class OperationRunner {
         }
     }
 
-    /** The same under an id of its own; prints the result. */
+    /** Runs a procedure under a new operation ID and prints the result. */
     public void executeAndPrint(OperationKind kind, Procedure procedure) throws IOException {
         output.print(kind.report(execute(kind, procedure, store.newId())));
     }
@@ -126,7 +129,7 @@ public final class OperationRunner {
         return open.operation();
     }
 
-    /** Only empty directories are left to clean up: no reason to report a finished operation as failed. */
+    /** Cleans up and only warns on failure, because leftover empty directories should not fail a finished operation. */
     private void cleanUp(OperationKind kind, Operation done) {
         try {
             kind.cleanUp(done);
@@ -136,9 +139,9 @@ public final class OperationRunner {
     }
 
     /**
-     * An operation that merely could not check something, because a host is away for a moment or an agent runs, can be
-     * resumed. Only an operation that has just stopped the nodes is rolled back, so that they run again. Nothing is
-     * rolled back that may be serving clients unseen.
+     * Returns whether to roll back automatically. If only a check failed, for example because a host was briefly
+     * unreachable or an agent is running, the operation stays resumable, unless it has just stopped the nodes and must
+     * restart them. It is never rolled back if unreachable nodes may be serving clients.
      */
     private static boolean shouldRollBack(
             OperationKind kind, Operation initial, Operation current, int failed, Exception cause) {
@@ -151,7 +154,12 @@ public final class OperationRunner {
                 && kind.rollsBackOnFailure(initial, failed);
     }
 
-    /** @return how that ended, when more than the failed step had been begun; else its reason says it all */
+    /**
+     * Rolls back after a failed step.
+     *
+     * @return an exception that reports the rollback if other steps had started; otherwise empty, because the original
+     *     failure is sufficient
+     */
     private Optional<CtlException> rollBack(OperationExecutor run, LockedOperation open, int failed, Exception cause)
             throws IOException {
         boolean partial =
@@ -174,7 +182,7 @@ public final class OperationRunner {
                 cause));
     }
 
-    /** Rolls it back; does nothing if that was already done. */
+    /** Rolls the operation back, unless it was already aborted. */
     public Operation abort(OperationKind kind, LockedOperation open) throws IOException {
         String id = open.operation().id();
         if (hasEndedAs(OperationOutcome.ABORTED, open)) {
@@ -196,7 +204,7 @@ public final class OperationRunner {
         return open.operation();
     }
 
-    /** Ends it, and leaves everything as it is. */
+    /** Marks the operation as failed without rolling anything back. */
     public Operation abandon(LockedOperation open) throws IOException {
         releaseLeftoverLease(open.operation());
         if (!hasEndedAs(OperationOutcome.FAILED, open)) {
@@ -218,7 +226,11 @@ public final class OperationRunner {
         }
     }
 
-    /** @throws CtlException when it ended in another way */
+    /**
+     * Returns true if the operation ended in the given way, or false if it is still open.
+     *
+     * @throws CtlException if it ended in another way
+     */
     private static boolean hasEndedAs(OperationOutcome operationOutcome, LockedOperation open) {
         if (open.operation()
                 .ended()
@@ -230,7 +242,7 @@ public final class OperationRunner {
         return false;
     }
 
-    /** An interruption says that itself. */
+    /** Prints how to resume or abort, except after an interruption, whose error already includes this hint. */
     private void printRecoveryHint(Operation operation, boolean aborting, Exception cause) {
         if (operation.ended().isEmpty() && CtlException.exitCodeOf(cause) != ExitCode.INTERRUPTED) {
             String id = operation.id();

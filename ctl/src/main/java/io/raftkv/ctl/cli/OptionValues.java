@@ -4,16 +4,20 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import java.util.function.Supplier;
 
-/** What an operator has typed: where it is refused with an {@link IllegalArgumentException}, that is a usage error. */
+/** Parses user input and converts an {@link IllegalArgumentException} to a usage error. */
 public final class OptionValues {
     private OptionValues() {}
 
-    /** For a parser whose message says what was meant. */
+    /** Runs a parser whose error message already identifies the input. */
     public static <T> T parse(Supplier<T> parser) {
         return parse(null, parser);
     }
 
-    /** @param option that the message begins with */
+    /**
+     * Runs a parser.
+     *
+     * @param option the option name that prefixes the error message
+     */
     public static <T> T parse(String option, Supplier<T> parser) {
         try {
             return parser.get();

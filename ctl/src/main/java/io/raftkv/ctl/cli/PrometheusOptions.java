@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** For commands that ask a Prometheus: the context's, unless another is given. */
+/** The options that select a Prometheus server, which defaults to the context's server. */
 public final class PrometheusOptions {
     @Option(
             names = "--prometheus",
@@ -24,12 +24,18 @@ public final class PrometheusOptions {
             description = "File containing USER:PASSWORD for Prometheus basic authentication.")
     private Path loginFile;
 
-    /** Empty if neither option nor context names one. The context's login goes to the context's server only. */
+    /**
+     * Returns the server, or empty if neither the options nor the context specify one. The context's credentials are
+     * sent only to the context's server.
+     */
     public Optional<PrometheusEndpoint> server(Invocation invocation) {
         return server(invocation, url, loginFile);
     }
 
-    /** For a command with options of its own; each is {@code null} if it was not given. */
+    /**
+     * Resolves the server for a command that declares its own options. Each value is {@code null} if it was not
+     * specified.
+     */
     public static Optional<PrometheusEndpoint> server(Invocation invocation, String url, Path loginFile) {
         Optional<Path> login = Optional.ofNullable(loginFile);
         if (url == null) {

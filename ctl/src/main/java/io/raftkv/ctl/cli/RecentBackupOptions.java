@@ -15,7 +15,7 @@ import java.util.Optional;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** For changes that could go wrong: a verified backup that is young enough, or one that is made first. */
+/** The options that require a recent verified backup before a risky operation. If none exists, one is created first. */
 public final class RecentBackupOptions {
     private static final Duration AGE_MAX = Duration.ofDays(1);
 
@@ -32,12 +32,15 @@ public final class RecentBackupOptions {
     @Option(names = "--no-backup", description = "Do not require a recent backup.")
     private boolean none;
 
-    /** Backs up what was written since the last backup, or everything where the nodes no longer have that. */
+    /** Creates an incremental backup, or a full backup if the nodes no longer have the required log. */
     public static void createIncremental(Invocation invocation, NamedRepository location) throws IOException {
         createBackup(invocation, location, "--incremental");
     }
 
-    /** Its report belongs to the conversation: the result of the command is another one. */
+    /**
+     * Runs {@code backup create}. Its report is printed as progress output, because it is not the calling command's
+     * result.
+     */
     static void createBackup(Invocation invocation, NamedRepository location, String... options) throws IOException {
         List<String> line = new ArrayList<>(List.of("--repo", location.address().text()));
         line.addAll(List.of(options));
@@ -50,7 +53,7 @@ public final class RecentBackupOptions {
         }
     }
 
-    /** @return empty when there is one already, or none is wanted */
+    /** Returns the backup to create, or empty if a recent one exists or none is required. */
     public Optional<RequiredBackup> requiredBackup(Invocation invocation, ClusterStatus status) throws IOException {
         if (none) {
             return Optional.empty();

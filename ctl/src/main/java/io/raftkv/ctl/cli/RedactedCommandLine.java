@@ -10,7 +10,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
-/** A command as it was given, fit to be written down: without values of keys and without secrets. */
+/** Reconstructs a command line for the audit log, with secrets and stored values masked. */
 final class RedactedCommandLine {
     private static final String MASK = "***";
     private static final int ARGUMENT_CHARS_MAX = 500;
@@ -22,7 +22,8 @@ final class RedactedCommandLine {
                 new ArrayList<>(List.of(command.qualifiedName(" ").split(" ")));
         arguments.remove(0);
         ParseResult parsed = command.commandLine().getParseResult();
-        for (ArgSpec argument : new LinkedHashSet<>(parsed.matchedArgs())) { // one for each time it was given
+        // A repeated argument is matched once per occurrence.
+        for (ArgSpec argument : new LinkedHashSet<>(parsed.matchedArgs())) {
             if (argument instanceof OptionSpec option && option.stringValues().isEmpty()) {
                 arguments.add(option.longestName());
             }
@@ -39,13 +40,16 @@ final class RedactedCommandLine {
         return arguments;
     }
 
-    /** Whether it is one that changes something, and is not only to show what it would change. */
+    /** Returns whether the command makes changes and is not a dry run. */
     static boolean isMutating(CommandSpec command) {
         OptionSpec dryRun = command.findOption("--dry-run");
         return dryRun != null && !Boolean.TRUE.equals(dryRun.getValue());
     }
 
-    /** A model that the build has prepared holds the annotation's class in place of the field. */
+    /**
+     * Returns whether the argument must be masked. A model generated at build time holds the annotation's class instead
+     * of the field.
+     */
     private static boolean isSecret(ArgSpec argument) {
         return argument.userObject() == Redacted.class
                 || (argument.userObject() instanceof Field field && field.isAnnotationPresent(Redacted.class));

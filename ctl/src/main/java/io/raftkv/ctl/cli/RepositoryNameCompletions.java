@@ -7,7 +7,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
-/** Names of repositories, for completion. */
+/** Supplies the repository names for shell completion. */
 public final class RepositoryNameCompletions implements Iterable<String> {
     @Override
     public Iterator<String> iterator() {
@@ -16,7 +16,7 @@ public final class RepositoryNameCompletions implements Iterable<String> {
                     .map(NamedRepository::name)
                     .iterator();
         } catch (CtlException e) {
-            return List.<String>of().iterator(); // a TAB key is no place to complain about a file
+            return List.<String>of().iterator(); // completion ignores errors in the context file
         }
     }
 }

@@ -24,14 +24,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
 
-/** Which repository. */
+/** The {@code --repo} option. Resolves a name, directory or URL to a backup repository and opens it. */
 public final class RepositoryOption {
     private static final String VARIABLE = "RAFTKVCTL_REPO";
-    /** {@code user@host:path}, {@code host:/path}, and the same behind a scheme without slashes. */
+    /** Matches other tools' address syntax: a scheme without slashes, an ARN or a Windows path. */
     private static final Pattern FOREIGN_SYNTAX =
             Pattern.compile("(?i)(?:s3|b2|gs|gcs|azure|rclone|rest|arn):(?!//).*|[a-z]:[\\\\/].*|\\\\.*");
 
-    /** A remote of rclone, a host of scp, or a variable that no shell has replaced. */
+    /** Matches an rclone remote, an scp host or an unexpanded shell variable. */
     private static final Pattern NOT_A_PATH = Pattern.compile("[A-Za-z][A-Za-z0-9._]*:(?!//).*|\\$\\{?[A-Z_].*");
 
     private static final Pattern FOREIGN_S3_SYNTAX =
@@ -51,7 +51,7 @@ public final class RepositoryOption {
         return repo != null;
     }
 
-    /** The one that is given, else that of the environment, else the only one that has a name. */
+    /** Returns the repository from the option, else from the environment, else the only named repository. */
     public NamedRepository location(Invocation invocation) {
         List<NamedRepository> known = invocation.contextStore().repositories();
         String given = repo != null ? repo : invocation.environment().getOrDefault(VARIABLE, "");
@@ -100,7 +100,7 @@ public final class RepositoryOption {
                 .orElseGet(() -> new NamedRepository(address.defaultName(), address, Optional.empty()));
     }
 
-    /** What an operator typed; a path may be relative to the working directory. */
+    /** Parses an address entered by the user. A path may be relative to the working directory. */
     public static RepositoryAddress address(String typed) {
         String given = TildeExpander.text(ValueParsers.unquote(typed));
         if (FOREIGN_SYNTAX.matcher(given).matches() && !Files.exists(Path.of(given))) {
@@ -126,14 +126,17 @@ public final class RepositoryOption {
         }
     }
 
-    /** Whether it names a place that is not on this machine, in whichever way. */
+    /** Returns whether the text denotes a remote location in any recognized syntax. */
     public static boolean isRemote(String given) {
         return given.contains("://")
                 || FOREIGN_SYNTAX.matcher(given).matches()
                 || SCP_SYNTAX.matcher(given).matches();
     }
 
-    /** As restic, rclone, the console of AWS and Windows write it: each would also be the name of a directory here. */
+    /**
+     * Suggests a replacement for an address in restic, rclone, AWS console or Windows syntax, each of which is also a
+     * valid local directory name.
+     */
     private static String suggestAddress(String given) {
         Matcher s3 = FOREIGN_S3_SYNTAX.matcher(given);
         if (s3.matches()) {
@@ -146,7 +149,7 @@ public final class RepositoryOption {
                         + " for a directory with that name), s3://BUCKET/PREFIX or sftp://USER@HOST/PATH";
     }
 
-    /** For the files that this machine keeps for a repository. */
+    /** Returns the identity under which this machine keeps files for the repository. */
     public static RepositoryIdentity owner(Invocation invocation, NamedRepository location) {
         boolean named = invocation.contextStore().repositories().contains(location);
         return new RepositoryIdentity(location.name(), location.address(), named);
@@ -156,7 +159,7 @@ public final class RepositoryOption {
         return open(invocation, location(invocation));
     }
 
-    /** That of the named repository which an archive lies in. */
+    /** Returns the key file of the named repository that contains the archive. */
     public static Optional<Path> keyFileFor(Invocation invocation, Path archive) {
         Path directory = archive.toAbsolutePath().normalize().getParent();
         return invocation.contextStore().repositories().stream()
@@ -165,7 +168,11 @@ public final class RepositoryOption {
                 .flatMap(NamedRepository::keyFile);
     }
 
-    /** @param given as {@code --repo} takes it */
+    /**
+     * Opens a repository.
+     *
+     * @param given any value that {@code --repo} accepts
+     */
     public static Repository open(Invocation invocation, String given) throws IOException {
         return open(invocation, named(given, invocation.contextStore().repositories()));
     }
@@ -174,7 +181,11 @@ public final class RepositoryOption {
         return Repository.open(storage(invocation, location.address()));
     }
 
-    /** @throws CtlException if there is no such kind of place */
+    /**
+     * Returns the storage backend for an address.
+     *
+     * @throws CtlException if the scheme is not supported
+     */
     public static RepositoryStorage storage(Invocation invocation, RepositoryAddress address) {
         return switch (address.scheme().orElse("")) {
             case "" -> DirectoryStorage.of(address.directory().orElseThrow(), invocation::warn);
@@ -202,9 +213,9 @@ public final class RepositoryOption {
     }
 
     /**
-     * The same place for later runs of a schedule, which have nothing of this environment.
+     * Returns an equivalent address that works in scheduled runs, which do not inherit this environment.
      *
-     * @throws CtlException if a file that it names cannot be read
+     * @throws CtlException if a file that the address refers to is unreadable
      */
     public static RepositoryAddress selfContained(Invocation invocation, RepositoryAddress address) {
         return switch (address.scheme().orElse("")) {
@@ -214,7 +225,7 @@ public final class RepositoryOption {
         };
     }
 
-    /** As a shell takes it. Where the context file has the settings, the place alone is enough. */
+    /** Formats the address for use in a shell. Settings are omitted if the context file already has them. */
     private static String displayAddress(Invocation invocation, RepositoryAddress address) {
         boolean known = invocation.contextStore().repositories().stream()
                 .anyMatch(each -> each.address().equals(address));

@@ -6,9 +6,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A backup that has to be made first. */
+/** A backup that must be created before an operation starts. */
 public record RequiredBackup(NamedRepository location, String why) {
-    /** The same plan with the backup in front. */
+    /** Returns the plan with the backup as its first step. */
     public Plan prependTo(Plan plan) {
         List<String> steps = new ArrayList<>(plan.steps());
         steps.add(0, "back up the cluster to " + location.name() + ": " + why);

@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
-/** {@code raftkvctl} itself. */
+/** The top-level {@code raftkvctl} command, which holds the global options and creates the {@link Invocation}. */
 @Command(
         name = "raftkvctl",
         synopsisHeading = "Usage: ",
@@ -55,7 +55,7 @@ public final class RootCommand implements Runnable {
         this.console = console;
     }
 
-    /** A file of variables may have quotes and line ends of Windows, and Docker and systemd pass some of them on. */
+    /** Strips quotes and Windows line endings, which Docker and systemd can pass through from an environment file. */
     private static Map<String, String> unquoteVariables(Map<String, String> environment) {
         Map<String, String> bare = new HashMap<>(environment);
         bare.replaceAll((name, text) ->
@@ -63,21 +63,21 @@ public final class RootCommand implements Runnable {
         return bare;
     }
 
-    /** Without a command there is nothing to do but to say what there is. */
+    /** Prints the usage and fails, because no command was given. */
     @Override
     public void run() {
         spec.commandLine().usage(console.err());
         throw new CommandLine.ParameterException(spec.commandLine(), "no command was given");
     }
 
-    /** A command that changes something begins: it is written down here, and again when it is over. */
+    /** Records the start of a mutating command in the audit log. {@link #recordExit} records its end. */
     void audit(CommandAudit command, Invocation invocation) {
         audit = command;
         audited = invocation;
         audit.recordStart(invocation.auditScope());
     }
 
-    /** The command is over. */
+    /** Records the exit code if the command is being audited. */
     public void recordExit(int exitCode) {
         if (audit != null) {
             audit.recordEnd(audited.auditScope(), exitCode);

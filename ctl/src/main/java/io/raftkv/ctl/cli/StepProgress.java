@@ -4,7 +4,7 @@ import io.raftkv.backup.BackupProgress;
 import io.raftkv.ctl.base.output.Output;
 import io.raftkv.ctl.base.output.ProgressBar;
 
-/** The progress of a procedure with several long steps, one after the other. */
+/** Shows progress bars for a sequence of long-running steps. */
 public final class StepProgress implements AutoCloseable {
     private final Output output;
     private ProgressBar current;
@@ -13,7 +13,7 @@ public final class StepProgress implements AutoCloseable {
         this.output = output;
     }
 
-    /** Ends the step before, and begins one of which the size becomes known on the way. */
+    /** Ends the previous step and starts a new one, whose size comes with its first progress update. */
     public BackupProgress step(String name) {
         close();
         return (doneBytes, totalBytes) -> {

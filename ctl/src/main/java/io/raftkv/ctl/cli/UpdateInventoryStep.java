@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Makes the inventory and the endpoints of a context follow its cluster. A context that still names lost nodes would be
- * reported as degraded forever.
+ * Updates a context's inventory and endpoints after a membership change. A context that still listed removed nodes
+ * would always be reported as degraded.
  *
- * @param context its name
- * @param come nodes that are in the cluster now
- * @param gone ids of those that are not any more
+ * @param context the context's name
+ * @param come the nodes that joined
+ * @param gone the IDs of the nodes that left
  */
 public record UpdateInventoryStep(
         String name, Invocation invocation, String context, List<NodeEntry> come, List<String> gone) implements Step {
@@ -25,7 +25,10 @@ public record UpdateInventoryStep(
         gone = List.copyOf(gone);
     }
 
-    /** A context that no file has, such as that of {@code --endpoints}, has nothing to change. */
+    /**
+     * Returns whether the inventory is up to date. An unsaved context, such as one from {@code --endpoints}, needs no
+     * update.
+     */
     @Override
     public boolean isComplete() {
         return stored().map(current -> current.nodes().containsAll(come)

@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;
 
-/** Where the copy is made. */
+/** The {@code --work-dir} option, which selects where a backup is temporarily restored. */
 public final class WorkDirectoryOption {
     private static final Path DEFAULT_DIRECTORY = Path.of("/var/tmp");
 

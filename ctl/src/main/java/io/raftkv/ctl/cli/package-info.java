@@ -1,14 +1,14 @@
 /**
- * What every command shares, and what runs it.
+ * Contains the framework that all commands share.
  *
- * <p>A {@link io.raftkv.ctl.cli.CtlCommand} parses, makes one call, prints a report and returns an exit code; it
- * throws, and one place turns exceptions into exit codes. Its {@link io.raftkv.ctl.cli.Invocation} holds context,
- * client and output. {@link io.raftkv.ctl.cli.Confirmation} shows the plan of whatever changes something, and asks.
- * {@link io.raftkv.ctl.cli.OperationRunner} carries out procedures of several steps under a lease, with a journal.
- * {@link io.raftkv.ctl.service.audit.CommandAudit} writes down who changed what; a trail that cannot be written fails no command,
- * and no value and no secret gets into it.
+ * <p>A {@link io.raftkv.ctl.cli.CtlCommand} parses its arguments, makes one call, prints a report and returns an exit
+ * code. Exceptions are mapped to exit codes in one place. Its {@link io.raftkv.ctl.cli.Invocation} holds the context,
+ * client and output. {@link io.raftkv.ctl.cli.Confirmation} shows the plan for a change and prompts the operator.
+ * {@link io.raftkv.ctl.cli.OperationRunner} runs multi-step procedures with a lease and a journal.
+ * {@link io.raftkv.ctl.service.audit.CommandAudit} records who changed what. The audit log contains no values or
+ * secrets, and a failure to write it never fails a command.
  *
- * <p>The kernel knows no command: what commands bring to it comes through {@link
- * io.raftkv.ctl.cli.ExtensionRegistry}.
+ * <p>The framework does not depend on any command. Commands extend it through
+ * {@link io.raftkv.ctl.cli.ExtensionRegistry}.
  */
 package io.raftkv.ctl.cli;

@@ -3,12 +3,12 @@ package io.raftkv.api.access;
 import java.util.List;
 
 /**
- * {@code GET /admin/access}: what protects the ports of one node.
+ * The response to {@code GET /admin/access}, which describes the security of one node's ports.
  *
- * @param certificates one for each port that has TLS
- * @param unprotected who was served, and would not be once the node is closed; the latest first. Empty on a node that is
- *     not changing over
- * @param watchedMs for how long this node has looked out for them, which is since its start; 0 if it does not
+ * @param certificates one certificate for each port that uses TLS
+ * @param unprotected the clients that were served but would be rejected once the node is secured, most recent first;
+ *     empty unless an access migration is in progress
+ * @param watchedMs how long the node has tracked such clients, which is since it started; 0 if it does not track them
  */
 public record AccessResponse(
         String nodeId, List<CertificateInUse> certificates, List<InsecureRequestSummary> unprotected, long watchedMs) {

@@ -4,26 +4,25 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Map;
 
 /**
- * One line of an agent's audit trail: what it was asked to do, by whom, and how it ended. Never contains keys,
- * values or secrets.
+ * One line of an agent's audit log, recording a request, its caller and its outcome. Never contains keys, values or
+ * secrets.
  *
- * @param v version of the format
- * @param time of the answer, ISO 8601 in UTC
- * @param node that writes the line
- * @param principal the owner of the credentials, {@code anonymous} without credentials
- * @param operator who the caller says it is; only a claim, for people
- * @param address of the caller's end of the connection
- * @param forwardedBy the node that forwarded the request, and so is that other end; a claim
- * @param forwardedFor the client address that this node reported; a claim
- * @param forwarded whether this node forwarded the request; the leader then has a line too, with the same {@code
- *     requestId}
+ * @param v the format version
+ * @param time the time of the response, as ISO 8601 in UTC
+ * @param node the node that wrote the line
+ * @param principal the owner of the credentials, or {@code anonymous} if there were none
+ * @param operator the caller's self-reported name; unverified and informational only
+ * @param address the connection's remote address
+ * @param forwardedBy the node that forwarded the request, and is therefore the remote peer; unverified
+ * @param forwardedFor the client address reported by the forwarding node; unverified
+ * @param forwarded whether this node forwarded the request, in which case the leader also logs it with the same
+ *     {@code requestId}
  * @param action the route, e.g. {@code POST /cluster/remove}
- * @param target what the request names, e.g. {@code node_id}
- * @param lease and {@code operation}: that the caller names
- * @param status of the answer
- * @param code of the error, absent when there was none
- * @param suppressed number of similar refusals just before this one that were not written, because there were too
- *     many
+ * @param target the objects that the request names, e.g. {@code node_id}
+ * @param lease the operation lease that the caller specified, along with {@code operation}
+ * @param status the HTTP status of the response
+ * @param code the error code; absent on success
+ * @param suppressed the number of similar rejections just before this one that rate limiting kept out of the log
  */
 public record AuditEntry(
         int v,

@@ -3,11 +3,11 @@ package io.raftkv.api.access;
 import java.util.List;
 
 /**
- * {@code GET /admin/audit}.
+ * The response to {@code GET /admin/audit}.
  *
- * @param entries the newest first
- * @param more whether there are older entries that match; to get them, ask again with {@code until}
- * @param damagedLines number of lines that were skipped because they cannot be read
+ * @param entries the matching entries, newest first
+ * @param more whether older entries also match; repeat the request with {@code until} to fetch them
+ * @param damagedLines the number of unreadable lines that were skipped
  */
 public record AuditResponse(String nodeId, List<AuditEntry> entries, boolean more, int damagedLines) {
     public AuditResponse {

@@ -3,13 +3,13 @@ package io.raftkv.api.access;
 import java.util.List;
 
 /**
- * What new connections to a port are shown, whatever its file holds by now.
+ * The certificate that a port presents to new connections, which may differ from the one on disk.
  *
  * @param port {@code http} or {@code raft}
- * @param sha256 of the certificate, in hexadecimal
- * @param caFile {@code null} where the port trusts the CAs of the JVM
- * @param trusted the SHA-256 of each CA that the port has read from that file
- * @param problem why what is in the files now is not in use; {@code null} if it is
+ * @param sha256 the certificate's fingerprint, in hexadecimal
+ * @param caFile {@code null} if the port uses the JVM's trust store
+ * @param trusted the SHA-256 of each CA loaded from the CA file
+ * @param problem the reason that the current files are not in use; {@code null} if they are
  * @param firstToExpire the leaf, intermediate or root that expires first; {@code null} from an older agent
  * @param warnings reasons why peers may reject the active certificate
  */

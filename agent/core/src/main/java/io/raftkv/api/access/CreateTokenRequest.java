@@ -2,5 +2,5 @@ package io.raftkv.api.access;
 
 import java.util.List;
 
-/** {@code POST /admin/tokens}. */
+/** The request body of {@code POST /admin/tokens}. */
 public record CreateTokenRequest(String name, String sha256, List<Grant> grants, Long expiresMs) {}

@@ -3,9 +3,10 @@ package io.raftkv.api.access;
 import io.raftkv.api.Role;
 
 /**
- * One right of a token.
+ * A permission that a token grants.
  *
- * @param prefix of the keys that it holds for, empty for all; only {@code read} and {@code write} can have one
+ * @param prefix the key prefix that the grant applies to, or empty for all keys; allowed only for {@code read} and
+ *     {@code write}
  */
 public record Grant(Role role, String prefix) {
     public Grant {
@@ -16,7 +17,7 @@ public record Grant(Role role, String prefix) {
         return new Grant(role, "");
     }
 
-    /** For people: {@code write billing/}. */
+    /** Returns a human-readable form, such as {@code write billing/}. */
     public String describe() {
         return prefix.isEmpty() ? role.label() : role.label() + " " + prefix;
     }

@@ -3,13 +3,13 @@ package io.raftkv.api.access;
 import java.util.List;
 
 /**
- * Requests of one kind.
+ * A summary of similar requests from one client that a secured node would reject.
  *
- * @param address of the client, without its port
- * @param route as in {@code GET /keys/{key}}; {@code null} for a handshake
- * @param program the beginning of its {@code User-Agent}; {@code null} if it named none
- * @param token name of the token, or {@code sub} of the JWT, that came without TLS; otherwise {@code null}
- * @param agoMs since the last one
+ * @param address the client's address, without the port
+ * @param route for example {@code GET /keys/{key}}; {@code null} for a handshake
+ * @param program the start of the {@code User-Agent} header; {@code null} if absent
+ * @param token the name of the token, or the {@code sub} of the JWT, that was sent without TLS; otherwise {@code null}
+ * @param agoMs the time since the last request
  */
 public record InsecureRequestSummary(
         String address, List<SecurityGap> lacks, String route, String program, String token, long count, long agoMs) {

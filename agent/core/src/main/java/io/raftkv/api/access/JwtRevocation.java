@@ -1,4 +1,7 @@
 package io.raftkv.api.access;
 
-/** JWTs with this {@code sub} are refused unless they were issued later; under {@code denied/<name>}. */
+/**
+ * Revokes the JWTs whose {@code sub} is {@code name}, except those issued after the revocation. Stored under
+ * {@code denied/<name>}.
+ */
 public record JwtRevocation(String name, long beforeMs) {}

@@ -1,9 +1,9 @@
 package io.raftkv.api.access;
 
 /**
- * {@code PUT /admin/tokens}.
+ * The request body of {@code PUT /admin/tokens}.
  *
- * @param overlapMs for how long the secret before stays valid
- * @param expiresMs of the token from now on, {@code null} for never
+ * @param overlapMs how long the previous secret remains valid
+ * @param expiresMs the token's new expiry time; {@code null} if it never expires
  */
 public record RotateTokenRequest(String name, String sha256, Long overlapMs, Long expiresMs) {}

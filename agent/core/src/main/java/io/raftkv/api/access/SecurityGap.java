@@ -3,11 +3,11 @@ package io.raftkv.api.access;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 
-/** What keeps a request from being served by a closed node. */
+/** A reason why a secured node would reject a request. */
 public enum SecurityGap {
     TLS,
     CREDENTIALS,
-    /** The client tried TLS and gave up or was refused, mostly because it does not know the CA. */
+    /** The TLS handshake was aborted or rejected, usually because the client does not trust the CA. */
     HANDSHAKE;
 
     @JsonValue

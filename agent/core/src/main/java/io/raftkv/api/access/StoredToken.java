@@ -3,12 +3,13 @@ package io.raftkv.api.access;
 import java.util.List;
 
 /**
- * A token as the cluster stores it, under {@code token/<name>} of the system space.
+ * A token as stored under {@code token/<name>} in the system keyspace.
  *
- * @param cluster id of the only cluster in which it counts: a copy under another id takes no token of the original
- * @param expiresMs {@code null} for never
- * @param secrets the newest one, and before it the one that it replaces; left out of answers unless asked for
- * @param lastUsedMs only in answers: by the minute, on the node that answers, since its start
+ * @param cluster the ID of the only cluster in which the token is valid, so that a clone with a different ID rejects
+ *     the original's tokens
+ * @param expiresMs {@code null} if the token never expires
+ * @param secrets the newest secret's hash and the hash that it replaces; omitted from responses unless requested
+ * @param lastUsedMs in responses only, the last use on the responding node since it started, to the minute
  */
 public record StoredToken(
         String name,

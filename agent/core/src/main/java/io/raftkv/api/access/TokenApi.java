@@ -2,9 +2,12 @@ package io.raftkv.api.access;
 
 import java.util.regex.Pattern;
 
-/** What {@code /admin/tokens} and {@code /whoami} take and answer. No secret is among it, only hashes. */
+/**
+ * Definitions for the {@code /admin/tokens} and {@code /whoami} endpoints, whose bodies contain hashes but never
+ * secrets.
+ */
 public final class TokenApi {
-    /** The version of the format {@code access} in which tokens are stored. Version 1 has none. */
+    /** The version of the {@code access} format that stores tokens. Version 1 has no tokens. */
     public static final int FORMAT_VERSION = 2;
 
     public static final String FORMAT = "access";
@@ -13,7 +16,7 @@ public final class TokenApi {
     public static final int GRANTS_MAX = 16;
     public static final int PREFIX_BYTES_MAX = 256;
 
-    /** In a restored data directory: a {@link TokensResponse}, which takes the place of the tokens of the backup. */
+    /** The file in a restored data directory whose {@link TokensResponse} replaces the backup's tokens. */
     public static final String PRESERVED_TOKENS_FILE = "tokens.json";
 
     private TokenApi() {}

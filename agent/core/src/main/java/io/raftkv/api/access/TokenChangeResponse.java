@@ -1,4 +1,8 @@
 package io.raftkv.api.access;
 
-/** The answer to every change of a token. @param revision see {@link TokensResponse} */
+/**
+ * The response to any request that changes a token.
+ *
+ * @param revision see {@link TokensResponse}
+ */
 public record TokenChangeResponse(String name, long revision) {}

@@ -6,8 +6,9 @@ import java.security.SecureRandom;
 import java.util.zip.CRC32;
 
 /**
- * The secret of a token: {@code raftkv_}, 30 random letters and digits (178 bits), and their CRC-32 in six more. Scanners can
- * find it by its form, and a client can tell that it was cut. Nobody can guess it, so a fast hash is enough to store it.
+ * Generates, validates and hashes token secrets. A secret consists of {@code raftkv_}, 30 random letters and digits
+ * (178 bits), and a six-character CRC-32. The format lets secret scanners recognize it and clients detect truncation.
+ * Because it cannot be guessed, a fast hash is sufficient for storage.
  */
 public final class TokenSecret {
     private static final String PREFIX = "raftkv_";
@@ -35,19 +36,19 @@ public final class TokenSecret {
         return PREFIX + randomDigits + new String(checksum);
     }
 
-    /** Whether a credential is meant to be one, and is no JWT. */
+    /** Returns whether a credential appears to be a token secret rather than a JWT. */
     public static boolean hasTokenPrefix(String credential) {
         return credential.startsWith(PREFIX);
     }
 
-    /** Whether nothing was cut off, added or mistyped. */
+    /** Returns whether the length and checksum are correct, which detects truncation and typos. */
     public static boolean hasValidChecksum(String credential) {
         int end = PREFIX.length() + RANDOM_DIGITS;
         return credential.length() == end + CHECKSUM_DIGITS
                 && credential.equals(of(credential.substring(PREFIX.length(), end)));
     }
 
-    /** What the cluster stores. */
+    /** Returns the hash that the cluster stores in place of the secret. */
     public static String hash(String secret) {
         return Sha256.of(secret.getBytes(StandardCharsets.UTF_8));
     }

@@ -3,10 +3,10 @@ package io.raftkv.api.access;
 import java.util.List;
 
 /**
- * {@code GET /admin/tokens}: what the node that answers has applied.
+ * The response to {@code GET /admin/tokens}, which reflects the responding node's applied state.
  *
- * @param revision of its state: a change is in force on a node that has reached the revision of the change
- * @param sinceMs when it began to notice which tokens are used
+ * @param revision the node's revision; a change is active on a node once the node reaches the change's revision
+ * @param sinceMs the time at which the node began tracking token use
  */
 public record TokensResponse(
         String nodeId,

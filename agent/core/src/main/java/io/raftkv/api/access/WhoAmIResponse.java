@@ -5,14 +5,14 @@ import io.raftkv.api.Role;
 import java.util.List;
 
 /**
- * {@code GET /whoami}.
+ * The response to {@code GET /whoami}.
  *
- * @param kind {@code token}, {@code jwt}, or {@code none} while access control is off
- * @param expiresMs {@code null} for never
- * @param superseded whether its secret is the older one of two, and is about to end
+ * @param kind {@code token}, {@code jwt}, or {@code none} if access control is disabled
+ * @param expiresMs {@code null} if the credential never expires
+ * @param superseded whether the secret has been replaced by a rotation and is about to expire
  */
 public record WhoAmIResponse(String name, String kind, List<Grant> grants, Long expiresMs, boolean superseded) {
-    /** Whether access control is off. */
+    /** Returns whether access control is disabled. */
     @JsonIgnore
     public boolean isAnybody() {
         return kind.equals("none");

@@ -3,15 +3,16 @@ package io.raftkv.api.cluster;
 import io.raftkv.api.SupportedFormats;
 
 /**
- * {@code POST /cluster/join}.
+ * The request body of {@code POST /cluster/join}.
  *
- * @param addr Raft address, {@code host:port}
- * @param http base URL of the joining node; derived from {@code addr} and port 8080 when absent
- * @param auto true if the agent itself asks because of {@code join_addr}; refused for a removed node
- * @param instanceId the life of the joining node's data directory
- * @param clusterId the cluster that the joining node's data belongs to, {@code null} for a node without data
- * @param nonvoter stay a nonvoter: do not promote after catching up
- * @param reads the formats that the joining node reads; {@code null} from version 1.0.0, and from an operator
+ * @param addr the Raft address, as {@code host:port}
+ * @param http the joining node's base URL; derived from {@code addr} and port 8080 if absent
+ * @param auto whether the agent sent the request automatically because of {@code join_addr}; such a request is rejected
+ *     for a removed node
+ * @param instanceId the ID of the joining node's data directory
+ * @param clusterId the cluster that the joining node's data belongs to; {@code null} if it has no data
+ * @param nonvoter whether the node remains a nonvoter after catching up
+ * @param reads the formats that the joining node can read; {@code null} if sent by version 1.0.0 or by an operator
  */
 public record JoinRequest(
         String nodeId,

@@ -1,9 +1,10 @@
 package io.raftkv.api.cluster;
 
 /**
- * What the joiner needs in order to start: the cluster's identity and whether it already was a member.
+ * The response to {@code POST /cluster/join}. Gives the joining node the cluster's identity and its membership status,
+ * which it needs in order to start.
  *
- * @param warning why the node may never get in, {@code null} for nothing
+ * @param warning a reason that the join may never complete, or {@code null}
  */
 public record JoinResponse(
         String clusterId, long epoch, String nodeId, String suffrage, boolean alreadyMember, String warning) {

@@ -1,9 +1,10 @@
 package io.raftkv.api.cluster;
 
 /**
- * {@code GET /cluster/leader}.
+ * The response to {@code GET /cluster/leader}.
  *
- * @param leader bare node id, usable as a host name; "" when none is known
- * @param state of the answering node: {@code Leader}, {@code Follower}, {@code Candidate}, {@code Learner}
+ * @param leader the bare node ID, usable as a host name; empty if no leader is known
+ * @param state the responding node's state: {@code LeaderCommand.LeaderShowCommand.Leader}, {@code Follower},
+ *     {@code Candidate} or {@code Learner}
  */
 public record LeaderResponse(String leader, String state, String leaderAddress, String leaderHttp, long term) {}

@@ -1,11 +1,11 @@
 package io.raftkv.api.cluster;
 
 /**
- * {@code POST /admin/lease}: the right to change the cluster, for one operation at a time.
+ * The request body of {@code POST /admin/lease}. The lease allows one operation at a time to change the cluster.
  *
- * @param holder who asks, for example {@code alice@ops1 pid 4711}
- * @param operation what for, for example {@code node restart --all}
- * @param ttlMs how long the lease lasts after its last renewal; a minute if absent
- * @param takeOver number of somebody else's lease to take over although it has not expired
+ * @param holder the requester, for example {@code alice@ops1 pid 4711}
+ * @param operation the purpose, for example {@code node restart --all}
+ * @param ttlMs how long the lease lasts after its last renewal; one minute if absent
+ * @param takeOver the number of another holder's unexpired lease to take over
  */
 public record LeaseRequest(String holder, String operation, Long ttlMs, Long takeOver) {}

@@ -1,16 +1,16 @@
 package io.raftkv.api.cluster;
 
 /**
- * The lease as it is now.
+ * The current state of the operation lease.
  *
- * @param lease its number: each new lease has a higher one, which makes the earlier ones invalid; 0 if there never
- *     was one
- * @param since when it was given, in ISO 8601, absent when nobody holds it
- * @param expiresInMs time until it expires unless it is renewed; 0 if anybody may take it; only the leader knows it
+ * @param lease the lease number, which increases with each grant and invalidates earlier leases; 0 if none was ever
+ *     granted
+ * @param since the time of the grant, in ISO 8601; absent if the lease is not held
+ * @param expiresInMs the remaining TTL, known only to the leader; 0 if the lease is available
  */
 public record LeaseResponse(
         long lease, boolean held, String holder, String operation, String since, Long ttlMs, Long expiresInMs) {
-    /** Nobody holds it. */
+    /** Returns the response for a lease that is not held. */
     public static LeaseResponse free(long lease) {
         return new LeaseResponse(lease, false, null, null, null, null, null);
     }

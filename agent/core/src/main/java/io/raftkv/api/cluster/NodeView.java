@@ -1,14 +1,14 @@
 package io.raftkv.api.cluster;
 
 /**
- * One member.
+ * One member as listed by {@code GET /cluster/nodes}.
  *
- * @param suffrage {@code Voter} or {@code Nonvoter}
- * @param http base URL for clients
- * @param role {@code leader}, {@code follower} or {@code learner}, as far as this node knows
- * @param status {@code up}, {@code down}, {@code promoting}, {@code joining}, {@code unknown}
- * @param matchIndex highest log index on the member's disk; known to the leader only
- * @param lag entries behind the leader; known to the leader only
+ * @param suffrage {@code VoterLiveness} or {@code Nonvoter}
+ * @param http the base URL for clients
+ * @param role {@code leader}, {@code follower} or {@code learner}, as far as the responding node knows
+ * @param status {@code up}, {@code down}, {@code promoting}, {@code joining} or {@code unknown}
+ * @param matchIndex the highest log index on the member's disk; known only to the leader
+ * @param lag the number of entries behind the leader; known only to the leader
  */
 public record NodeView(
         String id,

@@ -2,5 +2,5 @@ package io.raftkv.api.cluster;
 
 import java.util.List;
 
-/** {@code GET /cluster/nodes}. */
+/** The response to {@code GET /cluster/nodes}. */
 public record NodesResponse(List<NodeView> nodes, int count) {}

@@ -5,18 +5,18 @@ import io.raftkv.api.node.HasNodeDescription;
 import io.raftkv.api.node.NodeDescription;
 
 /**
- * {@code POST /cluster/hello}, exchanged between agents at the start and every five seconds: who the sender is, and in
- * which epoch. The answer is the other side's hello.
+ * The request and response body of {@code POST /cluster/hello}. Agents exchange their identity and epoch at startup and
+ * every five seconds.
  *
  * @param removed whether the sender was removed from the cluster
- * @param leaderAddress Raft address of the leader that the sender follows or is; {@code null} while it knows none
- * @param drained whether the sender was taken out of service: it should not lead
- * @param you in an answer: what the receiver's state says about the asking node
- * @param hashIndex the applied index that {@code stateHash} belongs to, {@code null} before the first
- * @param knowsYou in an answer: whether the receiver counts the asking node as a member; {@code null} while it does not
- *     yet know its members
- * @param storage whether the sender can keep what it is sent; {@code null} from versions 1.0.0 and 1.1.0
- * @param uptimeMillis for how long the sender has taken part since its start; {@code null} from those versions too
+ * @param leaderAddress the Raft address of the sender's leader, which may be the sender; {@code null} if unknown
+ * @param drained whether the sender is drained and should not lead
+ * @param you in a response, the responder's record of the requesting node
+ * @param hashIndex the applied index that {@code stateHash} belongs to; {@code null} before the first hash
+ * @param knowsYou in a response, whether the responder considers the requesting node a member; {@code null} until the
+ *     responder knows its members
+ * @param storage the sender's storage status; {@code null} from versions 1.0.0 and 1.1.0
+ * @param uptimeMillis how long the sender has participated since it started; {@code null} from versions 1.0.0 and 1.1.0
  */
 public record PeerHello(
         @JsonUnwrapped NodeDescription node,
@@ -34,10 +34,10 @@ public record PeerHello(
         PeerStorageStatus storage,
         Long uptimeMillis)
         implements HasNodeDescription {
-    /** The state of a node that takes no part yet. Others answer it, and do not record it. */
+    /** The state of a node that is not yet participating. Peers respond to its hello but do not record it. */
     public static final String STARTING = "Starting";
 
-    /** A question of a node that takes no part yet. */
+    /** Creates the hello of a node that is not yet participating. */
     public static PeerHello probe(NodeDescription node, String clusterId, long epoch, long appliedIndex) {
         return new PeerHello(
                 node, clusterId, epoch, STARTING, appliedIndex, null, null, null, false, false, null, null, null, null);

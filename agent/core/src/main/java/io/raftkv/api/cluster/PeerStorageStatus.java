@@ -1,18 +1,20 @@
 package io.raftkv.api.cluster;
 
 /**
- * @param stalled whether a write to the sender's disk does not return
- * @param compacting whether the sender is compacting its data, and so needs new log entries for its snapshots
- * @param filesDeleted whether the sender's files are gone, and its process alone still has them
+ * A node's storage status, as reported in its hello.
+ *
+ * @param stalled whether a write to the sender's disk is hung
+ * @param compacting whether the sender is compacting its data, and therefore needs new log entries for its snapshots
+ * @param filesDeleted whether the sender's files were deleted and remain accessible only to its process
  */
 public record PeerStorageStatus(
         long freeBytes, long reserveBytes, boolean filesDeleted, boolean stalled, boolean compacting) {
-    /** Whether it can keep what clients write. */
+    /** Returns whether the node can store client writes. */
     public boolean hasSpace() {
         return !filesDeleted && freeBytes >= reserveBytes;
     }
 
-    /** Whether it has enough room to lead in place of one that has none. */
+    /** Returns whether the node has enough disk space to take over from a leader that has run out. */
     public boolean hasAmpleSpace() {
         return hasSpace() && freeBytes / 2 >= reserveBytes;
     }

@@ -1,4 +1,4 @@
 package io.raftkv.api.cluster;
 
-/** {@code POST /cluster/promote}. */
+/** The request body of {@code POST /cluster/promote}. */
 public record PromoteRequest(String nodeId) {}

@@ -1,4 +1,6 @@
 package io.raftkv.api.cluster;
 
-/** The log of the data directory {@code instanceId} has held this committed entry, and everything before it. */
+/**
+ * Records that the log in data directory {@code instanceId} has contained all committed entries up to {@code index}.
+ */
 public record RecordedMatchIndex(String instanceId, long index) {}

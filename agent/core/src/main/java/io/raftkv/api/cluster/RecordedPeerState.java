@@ -1,13 +1,13 @@
 package io.raftkv.api.cluster;
 
 /**
- * What the replicated state of one member says about another node. It may be out of date. It is final only if it
- * comes from the leader, or from a member that is at least as far as the asking node.
+ * The information about another node in one member's replicated state. It may be stale, and is authoritative only if it
+ * comes from the leader or from a member that is at least as up to date as the requesting node.
  *
- * @param instanceId of the data directory that became a member, {@code null} if none was recorded
- * @param bootId highest one seen, {@code null} if none was recorded
- * @param removed whether there is a tombstone for the node id
- * @param reached what the log says about the asking node's own log, {@code null} if nothing. Never out of date,
- *     because a log does not get shorter
+ * @param instanceId the ID of the data directory that joined; {@code null} if none was recorded
+ * @param bootId the highest boot ID seen; {@code null} if none was recorded
+ * @param removed whether the node ID has a tombstone
+ * @param reached the position that the requesting node's log is recorded to have reached, or {@code null}. Never
+ *     invalid, because a committed log does not shrink
  */
 public record RecordedPeerState(String instanceId, Long bootId, boolean removed, RecordedMatchIndex reached) {}

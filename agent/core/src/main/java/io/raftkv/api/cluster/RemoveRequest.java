@@ -1,8 +1,8 @@
 package io.raftkv.api.cluster;
 
 /**
- * {@code POST /cluster/remove}.
+ * The request body of {@code POST /cluster/remove}.
  *
- * @param acceptDataLoss the cluster id, given by an operator who removes a node although the quorum will be lost
+ * @param acceptDataLoss the cluster ID, which an operator supplies to confirm a removal that loses quorum
  */
 public record RemoveRequest(String nodeId, String acceptDataLoss) {}

@@ -1,8 +1,10 @@
 package io.raftkv.api.cluster;
 
 /**
- * @param voters left after the removal
- * @param tolerates voters that may still fail, of those that answer the leader
- * @param warning e.g. an even number of voters
+ * The response to {@code POST /cluster/remove}.
+ *
+ * @param voters the number of voters that remain
+ * @param tolerates how many of the voters that the leader can reach may still fail
+ * @param warning a warning, for example about an even number of voters
  */
 public record RemoveResponse(String removed, int voters, int tolerates, String warning) {}

@@ -1,4 +1,7 @@
 package io.raftkv.api.cluster;
 
-/** {@code POST /cluster/transfer}; without a node id, the voter with the newest log is chosen. */
+/**
+ * The request body of {@code POST /cluster/transfer}. If no node ID is given, the voter with the most up-to-date log is
+ * chosen.
+ */
 public record TransferRequest(String nodeId) {}

@@ -5,56 +5,60 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Something that happened to a node. It never names a key or a value.
+ * An event in a node's history. Events never contain keys or values.
  *
- * @param code one of the constants here; later versions may have more
- * @param details as the constant says; any of them may be missing
+ * @param code one of this class's constants; later versions may add codes
+ * @param details the details documented for the code, any of which may be missing
  */
 public record HistoryEvent(long timeMillis, String code, Map<String, String> details) {
-    /** It serves. {@code version}, {@code epoch}, {@code data_dir}. */
+    /** The node began serving. Details: {@code version}, {@code epoch}, {@code data_dir}. */
     public static final String STARTED = "STARTED";
-    /** It ended because it was told to. {@code reason}: the signal. */
+    /** The node was stopped on request. Details: {@code reason}, the signal. */
     public static final String STOPPED = "STOPPED";
-    /** It ended by itself. {@code exit_code}, {@code reason}. */
+    /** The node exited because of a failure. Details: {@code exit_code}, {@code reason}. */
     public static final String FAILED = "FAILED";
     /**
-     * Its process ended without a word: killed, or the machine went down. The next start writes this, with the time
-     * of the last sign of life, which is at most a minute early. {@code rebooted}: {@code true} if the machine has
-     * started anew since.
+     * The process was killed or the host went down. Recorded at the next start, with the last time that the node was
+     * known to be running, which is at most a minute early. Details: {@code rebooted}, {@code true} if the host has
+     * rebooted since.
      */
     public static final String VANISHED = "VANISHED";
-    /** It could not start. {@code exit_code}, {@code reason}. Attempts that fail alike are written once. */
+    /** The node failed to start. Identical failures are recorded once. Details: {@code exit_code}, {@code reason}. */
     public static final String NOT_STARTED = "NOT_STARTED";
-    /** {@code term}. */
+    /** The node became leader. Details: {@code term}. */
     public static final String LEADER_WON = "LEADER_WON";
-    /** {@code term} in which it led. */
+    /** The node lost leadership. Details: the {@code term} in which it led. */
     public static final String LEADER_LOST = "LEADER_LOST";
-    /** It leads, and {@code member} does not answer it any more. */
+    /** This node is the leader, and {@code member} has stopped responding. */
     public static final String MEMBER_SILENT = "MEMBER_SILENT";
-    /** {@code member} answers again, after this process has seen it silent. */
+    /** A {@code member} that this process found unresponsive is responding again. */
     public static final String MEMBER_BACK = "MEMBER_BACK";
-    /** Free space is below {@code storage.reserve}. {@code free_bytes}, {@code reserve_bytes}. */
+    /** Free space is below {@code storage.reserve}. Details: {@code free_bytes}, {@code reserve_bytes}. */
     public static final String ROOM_LOW = "ROOM_LOW";
-    /** There is room again. {@code free_bytes}. */
+    /** There is enough disk space again. Details: {@code free_bytes}. */
     public static final String ROOM_BACK = "ROOM_BACK";
-    /** Written once, until a snapshot has been made again. */
+    /** A snapshot failed. Not recorded again until a snapshot has succeeded. */
     public static final String SNAPSHOT_FAILED = "SNAPSHOT_FAILED";
-    /** The newest snapshot did not pass its check. */
+    /** The newest snapshot failed verification. */
     public static final String SNAPSHOT_DAMAGED = "SNAPSHOT_DAMAGED";
-    /** It was so far behind that the leader sent it the whole state. */
+    /** The node fell so far behind that the leader sent it a snapshot. */
     public static final String SNAPSHOT_INSTALLED = "SNAPSHOT_INSTALLED";
-    /** Files of its data directory were deleted or moved while it ran. */
+    /** Files in the data directory were deleted or moved while the node was running. */
     public static final String FILES_GONE = "FILES_GONE";
-    /** It has seen two state hashes for one index. */
+    /** The node saw two different state hashes for the same index. */
     public static final String DATA_DIFFERS = "DATA_DIFFERS";
-    /** It serves nobody any more. {@code problem}: the code that {@code /health} names. */
+    /** The node was fenced and rejects requests. Details: {@code problem}, the code that {@code /health} reports. */
     public static final String FENCED = "FENCED";
 
     public HistoryEvent {
         details = Map.copyOf(details);
     }
 
-    /** @param details names and values in turn */
+    /**
+     * Creates an event.
+     *
+     * @param details alternating names and values
+     */
     public static HistoryEvent of(Instant time, String code, Object... details) {
         Map<String, String> detailsByName = new HashMap<>();
         for (int i = 0; i < details.length; i += 2) {

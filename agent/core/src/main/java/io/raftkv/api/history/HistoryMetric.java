@@ -2,55 +2,57 @@ package io.raftkv.api.history;
 
 import java.util.Locale;
 
-/** The figures of a {@link HistorySample}. Their names are promised; new ones may follow. */
+/** The metrics in a {@link HistorySample}. Their names are a stable interface; new metrics may be added. */
 public enum HistoryMetric {
-    /** For how many seconds of the minute or hour the agent ran. */
+    /** The number of seconds that the agent ran during the interval. */
     SECONDS(MetricKind.COUNT),
     /** Keys that this node read for clients. */
     GETS(MetricKind.COUNT),
-    /** Keys that clients wrote, those of batches included. Only the leader counts them, so the nodes add up. */
+    /**
+     * Keys that clients wrote, including in batches. Only the leader counts them, so they can be summed across nodes.
+     */
     PUTS(MetricKind.COUNT),
     /** Like {@link #PUTS}. Keys that expire are not counted. */
     DELETES(MetricKind.COUNT),
     LISTS(MetricKind.COUNT),
-    /** Requests for keys that had no effect because the cluster could not serve: no leader, no room, overload. */
+    /** Key requests that were rejected without effect because there was no leader, no disk space or too much load. */
     REFUSALS(MetricKind.COUNT),
-    /** Requests for keys that failed otherwise, or whose outcome is unknown. */
+    /** Key requests that failed for another reason, or whose outcome is unknown. */
     ERRORS(MetricKind.COUNT),
-    /** Requests that were answered with 401 or 403. */
+    /** Requests that were rejected with 401 or 403. */
     DENIALS(MetricKind.COUNT),
-    /** Gets that the cache answered. */
+    /** Gets that were served from the cache. */
     CACHE_HITS(MetricKind.COUNT),
-    /** How often this node learnt of a new leader. Each node counts the same change. */
+    /** Leader changes that this node observed. Every node counts the same change. */
     LEADER_CHANGES(MetricKind.COUNT),
     STARTS(MetricKind.COUNT),
     SNAPSHOTS(MetricKind.COUNT),
     PUT_P99_MICROS(MetricKind.TIME),
     GET_P99_MICROS(MetricKind.TIME),
-    /** Of forcing the log to this node's disk. */
+    /** The WAL fsync latency on this node. */
     FORCE_P99_MICROS(MetricKind.TIME),
-    /** From a proposal to its result, on the leader. */
+    /** The latency from a proposal to its result, on the leader. */
     COMMIT_P99_MICROS(MetricKind.TIME),
-    /** From the leader to its slowest member and back. */
+    /** The round-trip time from the leader to its slowest member. */
     ROUND_TRIP_MICROS(MetricKind.TIME),
-    /** Entries that are committed and not yet applied here; on the leader, those that its slowest member lacks. */
+    /** Entries that are committed but not yet applied locally; on the leader, entries that its slowest member lacks. */
     LAG(MetricKind.STATE),
     KEYS(MetricKind.STATE),
-    /** Of keys and values. */
+    /** The total size of keys and values. */
     DATA_BYTES(MetricKind.STATE),
     LOG_BYTES(MetricKind.STATE),
-    /** Of the file system of the data directory. */
+    /** The free space on the data directory's file system. */
     FREE_BYTES(MetricKind.STATE),
-    /** The size of that file system. */
+    /** The size of the data directory's file system. */
     DISK_BYTES(MetricKind.STATE),
-    /** What the last collections have left on the heap. */
+    /** The heap in use after the latest garbage collections. */
     HEAP_BYTES(MetricKind.STATE),
     HEAP_MAX_BYTES(MetricKind.STATE),
-    /** Of the agent's process; 100 is one processor. */
+    /** The agent's CPU usage; 100 is one CPU. */
     CPU_PERCENT(MetricKind.STATE),
-    /** The machine's load average for each processor; 100 is one task for each. */
+    /** The host's load average per CPU; 100 is one task per CPU. */
     LOAD_PERCENT(MetricKind.STATE),
-    /** {@link #ROLE_FOLLOWER}, {@link #ROLE_LEADER}, or 0 if it knows no leader. */
+    /** {@link #ROLE_FOLLOWER}, {@link #ROLE_LEADER}, or 0 if no leader is known. */
     ROLE(MetricKind.STATE),
     TERM(MetricKind.STATE);
 

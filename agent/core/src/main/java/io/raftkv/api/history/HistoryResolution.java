@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
 
-/** How long the time of one {@link HistorySample} is, and for how long samples of that length are kept. */
+/** The interval that one {@link HistorySample} covers, and the retention period for samples of that interval. */
 public enum HistoryResolution {
     MINUTE(Duration.ofMinutes(1), Duration.ofDays(8)),
     HOUR(Duration.ofHours(1), Duration.ofDays(730));
@@ -25,7 +25,7 @@ public enum HistoryResolution {
         return Duration.ofSeconds(retentionSeconds);
     }
 
-    /** The start of the minute or hour that {@code time} is in. */
+    /** Returns the start of the minute or hour that contains {@code time}. */
     public Instant startOf(Instant time) {
         return Instant.ofEpochSecond(Math.floorDiv(time.getEpochSecond(), seconds) * seconds);
     }

@@ -6,13 +6,14 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The answer. Samples are rows of numbers, because there may be 17,520 of them.
+ * The response to {@code GET /admin/history}. Samples are encoded as rows of numbers because there can be 17,520 of
+ * them.
  *
- * @param nowMillis by the node's clock
- * @param oldestMillis the start of the oldest hour that it remembers; {@code null} if there is none
- * @param columns {@code time} (seconds since 1970), and the names of the {@link HistoryMetric}s
- * @param rows the oldest first, like {@code events}
- * @param damaged number of records that were left out
+ * @param nowMillis the current time on the node's clock
+ * @param oldestMillis the start of the oldest recorded hour; {@code null} if there is none
+ * @param columns {@code time} (in epoch seconds), followed by the {@link HistoryMetric} names
+ * @param rows the samples, oldest first like {@code events}
+ * @param damaged the number of corrupt records that were skipped
  */
 public record HistoryResponse(
         long nowMillis,
@@ -49,7 +50,7 @@ public record HistoryResponse(
                 now.toEpochMilli(), oldestMillis, historyResolution.toString(), columns, rows, events, damaged);
     }
 
-    /** A measure that the node does not know is 0. */
+    /** Decodes the rows. Metrics that the node does not report are 0. */
     public List<HistorySample> samples() {
         int[] columnIndexes = Arrays.stream(HistoryMetric.values())
                 .mapToInt(historyMetric -> columns.indexOf(historyMetric.toString()))

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 
-/** One minute or hour of one node. A time in which its agent did not run has none. */
+/** One node's metrics for one minute or hour. Intervals in which the agent did not run have no sample. */
 public final class HistorySample {
     private static final HistoryMetric[] METRICS = HistoryMetric.values();
 
@@ -17,7 +17,11 @@ public final class HistorySample {
         this.values = values;
     }
 
-    /** @param values asked once for each measure, in their order */
+    /**
+     * Creates a sample from a function.
+     *
+     * @param values called once for each metric, in declaration order
+     */
     public static HistorySample of(Instant time, ToLongFunction<HistoryMetric> values) {
         long[] all = new long[METRICS.length];
         for (HistoryMetric historyMetric : METRICS) {
@@ -26,12 +30,16 @@ public final class HistorySample {
         return new HistorySample(time, all);
     }
 
-    /** @param values those that are not 0 */
+    /**
+     * Creates a sample from a map.
+     *
+     * @param values the nonzero values
+     */
     public static HistorySample of(Instant time, Map<HistoryMetric, Long> values) {
         return of(time, historyMetric -> values.getOrDefault(historyMetric, 0L));
     }
 
-    /** When its minute or hour began. */
+    /** Returns the start of the sample's interval. */
     public Instant time() {
         return time;
     }
@@ -44,7 +52,7 @@ public final class HistorySample {
         return new HistorySample(other, values);
     }
 
-    /** This time and a later one as one, which begins when this one does. */
+    /** Merges this sample with a later sample, keeping this sample's start time. */
     public HistorySample merge(HistorySample later) {
         return of(time, historyMetric -> historyMetric.kind().merge(get(historyMetric), later.get(historyMetric)));
     }

@@ -1,12 +1,12 @@
 package io.raftkv.api.history;
 
-/** How the figures of two times, one after the other, become that of both. */
+/** Defines how a metric's values for two consecutive intervals are merged. */
 public enum MetricKind {
-    /** Their sum. */
+    /** Adds the values. */
     COUNT,
-    /** The higher one, because percentiles have no average. 0 means that there was nothing to measure. */
+    /** Keeps the higher value, because percentiles cannot be averaged. 0 means that nothing was measured. */
     TIME,
-    /** The later one. */
+    /** Keeps the later value. */
     STATE;
 
     public long merge(long earlier, long later) {

@@ -1,9 +1,9 @@
 package io.raftkv.api.kv;
 
 /**
- * Has one of {@code revision}, {@code exists} and {@code value}.
+ * A precondition in a batch request. Specifies one of {@code revision}, {@code exists} and {@code value}.
  *
- * @param revision that the key must have; 0 = absent
+ * @param revision the revision that the key must have; 0 if the key must not exist
  */
 public record BatchCondition(
         String key, String keyEncoding, Long revision, Boolean exists, String value, String encoding) {}

@@ -3,8 +3,8 @@ package io.raftkv.api.kv;
 import java.util.List;
 
 /**
- * {@code POST /batch}: all operations in order, atomically, if every condition holds.
+ * The request body of {@code POST /batch}. The operations are applied atomically and in order if every condition holds.
  *
- * @param showCurrent whether a refusal shows the key whose condition failed
+ * @param showCurrent whether a rejection includes the key whose condition failed
  */
 public record BatchRequest(List<BatchOperation> operations, List<BatchCondition> conditions, Boolean showCurrent) {}

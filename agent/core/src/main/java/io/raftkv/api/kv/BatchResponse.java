@@ -2,5 +2,9 @@ package io.raftkv.api.kv;
 
 import java.util.List;
 
-/** @param revision after the batch */
+/**
+ * The response to {@code POST /batch}.
+ *
+ * @param revision the revision after the batch
+ */
 public record BatchResponse(long revision, List<BatchOperationResult> results) {}

@@ -4,11 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 
 /**
- * {@code GET /keys}: one page.
+ * One page of results from {@code GET /keys}.
  *
- * @param keys strings, or with {@code values=true} objects {@code {key, value, encoding, revision}}; a key that is
- *     not UTF-8 appears percent-encoded in a string and with {@code key_encoding: "base64"} in an object
- * @param nextCursor pass it as {@code cursor} for the next page; absent on the last
+ * @param keys strings, or {@code {key, value, encoding, revision}} objects if {@code values=true}; a key that is not
+ *     UTF-8 is percent-encoded in a string, and has {@code key_encoding: "base64"} in an object
+ * @param nextCursor the {@code cursor} for the next page; absent on the last page
  * @param percentEncoded the indexes of the percent-encoded keys; absent if there are none
  */
 public record KeysResponse(

@@ -2,5 +2,9 @@ package io.raftkv.api.kv;
 
 import java.util.List;
 
-/** @param hasMore if so, pass the last id as {@code after} */
+/**
+ * One page of the session list.
+ *
+ * @param hasMore whether more sessions follow; pass the last ID as {@code after} to fetch them
+ */
 public record SessionsResponse(List<SessionResponse> sessions, boolean hasMore) {}

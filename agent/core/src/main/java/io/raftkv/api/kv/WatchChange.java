@@ -1,14 +1,14 @@
 package io.raftkv.api.kv;
 
 /**
- * What happened to one key.
+ * A change to one key in a watch response.
  *
  * @param op {@code put} or {@code delete}
- * @param keyEncoding {@code base64} for a key that is not UTF-8
- * @param encoding {@code base64} for a value that is not UTF-8
- * @param omitted the value is too large for a watch, and has to be read
- * @param previous the revision that was replaced; absent if the key is new, and in the content after a reset
- * @param cause {@code expired} or {@code session} for a key that no client deleted
+ * @param keyEncoding {@code base64} if the key is not UTF-8
+ * @param encoding {@code base64} if the value is not UTF-8
+ * @param omitted whether the value is too large for a watch and must be read separately
+ * @param previous the replaced revision; absent for a new key and in the contents after a reset
+ * @param cause {@code expired} or {@code session} if the key was deleted automatically
  */
 public record WatchChange(
         String op,

@@ -3,11 +3,12 @@ package io.raftkv.api.node;
 import java.util.Map;
 
 /**
- * {@code raftkv-agent --formats}: what a program says of itself before it runs.
+ * The output of {@code raftkv-agent --formats}, which describes a binary without starting a node.
  *
- * @param formats as in {@link VersionResponse}: what it writes
- * @param oldest the lowest version of each that it still reads
- * @param onRequest later versions that it reads, and writes only once a client has used what needs them
+ * @param formats the versions that the binary writes, as in {@link VersionResponse}
+ * @param oldest the oldest readable version of each format
+ * @param onRequest newer versions that the binary reads, but writes only after a client uses a feature that requires
+ *     them
  */
 public record BinaryFormats(
         String version,
@@ -15,7 +16,7 @@ public record BinaryFormats(
         Map<String, Integer> formats,
         Map<String, Integer> oldest,
         Map<String, Integer> onRequest) {
-    /** Version 1.1 has nothing on request. */
+    /** Defaults {@code onRequest} to empty, because version 1.1 omits it. */
     public BinaryFormats {
         onRequest = onRequest == null ? Map.of() : onRequest;
     }

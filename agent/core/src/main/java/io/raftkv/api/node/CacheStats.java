@@ -1,6 +1,10 @@
 package io.raftkv.api.node;
 
-/** @param hitRate 0 to 1; 0 before the first read */
+/**
+ * The read cache's statistics in {@code GET /stats}.
+ *
+ * @param hitRate from 0 to 1; 0 before the first read
+ */
 public record CacheStats(
         boolean enabled,
         long entries,

@@ -4,18 +4,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * {@code GET /admin/config}: the settings that this node is using.
+ * The response to {@code GET /admin/config}, which lists the node's effective settings.
  *
- * @param file that the agent was started with, {@code null} for none
- * @param doubts what is probably not meant as it is taken: a new node would not start with it
+ * @param file the agent's configuration file, or {@code null}
+ * @param doubts warnings about settings that are probably mistakes, and that would prevent a new node from starting
  */
 public record ConfigResponse(String nodeId, String file, List<ReportedSetting> settings, List<String> doubts) {
-    /** Versions 1.0 and 1.1 have no doubts. */
+    /** Defaults {@code doubts} to empty, because versions 1.0 and 1.1 omit it. */
     public ConfigResponse {
         doubts = doubts == null ? List.of() : List.copyOf(doubts);
     }
 
-    /** The value of a key, if it has one. */
+    /** Returns a setting's value, if it has one. */
     public Optional<String> value(String key) {
         return settings.stream()
                 .filter(setting -> setting.key().equals(key))

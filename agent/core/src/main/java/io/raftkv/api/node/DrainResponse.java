@@ -1,12 +1,12 @@
 package io.raftkv.api.node;
 
 /**
- * {@code POST /admin/drain} and {@code POST /admin/undrain}.
+ * The response to {@code POST /admin/drain} and {@code POST /admin/undrain}.
  *
- * @param status {@code drained} when no requests are left, {@code draining} if the time was over before that,
+ * @param status {@code drained} if no requests remain, {@code draining} if the timeout elapsed first, or
  *     {@code serving} after an undrain
- * @param leader node id of the leader, empty if there is none; the drained node itself if no other voter can lead
- * @param inFlight data requests still in progress on this node
+ * @param leader the leader's node ID, or empty if there is none; the drained node itself if no other voter can lead
+ * @param inFlight the number of data requests still in progress on this node
  */
 public record DrainResponse(String nodeId, String status, String leader, int inFlight, long durationMs) {
     public static final String DRAINED = "drained";

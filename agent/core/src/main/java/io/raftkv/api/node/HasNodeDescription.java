@@ -1,6 +1,6 @@
 package io.raftkv.api.node;
 
-/** A message or a record about a node. Its JSON has the fields of the description among its own. */
+/** A message or record that embeds a {@link NodeDescription}. The description's fields are inlined in its JSON. */
 public interface HasNodeDescription {
     NodeDescription node();
 

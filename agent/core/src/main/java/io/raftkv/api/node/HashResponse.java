@@ -1,4 +1,4 @@
 package io.raftkv.api.node;
 
-/** {@code GET /admin/hash}: the state hash at one applied index. */
+/** The response to {@code GET /admin/hash}, which gives the state hash at one applied index. */
 public record HashResponse(String nodeId, long index, long term, long revision, long keyCount, String stateHash) {}

@@ -4,14 +4,14 @@ import io.raftkv.api.HealthProblem;
 import java.util.List;
 
 /**
- * {@code GET /health} and {@code GET /ready}.
+ * The response to {@code GET /health} and {@code GET /ready}.
  *
- * @param status {@code healthy} or {@code degraded}; for {@code /ready} {@code ready} or {@code not ready};
- *     {@code joining} or {@code founding} while the node waits for others before it can start
- * @param reasons in words, empty when healthy
- * @param problems the same for programs; {@code null} from agents of versions 1.0 and 1.1
- * @param votes whether this node takes part in the votes of its cluster, which a degraded one may well do; {@code
- *     null} where it is not told: by {@code /ready}, by a check that hangs, and by agents of version 1.0.0
+ * @param status {@code healthy} or {@code degraded}; for {@code /ready}, {@code ready} or {@code not ready};
+ *     {@code joining} or {@code founding} while the node waits for other nodes before it can start
+ * @param reasons the human-readable problems; empty when healthy
+ * @param problems the same problems in machine-readable form; {@code null} from versions 1.0 and 1.1
+ * @param votes whether the node participates in voting, which a degraded node may still do; {@code null} from
+ *     {@code /ready}, from a check that hangs, and from version 1.0.0
  */
 public record HealthResponse(
         String status, String nodeId, List<String> reasons, Boolean votes, List<HealthProblem> problems) {

@@ -3,14 +3,14 @@ package io.raftkv.api.node;
 import io.raftkv.api.SupportedFormats;
 
 /**
- * What a node says of itself, to other members and in the replicated state.
+ * A node's identity, addresses and version, as announced to other members and stored in the replicated state.
  *
- * @param address Raft address as written by the node
- * @param http base URL, {@code null} while unknown
- * @param instanceId the life of its data directory, {@code null} before it has one
- * @param bootId the life of its process, which counts up; 0 for none
- * @param version of its program, {@code null} while unknown
- * @param reads the formats that its program reads; version 1.0.0 does not say it
+ * @param address the Raft address as the node wrote it
+ * @param http the base URL; {@code null} if unknown
+ * @param instanceId the data directory's ID; {@code null} if the node has none yet
+ * @param bootId a number that increases with each start; 0 if none
+ * @param version the binary's version; {@code null} if unknown
+ * @param reads the formats that the binary can read; not announced by version 1.0.0
  */
 public record NodeDescription(
         String nodeId,

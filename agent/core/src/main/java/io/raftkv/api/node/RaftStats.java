@@ -1,8 +1,10 @@
 package io.raftkv.api.node;
 
 /**
- * @param tolerates voters that may still fail: on the leader of those that answer it, elsewhere of all in the
- *     configuration
+ * The Raft statistics in {@code GET /stats}.
+ *
+ * @param tolerates the number of voters that may still fail; the leader counts reachable voters, and other nodes count
+ *     all configured voters
  */
 public record RaftStats(
         String state,

@@ -1,12 +1,12 @@
 package io.raftkv.api.node;
 
 /**
- * {@code POST /admin/snapshot}, answered when the snapshot is durable.
+ * The response to {@code POST /admin/snapshot}, sent once the snapshot is durable.
  *
- * @param snapshot absolute path on the node
- * @param sha256 of the manifest, which names the SHA-256 of every file
- * @param warning what the snapshot may lack, {@code null} if it has everything that was acknowledged before the
- *     request; agents of version 1.0.0 never warn
+ * @param snapshot the absolute path on the node
+ * @param sha256 the hash of the manifest, which lists every file's SHA-256
+ * @param warning describes what the snapshot may lack; {@code null} if it contains every write acknowledged before the
+ *     request, and always from version 1.0.0
  */
 public record SnapshotResponse(
         String snapshot,

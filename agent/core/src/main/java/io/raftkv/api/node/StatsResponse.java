@@ -1,6 +1,6 @@
 package io.raftkv.api.node;
 
-/** {@code GET /stats}: every number is present in every mode, and 0 if it does not apply. */
+/** The response to {@code GET /stats}. Every number is present in every mode, and is 0 if it does not apply. */
 public record StatsResponse(
         NodeStats node,
         StoreStats store,

@@ -4,11 +4,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * {@code GET /version}.
+ * The response to {@code GET /version}.
  *
- * @param formats the version that it writes of each format: {@code wal}, {@code snapshot}, {@code command} and
- *     {@code backup} on disk, {@code protocol} between members
- * @param oldest the lowest version of each that it still reads; {@code null} from version 1.0.0
+ * @param formats the version of each format that the node writes: {@code wal}, {@code snapshot}, {@code command} and
+ *     {@code backup} on disk, and {@code protocol} between members
+ * @param oldest the oldest readable version of each format; {@code null} from version 1.0.0
  */
 public record VersionResponse(
         String version,
@@ -20,7 +20,7 @@ public record VersionResponse(
         long epoch,
         Map<String, Integer> formats,
         Map<String, Integer> oldest) {
-    /** The same, of a node that writes these versions too, or instead. */
+    /** Returns a copy in which the given format versions are added or replaced. */
     public VersionResponse withFormats(Map<String, Integer> overrides) {
         Map<String, Integer> merged = new TreeMap<>(formats);
         merged.putAll(overrides);

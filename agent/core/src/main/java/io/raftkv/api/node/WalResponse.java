@@ -2,5 +2,5 @@ package io.raftkv.api.node;
 
 import java.util.List;
 
-/** {@code GET /admin/wal}: the segments on this node's disk. */
+/** The response to {@code GET /admin/wal}, which lists the segments on the node's disk. */
 public record WalResponse(long firstIndex, long lastIndex, long sizeBytes, List<WalSegmentView> segments) {}

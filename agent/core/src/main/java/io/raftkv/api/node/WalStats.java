@@ -1,5 +1,6 @@
 package io.raftkv.api.node;
 
+/** The WAL statistics in {@code GET /stats}. */
 public record WalStats(
         long sizeBytes,
         int segments,

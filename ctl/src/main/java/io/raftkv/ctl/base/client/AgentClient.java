@@ -50,21 +50,20 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The agents of one cluster, as typed calls. Every call throws {@link io.raftkv.ctl.base.output.CtlException}: an
- * {@link AgentException} when an agent refused, another one when none answered.
+ * A typed HTTP client for the agents of one cluster. Calls throw an {@link AgentException} if an agent returns an
+ * error, or another {@link io.raftkv.ctl.base.output.CtlException} if no agent responds.
  */
 public final class AgentClient implements Closeable {
-    /** Who sends a change, and for which operation: for the agents' audit trails. */
+    /** The headers that identify a change's operator and operation in the agents' audit logs. */
     public static final String OPERATOR_HEADER = "X-Raftkv-Operator";
 
     public static final String OPERATION_HEADER = "X-Raftkv-Operation";
 
-    /** How this program names itself in {@code User-Agent}. */
     public static final String USER_AGENT = "raftkvctl";
 
     private static final String TOKENS_PATH = "/admin/tokens";
     private static final String LEASE_HEADER = "X-Raftkv-Lease";
-    /** If nothing arrives for this long, nothing will. */
+    /** A backup transfer fails if no data arrives for this long. */
     private static final Duration BACKUP_STALL_TIMEOUT = Duration.ofSeconds(60);
 
     private static final byte[] EMPTY_BODY = new byte[0];
@@ -98,7 +97,11 @@ public final class AgentClient implements Closeable {
         this.requestSender = new RequestSender(endpoints, transport, guard, token);
     }
 
-    /** @param timeout for each call, repeats included */
+    /**
+     * Creates a client.
+     *
+     * @param timeout the timeout for each call, including retries
+     */
     public static AgentClient of(Context context, Optional<String> token, Duration timeout) {
         return of(context, TokenSource.fixed(token), timeout);
     }
@@ -110,7 +113,10 @@ public final class AgentClient implements Closeable {
         return new AgentClient(endpoints, transport, token, context.clusterId(), timeout, Map.of());
     }
 
-    /** The same cluster through one agent only. Not a guard between agents: {@link #cluster()} tells who answered. */
+    /**
+     * Returns a client for a single agent. It does not compare that agent's cluster with those of other agents; use
+     * {@link #cluster()} to see which cluster responded.
+     */
     public AgentClient at(String endpoint) {
         return new AgentClient(
                 List.of(Endpoint.parse(endpoint)), transport, token, expectedClusterId, timeout, extraHeaders);
@@ -120,12 +126,17 @@ public final class AgentClient implements Closeable {
         return new AgentClient(endpoints, transport, token, expectedClusterId, time, extraHeaders);
     }
 
-    /** The same cluster, every change under a lease: an agent refuses it once the lease is lost. */
+    /**
+     * Returns a client that sends the lease number with every change. Agents reject the change if the lease has been
+     * lost.
+     */
     public AgentClient withLease(long number) {
         return withHeader(LEASE_HEADER, Long.toString(number));
     }
 
-    /** The same cluster, every change with this header, as far as a header can say it. */
+    /**
+     * Returns a client that sends this header with every change. Characters other than printable ASCII are replaced.
+     */
     public AgentClient withHeader(String name, String text) {
         Map<String, String> merged = new HashMap<>(extraHeaders);
         merged.put(name, text.replaceAll("[^\\x20-\\x7e]", "?"));
@@ -140,7 +151,7 @@ public final class AgentClient implements Closeable {
         return timeout;
     }
 
-    /** Which cluster answered so far. */
+    /** Returns the cluster that has responded so far, if any. */
     public Optional<ClusterTag> cluster() {
         return guard.seen();
     }
@@ -157,7 +168,7 @@ public final class AgentClient implements Closeable {
         return get("/health", HealthResponse.class);
     }
 
-    /** Whether the agent says that it serves; false also when it does not answer. */
+    /** Returns whether the agent reports that it is ready, or false if it does not respond. */
     public boolean isReady() {
         try {
             return "ready".equals(get("/ready", HealthResponse.class).status());
@@ -170,12 +181,12 @@ public final class AgentClient implements Closeable {
         return get("/stats", StatsResponse.class);
     }
 
-    /** The state of the agent that answers, at one index. */
+    /** Returns the responding agent's state hash and its log index. */
     public HashResponse hash() {
         return get("/admin/hash", HashResponse.class);
     }
 
-    /** All figures of the agent that answers, as Prometheus text. */
+    /** Returns the responding agent's metrics in the Prometheus text format. */
     public String metrics() {
         return new String(requestSender.send(HttpCall.get("/metrics"), timeout).body(), StandardCharsets.UTF_8);
     }
@@ -184,12 +195,12 @@ public final class AgentClient implements Closeable {
         return get("/version", VersionResponse.class);
     }
 
-    /** What is in force on the agent that answers. */
+    /** Returns the responding agent's effective configuration. */
     public ConfigResponse config() {
         return get("/admin/config", ConfigResponse.class);
     }
 
-    /** The certificates that the agent uses; versions 1.0 and 1.1 do not know the route. */
+    /** Returns the agent's certificates and insecure clients. Versions 1.0 and 1.1 do not support this route. */
     public AccessResponse access() {
         return get("/admin/access", AccessResponse.class);
     }
@@ -203,9 +214,9 @@ public final class AgentClient implements Closeable {
     }
 
     /**
-     * A backup of the first agent; this client's timeout is for the time until it begins.
+     * Streams a backup from the first agent. The client's timeout applies only until the stream starts.
      *
-     * @param parent the backup to continue; empty for one that stands alone
+     * @param parent the parent of an incremental backup, or empty for a full backup
      */
     public BackupStream backup(BackupTransferOptions terms, Optional<Continuation> parent) {
         String after = parent.map(other -> "&parent=" + other.parent() + "&cluster_id=" + other.clusterId() + "&epoch="
@@ -216,9 +227,10 @@ public final class AgentClient implements Closeable {
     }
 
     /**
-     * The same, with as much of the past as that agent still has: its whole log, or the log after its oldest snapshot.
+     * Streams a backup with all the history that the agent retains: its whole log, or the log after its oldest
+     * snapshot.
      *
-     * @throws AgentException with {@code BAD_REQUEST} from an agent of version 1.0.0, which cannot do this
+     * @throws AgentException with {@code BAD_REQUEST} from a version 1.0.0 agent, which does not support this
      */
     public BackupStream backupFromOldest(BackupTransferOptions terms) {
         return stream(terms.query() + "&from=oldest");
@@ -229,7 +241,7 @@ public final class AgentClient implements Closeable {
         return new BackupStream(endpoints.get(0), requestSender.stream(call, timeout, BACKUP_STALL_TIMEOUT));
     }
 
-    /** How far the log of the agent that answers reaches. */
+    /** Returns the extent of the responding agent's log. */
     public WalResponse wal() {
         return get("/admin/wal", WalResponse.class);
     }
@@ -252,9 +264,9 @@ public final class AgentClient implements Closeable {
     }
 
     /**
-     * The newest entries of the audit trail of the agent that answers.
+     * Returns the newest entries in the responding agent's audit log.
      *
-     * @param until exclusive, {@code null} for now
+     * @param until the exclusive end, or {@code null} for the present
      */
     public AuditResponse audit(Instant since, Instant until, int limit) {
         return get(
@@ -263,9 +275,9 @@ public final class AgentClient implements Closeable {
     }
 
     /**
-     * What the agent that answers remembers; versions 1.0 and 1.1 do not know the route.
+     * Returns the responding agent's node history. Versions 1.0 and 1.1 do not support this route.
      *
-     * @param until exclusive
+     * @param until the exclusive end
      */
     public HistoryResponse history(HistoryResolution historyResolution, Instant since, Instant until) {
         return get(
@@ -273,18 +285,18 @@ public final class AgentClient implements Closeable {
                 HistoryResponse.class);
     }
 
-    /** What each thread of the agent that answers is doing; versions 1.0 and 1.1 do not know the route. */
+    /** Returns the responding agent's thread dump. Versions 1.0 and 1.1 do not support this route. */
     public String threads() {
         return new String(
                 requestSender.send(HttpCall.get("/admin/threads"), timeout).body(), StandardCharsets.UTF_8);
     }
 
-    /** Of the one agent that this client asks. Answered when nothing is left to wait for, or after half a minute. */
+    /** Drains this client's single agent. The agent responds when the drain is complete, or after 30 seconds. */
     public DrainResponse drain() {
         return post("/admin/drain", EMPTY_BODY, DrainResponse.class);
     }
 
-    /** How far a drain of that agent is. */
+    /** Returns the progress of the agent's drain. */
     public DrainResponse drainStatus() {
         return get("/admin/drain", DrainResponse.class);
     }
@@ -306,7 +318,7 @@ public final class AgentClient implements Closeable {
         return get("/whoami", WhoAmIResponse.class);
     }
 
-    /** As the agent that answers knows them. */
+    /** Returns the tokens from the responding agent's local state. */
     public TokensResponse tokens(boolean withHashes) {
         return get(TOKENS_PATH + (withHashes ? "?hashes=true" : ""), TokensResponse.class);
     }
@@ -320,7 +332,11 @@ public final class AgentClient implements Closeable {
         return requestSender.json(requestSender.send(call, timeout), TokenChangeResponse.class);
     }
 
-    /** @param jwt whether the name is the {@code sub} of JWTs */
+    /**
+     * Revokes a token.
+     *
+     * @param jwt whether the name is a JWT subject ({@code sub})
+     */
     public TokenChangeResponse revokeToken(String name, boolean jwt) {
         String target = TOKENS_PATH + "?name=" + KeyUrlEncoder.encodeQuery(name) + (jwt ? "&jwt=true" : "");
         return requestSender.json(
@@ -328,22 +344,22 @@ public final class AgentClient implements Closeable {
                 TokenChangeResponse.class);
     }
 
-    /** The lease on changes to the cluster, as the agent that answers knows it. */
+    /** Returns the operation lease from the responding agent's local state. */
     public LeaseResponse lease() {
         return get("/admin/lease", LeaseResponse.class);
     }
 
-    /** Fails with LEASE_HELD while another operation holds it. */
+    /** Acquires the operation lease. Fails with {@code LEASE_HELD} if another operation holds it. */
     public LeaseResponse acquireLease(LeaseRequest request) {
         return post("/admin/lease", Json.bytes(request), LeaseResponse.class);
     }
 
-    /** Renews the lease that this client is under; fails with LEASE_LOST when it is not in force any more. */
+    /** Renews this client's lease. Fails with {@code LEASE_LOST} if it is no longer valid. */
     public LeaseResponse renewLease() {
         return requestSender.json(leaseCall("PUT"), LeaseResponse.class);
     }
 
-    /** Gives the lease back that this client is under. */
+    /** Releases this client's lease. */
     public LeaseResponse releaseLease() {
         return requestSender.json(leaseCall("DELETE"), LeaseResponse.class);
     }
@@ -358,7 +374,11 @@ public final class AgentClient implements Closeable {
         return merged;
     }
 
-    /** @param stale answer from the agent's own state, also without a leader */
+    /**
+     * Reads a key.
+     *
+     * @param stale whether to read from the agent's local state, which works without a leader
+     */
     public StoredEntry read(byte[] key, boolean stale) {
         HttpReply reply = requestSender.send(
                 HttpCall.get(KeyUrlEncoder.encodePath(key) + (stale ? "?consistency=stale" : "")), timeout);
@@ -370,19 +390,23 @@ public final class AgentClient implements Closeable {
         return new StoredEntry(reply.body(), revision(reply), keyTtl);
     }
 
-    /** @return the key's new revision */
+    /** Writes a key and returns its new revision. */
     public long put(byte[] key, byte[] value, WriteCondition condition) {
         return put(key, value, condition, Optional.empty());
     }
 
-    /** @param ttl after which the key goes away; empty for one that stays */
+    /**
+     * Writes a key and returns its new revision.
+     *
+     * @param ttl the key's TTL, or empty for a permanent key
+     */
     public long put(byte[] key, byte[] value, WriteCondition condition, Optional<Duration> ttl) {
         String target = KeyUrlEncoder.encodePath(key)
                 + ttl.map(time -> "?ttl=" + KeyTtl.format(time)).orElse("");
         return revision(requestSender.send(new HttpCall("PUT", target, condition.headers(), value), timeout));
     }
 
-    /** Succeeds also when the key is absent, unless a condition says otherwise. */
+    /** Deletes a key. Succeeds even if the key is absent, unless the condition requires it to exist. */
     public void delete(byte[] key, WriteCondition condition) {
         requestSender.send(
                 new HttpCall("DELETE", KeyUrlEncoder.encodePath(key), condition.headers(), EMPTY_BODY), timeout);
@@ -392,14 +416,18 @@ public final class AgentClient implements Closeable {
         return get(query.target(), KeysResponse.class);
     }
 
-    /** Of the first agent; this client's timeout is for the time until it begins. */
+    /** Opens a watch on the first agent. The client's timeout applies only until the stream starts. */
     public WatchStream watch(WatchStreamQuery query) {
         StreamedReply reply = requestSender.stream(HttpCall.get(query.target()), timeout, WatchStream.IDLE_TIMEOUT);
         Optional<String> accepted = token.current();
         return new WatchStream(reply, () -> token.refresh(accepted));
     }
 
-    /** @param json a {@link BatchRequest}, already encoded: who bounds batches by their size has it anyway */
+    /**
+     * Applies a batch.
+     *
+     * @param json an encoded {@link BatchRequest}, which callers that limit the batch size already have
+     */
     public BatchResponse batch(byte[] json) {
         return post("/batch", json, BatchResponse.class);
     }
@@ -427,7 +455,10 @@ public final class AgentClient implements Closeable {
         transport.close();
     }
 
-    /** To one agent only, of the same cluster as all that answered before. A restore keeps sessions, so the epoch may rise. */
+    /**
+     * Returns a sender for one agent, which must belong to the same cluster as earlier responses. The epoch may
+     * increase, because a restore preserves sessions.
+     */
     RequestSender requestsTo(Endpoint endpoint) {
         return new RequestSender(List.of(endpoint), transport, lockGuard, token);
     }

@@ -5,7 +5,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.RequestEffect;
 import io.raftkv.ctl.base.output.CtlException;
 
-/** An agent answered with an error. */
+/** Signals that an agent returned an error response. */
 public final class AgentException extends CtlException {
     private static final long serialVersionUID = 1L;
 
@@ -25,7 +25,7 @@ public final class AgentException extends CtlException {
         return errorCode.name();
     }
 
-    /** Whether another endpoint, or this one a moment later, may accept what was refused. */
+    /** Returns whether the request may succeed on another endpoint, or on this one later. */
     public boolean isRetryable() {
         return errorCode.effect() == RequestEffect.NONE
                 && switch (errorCode) {
@@ -55,7 +55,7 @@ public final class AgentException extends CtlException {
                 };
     }
 
-    /** @return {@code null} if there is nothing to add to the agent's own message */
+    /** Returns the remedy, or {@code null} if the agent's message is sufficient. */
     private static String remedyFor(ErrorCode code) {
         return switch (code) {
             case UNAUTHENTICATED ->

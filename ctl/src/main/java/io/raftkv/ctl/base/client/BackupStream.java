@@ -7,7 +7,7 @@ import java.io.OutputStream;
 import java.net.SocketTimeoutException;
 import java.util.function.LongConsumer;
 
-/** A backup on its way from an agent. */
+/** A backup archive that is being streamed from an agent. */
 public final class BackupStream implements Closeable {
     private static final int BUFFER_BYTES = 256 << 10;
 
@@ -19,7 +19,7 @@ public final class BackupStream implements Closeable {
         this.reply = reply;
     }
 
-    /** Bytes before compression; the archive has hardly more, and often fewer. */
+    /** Returns the uncompressed size. The archive is at most slightly larger, and often smaller. */
     public long contentBytes() {
         try {
             return Long.parseLong(
@@ -30,10 +30,10 @@ public final class BackupStream implements Closeable {
     }
 
     /**
-     * Copies the whole archive; {@link #verifyChecksum} tells whether it is the one that was sent.
+     * Copies the whole archive. Call {@link #verifyChecksum} afterward to verify it.
      *
-     * @throws BackupTransferException if the agent or the way to it failed before the end; what was copied is worth nothing
-     * @throws IOException from {@code target}
+     * @throws BackupTransferException if the agent or the connection failed mid-transfer, which makes the copy unusable
+     * @throws IOException if writing to {@code target} fails
      */
     public void copyTo(OutputStream target, LongConsumer progress) throws IOException {
         byte[] buffer = new byte[BUFFER_BYTES];
@@ -46,9 +46,9 @@ public final class BackupStream implements Closeable {
     }
 
     /**
-     * Compares what was copied with the agent's own digest, where that has arrived: a proxy may drop it.
+     * Compares the copy's digest with the agent's, unless a proxy dropped that trailer.
      *
-     * @throws BackupTransferException if it is something else
+     * @throws BackupTransferException if they differ
      */
     public void verifyChecksum(String sha256) throws BackupTransferException {
         String sent = reply.trailers().get("x-raftkv-backup-sha256");

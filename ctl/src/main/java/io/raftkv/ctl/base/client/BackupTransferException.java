@@ -2,7 +2,7 @@ package io.raftkv.ctl.base.client;
 
 import java.io.IOException;
 
-/** A backup that did not arrive whole; another attempt, or another node, may do better. */
+/** Signals that a backup was truncated or corrupted in transit. A retry or another node may succeed. */
 public final class BackupTransferException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -1,10 +1,10 @@
 package io.raftkv.ctl.base.client;
 
 /**
- * How an agent shall give out a backup.
+ * The consistency and rate limit of a backup request.
  *
- * @param stale whether to skip the check with a quorum that the node has every acknowledged write
- * @param kibibytesPerSecond at most; 0 for no limit but the agent's own consideration for its clients
+ * @param stale whether to skip the quorum check that the node has every acknowledged write
+ * @param kibibytesPerSecond the rate limit, or 0 for none other than the agent's own throttling in favor of clients
  */
 public record BackupTransferOptions(boolean stale, int kibibytesPerSecond) {
     String query() {

@@ -1,8 +1,8 @@
 package io.raftkv.ctl.base.client;
 
 /**
- * How close to its expiry a certificate is reported. Each threshold is capped at a share of the validity period.
- * All shares are below one third, at which step-ca and cert-manager renew by default.
+ * The remaining validity at which a certificate is reported. Each threshold is capped at a fraction of the validity
+ * period. All fractions are below one third, at which step-ca and cert-manager renew by default.
  */
 public enum CertificateExpiryThreshold {
     NOTICE(60, 4),

@@ -5,7 +5,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Map;
 
-/** The chunked body of one answer, as it comes (RFC 9112, section 7.1): it ends only where the agent ended it. */
+/**
+ * Streams a chunked response body (RFC 9112, section 7.1). It reports end of stream only after the final chunk, so
+ * truncation is an error.
+ */
 final class ChunkedResponseStream extends InputStream {
     private final HttpReader reader;
     private Map<String, String> trailers = Map.of();
@@ -18,8 +21,7 @@ final class ChunkedResponseStream extends InputStream {
     }
 
     /**
-     * What came behind the body, by lower-case name; empty before its end, and where something on the way dropped
-     * it.
+     * Returns the trailers by lowercase name. The map is empty before the end of the body, or if a proxy dropped them.
      */
     Map<String, String> trailers() {
         return trailers;

@@ -2,7 +2,7 @@ package io.raftkv.ctl.base.client;
 
 import java.util.Optional;
 
-/** Which cluster, and which of its epochs, an agent belongs to: the header {@code X-Raftkv-Cluster}. */
+/** An agent's cluster ID and epoch, as sent in the {@code X-Raftkv-Cluster} header. */
 public record ClusterTag(String clusterId, long epoch) {
     static final String HEADER = "x-raftkv-cluster";
 
@@ -22,12 +22,12 @@ public record ClusterTag(String clusterId, long epoch) {
         return clusterId.equals(earlier.clusterId) && epoch > earlier.epoch;
     }
 
-    /** The beginning of the id, enough for people to tell clusters apart. */
+    /** Returns a prefix of the ID that is long enough to distinguish clusters in output. */
     public String shortId() {
         return clusterId.length() <= 8 ? clusterId : clusterId.substring(0, 8);
     }
 
-    /** Written out: for the one that a record comes with, Java puts code together, which takes longer than a request. */
+    /** Implemented explicitly, because bootstrapping a record's generated method takes longer than a request. */
     @Override
     public boolean equals(Object other) {
         return other instanceof ClusterTag tag && clusterId.equals(tag.clusterId) && epoch == tag.epoch;

@@ -4,7 +4,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import java.util.Optional;
 
-/** Checks the cluster tag of every answer, so that no command mixes two clusters, or two epochs of one. */
+/** Checks the cluster tag of every response, so that a command never mixes two clusters or two epochs. */
 final class ClusterTagGuard {
     private final Optional<String> expectedClusterId;
     private final boolean followsEpochs;
@@ -20,7 +20,10 @@ final class ClusterTagGuard {
         this.followsEpochs = followsEpochs;
     }
 
-    /** For what outlasts a restore: it goes on to a later epoch of its cluster, and never back. */
+    /**
+     * Returns a guard for clients that outlive a restore. It accepts a later epoch of the same cluster, but never an
+     * earlier one.
+     */
     static ClusterTagGuard followingEpochs(Optional<String> expectedClusterId) {
         return new ClusterTagGuard(expectedClusterId, true);
     }
@@ -29,7 +32,11 @@ final class ClusterTagGuard {
         return Optional.ofNullable(seen);
     }
 
-    /** @throws CtlException if the answer comes from elsewhere than the ones before it */
+    /**
+     * Checks a response's cluster tag.
+     *
+     * @throws CtlException if it does not match the expected cluster or earlier responses
+     */
     synchronized void check(Endpoint endpoint, HttpReply reply) {
         Optional<ClusterTag> tag = reply.header(ClusterTag.HEADER).flatMap(ClusterTag::parse);
         if (tag.isEmpty()) {

@@ -2,7 +2,7 @@ package io.raftkv.ctl.base.client;
 
 import java.time.Duration;
 
-/** The moment at which waiting ends, on the monotonic clock. */
+/** A point on the monotonic clock at which a wait times out. */
 public final class Deadline {
     private final long atNanos;
 
@@ -18,17 +18,17 @@ public final class Deadline {
         return atNanos - System.nanoTime() <= 0;
     }
 
-    /** Never negative. */
+    /** Returns the remaining time, which is never negative. */
     public Duration remaining() {
         return Duration.ofNanos(Math.max(0, atNanos - System.nanoTime()));
     }
 
-    /** For a socket, where 0 would mean for ever: at least 1. */
+    /** Returns the remaining time as a socket timeout. It is at least 1, because 0 would disable the timeout. */
     int remainingMillis() {
         return (int) Math.max(1, Math.min(Integer.MAX_VALUE, remaining().toMillis()));
     }
 
-    /** Waits {@code time}, or until this deadline if that comes first. */
+    /** Sleeps for {@code time} or until this deadline, whichever comes first. */
     public void pause(Duration time) {
         try {
             Thread.sleep(Math.min(time.toMillis(), remaining().toMillis()));

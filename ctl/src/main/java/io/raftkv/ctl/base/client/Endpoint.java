@@ -5,18 +5,19 @@ import io.raftkv.ctl.base.output.CtlException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Base address of one agent. Prints as its URL. */
+/** An agent's base address. Its string form is the URL. */
 public record Endpoint(boolean secure, String host, int port) {
     private static final int DEFAULT_PORT = 8080;
     private static final int PORT_MAX = 65_535;
     private static final Pattern PORT_ONLY = Pattern.compile(":?(\\d{1,5})/*");
-    /** A host is any name that a resolver may know: containers have names with an underscore. */
+    /** Accepts any host name that a resolver might know, including container names with underscores. */
     private static final Pattern SYNTAX =
             Pattern.compile("(?:(?i:http(s?))://)?(\\[[0-9A-Fa-f:.]+(?:%[\\w.-]+)?]|[\\w.-]+)(?::(\\d{1,5}))?/*");
 
     /**
-     * Accepts {@code http://host:port}, {@code https://host}, {@code host:port} and {@code host}, with blanks around it
-     * and slashes at its end. A port alone is one of this machine: a resolver would take it for the address 0.0.x.y.
+     * Parses {@code http://host:port}, {@code https://host}, {@code host:port} or {@code host}, ignoring surrounding
+     * whitespace and trailing slashes. A bare port refers to localhost, because a resolver would treat it as the
+     * address 0.0.x.y.
      */
     public static Endpoint parse(String text) {
         Matcher portOnly = PORT_ONLY.matcher(text.strip());
@@ -36,12 +37,12 @@ public record Endpoint(boolean secure, String host, int port) {
                 "use http://HOST:PORT, https://HOST:PORT or HOST:PORT");
     }
 
-    /** For the {@code Host} header: {@code host:port}. */
+    /** Returns {@code host:port} for the {@code Host} header. */
     public String authority() {
         return host + ":" + port;
     }
 
-    /** For a socket: without the brackets of an IPv6 literal. */
+    /** Returns the host without the brackets of an IPv6 literal. */
     String socketHost() {
         return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
     }

@@ -3,10 +3,10 @@ package io.raftkv.ctl.base.client;
 import java.util.Map;
 
 /**
- * One request.
+ * An HTTP request.
  *
- * @param target raw path and query, already percent-encoded
- * @param body empty for none; shared, not copied
+ * @param target the percent-encoded path and query
+ * @param body the body, or an empty array for none; it is not copied
  */
 record HttpCall(String method, String target, Map<String, String> headers, byte[] body) {
     private static final byte[] EMPTY_BODY = new byte[0];
@@ -15,7 +15,7 @@ record HttpCall(String method, String target, Map<String, String> headers, byte[
         return new HttpCall("GET", target, Map.of(), EMPTY_BODY);
     }
 
-    /** Whether it only reads, so that repeating it changes nothing. */
+    /** Returns whether the request is read-only and therefore safe to retry. */
     boolean isRead() {
         return method.equals("GET") || method.equals("HEAD");
     }

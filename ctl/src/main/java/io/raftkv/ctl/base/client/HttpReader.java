@@ -10,7 +10,10 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** Reads HTTP/1.1 answers from a stream (RFC 9112), within bounds: an answer is judged, not trusted. */
+/**
+ * Reads HTTP/1.1 responses from a stream (RFC 9112). Responses are untrusted, so they are validated and limited in
+ * size.
+ */
 final class HttpReader {
     private static final int LINE_BYTES_MAX = 16 * 1024;
     private static final int HEADERS_MAX = 200;
@@ -33,7 +36,7 @@ final class HttpReader {
         return reusable;
     }
 
-    /** Status and headers of the answer; the body is still to be read. */
+    /** Reads the status line and headers, leaving the body unread. */
     HttpReply head(BeforeRead beforeRead) throws IOException {
         for (int i = 0; i < CONTINUES_MAX; i++) {
             int status = status(line(beforeRead));
@@ -45,7 +48,7 @@ final class HttpReader {
         throw new IOException("more than " + CONTINUES_MAX + " interim responses");
     }
 
-    /** The whole body behind such a head. */
+    /** Reads the body that follows the given head and returns the complete response. */
     HttpReply readWithBody(HttpReply head, BeforeRead beforeRead) throws IOException {
         return new HttpReply(head.status(), head.headers(), body(head.headers(), beforeRead));
     }

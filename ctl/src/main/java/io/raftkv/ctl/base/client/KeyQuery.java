@@ -3,11 +3,12 @@ package io.raftkv.ctl.base.client;
 import java.util.Optional;
 
 /**
- * A page of keys to ask for.
+ * A request for one page of keys.
  *
- * @param start first key, included; @param end first key no longer included; empty for no bound
- * @param limit keys on the page
- * @param cursor from the page before
+ * @param start the inclusive lower bound, if any
+ * @param end the exclusive upper bound, if any
+ * @param limit the maximum number of keys
+ * @param cursor the cursor from the previous page
  */
 public record KeyQuery(
         Optional<String> prefix,

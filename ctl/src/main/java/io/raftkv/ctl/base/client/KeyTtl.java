@@ -5,24 +5,28 @@ import io.raftkv.command.ExpiryPolicy;
 import java.time.Duration;
 import java.util.Optional;
 
-/** For how long a key stays if nobody deletes it. */
+/** Describes when a key expires: never, after a TTL, or with a session. */
 public sealed interface KeyTtl {
     KeyTtl PERMANENT = new Permanent();
 
-    /** What a put needs to write the key again with the time that it has left, as near as an agent accepts. */
+    /** Returns the TTL for rewriting the key with its remaining time, clamped to the range that an agent accepts. */
     default Optional<Duration> ttl() {
         return Optional.empty();
     }
 
-    /** A ttl as a query and a batch take it. */
+    /** Formats a TTL for a query parameter or a batch. */
     static String format(Duration ttl) {
         return ttl.toMillis() + "ms";
     }
 
-    /** Until somebody deletes it. */
+    /** A key that never expires. */
     record Permanent() implements KeyTtl {}
 
-    /** @param leftMillis on the cluster's service clock; 0 for a key whose end is under way */
+    /**
+     * A key with its own TTL.
+     *
+     * @param leftMillis the remaining time on the service clock; 0 if the key is being expired
+     */
     record Timed(long leftMillis) implements KeyTtl {
         @Override
         public Optional<Duration> ttl() {
@@ -31,6 +35,6 @@ public sealed interface KeyTtl {
         }
     }
 
-    /** As long as a session. Such a key says that its owner is alive, so only the owner may write it again. */
+    /** A key that expires with a session. It signals that its owner is alive, so only the owner may rewrite it. */
     record OfSession(String id) implements KeyTtl {}
 }

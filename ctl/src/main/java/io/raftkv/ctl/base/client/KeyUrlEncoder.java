@@ -2,13 +2,16 @@ package io.raftkv.ctl.base.client;
 
 import java.nio.charset.StandardCharsets;
 
-/** Keys in URLs: bytes that could mean something else on the way are percent-encoded. */
+/** Encodes keys for URLs, percent-encoding any byte that could be misinterpreted in transit. */
 final class KeyUrlEncoder {
     private static final String SAFE_CHARS = "-_~!$&'()*+,;=:@";
 
     private KeyUrlEncoder() {}
 
-    /** Path of one key. Slashes stay; dots that make a whole segment do not, else a proxy would resolve them. */
+    /**
+     * Returns a key's URL path. Slashes are kept, but "." and ".." segments are encoded so that proxies do not resolve
+     * them.
+     */
     static String encodePath(byte[] key) {
         StringBuilder path = new StringBuilder("/keys/");
         int segmentStart = 0;
@@ -34,7 +37,7 @@ final class KeyUrlEncoder {
         }
     }
 
-    /** For the value of a query parameter. */
+    /** Encodes a query parameter's value. */
     static String encodeQuery(String text) {
         StringBuilder encoded = new StringBuilder();
         for (byte each : text.getBytes(StandardCharsets.UTF_8)) {

@@ -11,11 +11,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What agents of versions 1.0 and 1.1 mean. They say what is wrong with them in sentences only, so this knows their
- * sentences by heart. Later agents send {@link HealthProblem}s, and nothing is guessed.
+ * Interprets responses from version 1.0 and 1.1 agents. They report problems only as text, so this class matches their
+ * known messages. Later agents send structured {@link HealthProblem}s, which are used unchanged.
  */
 public final class LegacyHealthParser {
-    /** What a cluster writes from the first use of a ttl or a session on, and these agents cannot read. */
+    /**
+     * The format versions that a cluster writes after the first use of a TTL or session. Legacy agents cannot read
+     * them.
+     */
     public static final Map<String, Integer> TTL_FORMATS = Map.of("command", 2, "snapshot", 2);
 
     private static final Pattern REMEDY = Pattern.compile("(?s)(.*?)\\. (?:Remedy|To let it in again): (.*)");
@@ -38,20 +41,23 @@ public final class LegacyHealthParser {
             HealthProblem.REPLICAS_DIFFER,
             Pattern.compile("no leader.*"),
             HealthProblem.NO_LEADER);
-    /** Of a sentence that nothing depends on. */
+    /** The code for messages that need no special handling. */
     private static final String OTHER = "OTHER";
 
     private static final Pattern TTL_UNSUPPORTED = Pattern.compile("unknown (?:query parameter|field) 'ttl'.*");
 
     private LegacyHealthParser() {}
 
-    /** Whether a client has ever used a ttl or a session in the cluster of this agent. */
+    /** Returns whether a TTL or session has ever been used in this agent's cluster. */
     public static boolean hasUsedTtl(VersionResponse agent) {
         return TTL_FORMATS.entrySet().stream()
                 .anyMatch(format -> agent.formats().getOrDefault(format.getKey(), 0) >= format.getValue());
     }
 
-    /** They take a ttl for a mistake in the request, where later agents say that a member is too old. */
+    /**
+     * Converts an error response to an exception. Legacy agents reject a TTL as a bad request, which is mapped to the
+     * "too old" error of later agents.
+     */
     static AgentException translateError(Endpoint endpoint, ErrorCode code, String message) {
         return code == ErrorCode.BAD_REQUEST
                         && TTL_UNSUPPORTED.matcher(String.valueOf(message)).matches()
@@ -63,7 +69,7 @@ public final class LegacyHealthParser {
                 : new AgentException(code, message);
     }
 
-    /** The problems that an agent names, whatever its version. */
+    /** Returns the problems reported by an agent of any version. */
     public static List<HealthProblem> problems(HealthResponse health) {
         return health.problems() != null
                 ? health.problems()

@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Sessions and their keys at one agent. Each call is one request, never repeated, and throws as those of {@link AgentClient}. */
+/**
+ * A client for sessions and their keys on one agent. Each call sends one request without retries, and throws the same
+ * exceptions as {@link AgentClient}.
+ */
 public final class LockClient {
     /** The longest wait of one request. Proxies commonly treat 30 or 60 seconds of silence as a failed node. */
     public static final Duration WAIT_MAX = Duration.ofSeconds(25);
@@ -20,13 +23,17 @@ public final class LockClient {
     private final RequestSender requestSender;
     private final Duration timeout;
 
-    /** @param timeout for each call, beyond the time that it is asked to wait */
+    /**
+     * Creates a client.
+     *
+     * @param timeout the timeout for each call, in addition to any requested wait
+     */
     public LockClient(AgentClient client, Endpoint endpoint, Duration timeout) {
         this.requestSender = client.requestsTo(endpoint);
         this.timeout = timeout;
     }
 
-    /** @return its id */
+    /** Creates a session and returns its ID. */
     public String open(Duration ttl, String name) {
         return session("POST", "ttl=" + ttl.toMillis() + "ms&name=" + KeyUrlEncoder.encodeQuery(name))
                 .session();
@@ -40,19 +47,31 @@ public final class LockClient {
         return session("GET", "session=" + session);
     }
 
-    /** Ends it with all its keys. @return false if it had ended before */
+    /**
+     * Closes a session and deletes its keys.
+     *
+     * @return false if the session had already ended
+     */
     public boolean close(String session) {
         return sendAllowing(ErrorCode.SESSION_LOST, sessionCall("DELETE", "session=" + session), timeout)
                 .isPresent();
     }
 
-    /** @return the key's revision; empty if it exists, and is not gone after {@code wait} */
+    /**
+     * Creates the key if it is absent.
+     *
+     * @return the key's revision, or empty if the key still exists after {@code wait}
+     */
     public OptionalLong create(String key, String value, String session, Duration wait) {
         String query = "?session=" + session + (wait.toMillis() == 0 ? "" : "&wait=" + wait.toMillis() + "ms");
         return put(path(key) + query, value, WriteCondition.IF_ABSENT, timeout.plus(wait));
     }
 
-    /** @return the key's new revision; empty if it did not have this one */
+    /**
+     * Replaces the key if it has the given revision.
+     *
+     * @return the new revision, or empty if the revision did not match
+     */
     public OptionalLong replace(String key, String value, String session, long revision) {
         return put(path(key) + "?session=" + session, value, WriteCondition.ifRevision(revision), timeout);
     }
@@ -95,7 +114,10 @@ public final class LockClient {
         return KeyUrlEncoder.encodePath(key.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** A proxy that compresses may put {@code W/} before it. There is no default: it becomes a fencing number. */
+    /**
+     * Parses the revision from the ETag, which a compressing proxy may prefix with {@code W/}. There is no default,
+     * because the revision becomes a fencing token.
+     */
     private static long revision(HttpReply reply) {
         String tag = reply.header("etag").orElse("").replaceFirst("^(?:W/)?\"(.*)\"$", "$1");
         if (!tag.matches("[0-9]{1,18}")) {

@@ -2,5 +2,9 @@ package io.raftkv.ctl.base.client;
 
 import java.util.Optional;
 
-/** @param session to which the key is bound, if to any */
+/**
+ * A lock key's value, revision and session.
+ *
+ * @param session the session to which the key is attached, if any
+ */
 public record LockEntry(String value, long revision, Optional<String> session) {}

@@ -7,19 +7,19 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The figures of one agent at one moment, from its {@code /metrics}. */
+/** A point-in-time sample of one agent's {@code /metrics}. */
 public final class MetricsSample {
     private static final Pattern BOUND = Pattern.compile("le=\"([^\"]+)\"");
     private static final String INFINITE = "+Inf";
 
-    /** By the series as it is printed: the name, and labels in braces. */
+    /** Keyed by the printed series: the metric name followed by its labels in braces. */
     private final Map<String, Double> values;
 
     private MetricsSample(Map<String, Double> values) {
         this.values = values;
     }
 
-    /** Lines that are no sample are left out. */
+    /** Parses the Prometheus text format, skipping lines that are not samples. */
     public static MetricsSample parse(String text) {
         Map<String, Double> values = new HashMap<>();
         for (String line : text.split("\n")) {
@@ -30,20 +30,20 @@ public final class MetricsSample {
             try {
                 values.put(line.substring(0, separator), Double.valueOf(line.substring(separator + 1)));
             } catch (NumberFormatException e) {
-                // "+Inf" and "NaN" are no figures to judge.
+                // Skip values that cannot be parsed, such as "+Inf".
             }
         }
         return new MetricsSample(values);
     }
 
-    /** What was counted since an earlier sample of the same process. */
+    /** Returns the increase since an earlier sample of the same process. */
     public MetricsSample since(MetricsSample earlier) {
         Map<String, Double> increase = new HashMap<>();
         values.forEach((series, value) -> increase.put(series, value - earlier.values.getOrDefault(series, 0.0)));
         return new MetricsSample(increase);
     }
 
-    /** Of all series of a metric that have these labels, such as {@code operation="get"}. */
+    /** Returns the sum of a metric's series that have the given labels, such as {@code operation="get"}. */
     public double sum(String metric, String... labels) {
         return values.entrySet().stream()
                 .filter(entry -> matches(entry.getKey(), metric, labels))
@@ -58,7 +58,7 @@ public final class MetricsSample {
                 .min(Double::compare);
     }
 
-    /** The series of a metric that have this label, by its value. */
+    /** Returns a metric's values, keyed by the value of the given label. */
     public Map<String, Double> byLabel(String metric, String label) {
         Pattern pattern = Pattern.compile(Pattern.quote(label) + "=\"([^\"]*)\"");
         Map<String, Double> each = new TreeMap<>();
@@ -84,9 +84,9 @@ public final class MetricsSample {
     }
 
     /**
-     * The smallest bound of a histogram that 99 of 100 observations are within.
+     * Returns the smallest histogram bucket bound that covers 99% of the observations.
      *
-     * @return empty when there were too few to tell
+     * @return empty if there are too few observations
      */
     public Optional<Double> percentile99(String metric, int minCount, String... labels) {
         Map<Double, Double> buckets = new TreeMap<>();

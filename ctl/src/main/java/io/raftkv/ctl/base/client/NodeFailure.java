@@ -5,16 +5,19 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.RequestEffect;
 import io.raftkv.ctl.base.output.CtlException;
 
-/** Why one node did not serve a call, for who goes from node to node. A later one tells more of the cluster than an earlier one. */
+/**
+ * Classifies a failed call to one node, for callers that fail over between nodes. Later constants are more informative
+ * about the cluster than earlier ones.
+ */
 public enum NodeFailure {
     UNREACHABLE,
-    /** It is too old for the route, or has it switched off. */
+    /** The node is too old for the route, or has disabled it. */
     NO_ROUTE,
-    /** It may serve in a moment. */
+    /** The failure is transient. */
     PASSING,
-    /** It no longer knows the changes that a watch asks for. */
+    /** The node no longer retains the changes that a watch requested. */
     GAP,
-    /** All nodes would say the same. */
+    /** Every node would return the same error. */
     FINAL;
 
     public static NodeFailure of(CtlException problem) {
@@ -31,7 +34,7 @@ public enum NodeFailure {
         return agentError.isRetryable() ? PASSING : FINAL;
     }
 
-    /** Of a call that does no harm if it takes effect twice. */
+    /** Classifies the failure of an idempotent call, for which an unknown outcome is retryable. */
     public static NodeFailure ofIdempotent(CtlException problem) {
         boolean unknown = problem instanceof AgentException agentError
                 && agentError.errorCode().effect() == RequestEffect.UNKNOWN;

@@ -21,13 +21,13 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A Prometheus server, as far as its HTTP API tells what it watches. It changes nothing there. */
+/** A read-only client for the Prometheus HTTP API. */
 public final class PrometheusClient implements Closeable {
     private static final Pattern URL = Pattern.compile("(?:((?i)https?)://)?(?:(.*)@)?([^/@]+?)(?::(\\d{1,5}))?(/.*)?");
     private static final String EXAMPLE = "--prometheus https://HOST:PORT/PATH";
 
     private final Endpoint endpoint;
-    /** Where its API begins, when it is not at the root of its host. */
+    /** The API's path prefix, if it is not served at the root. */
     private final String path;
 
     private final Map<String, String> headers;
@@ -35,16 +35,24 @@ public final class PrometheusClient implements Closeable {
     private final RequestSender requestSender;
     private final Duration timeout;
 
-    /** @param url as a browser takes it, also with a path and with {@code user:password@}; or only a host or a port */
+    /**
+     * Creates a client.
+     *
+     * @param url a URL, optionally with a path and {@code user:password@}, or just a host or a port
+     */
     public PrometheusClient(String url, ClientTlsFiles tls, Duration timeout) {
         this(url, Optional.empty(), tls, timeout);
     }
 
-    /** @param login {@code user:password}, in place of that in the URL */
+    /**
+     * Creates a client.
+     *
+     * @param login {@code user:password}, which overrides the credentials in the URL
+     */
     public PrometheusClient(String url, Optional<String> login, ClientTlsFiles tls, Duration timeout) {
         Matcher parts = URL.matcher(url.strip().replaceFirst("^:?(\\d{1,5})$", "localhost:$1"));
         if (!parts.matches()) {
-            // Without the text, which may hold a password.
+            // Do not echo the URL, which may contain a password.
             throw new CtlException(ExitCode.USAGE, "invalid Prometheus URL", EXAMPLE);
         }
         String scheme = parts.group(1) == null ? "http" : parts.group(1);
@@ -71,30 +79,33 @@ public final class PrometheusClient implements Closeable {
         }
     }
 
-    /** Without a password. */
+    /** Returns the URL without credentials. */
     public String url() {
         return endpoint + path;
     }
 
-    /** Each target that is being scraped, with {@code labels}, {@code scrapeUrl}, {@code health}, {@code lastError}. */
+    /**
+     * Returns the active scrape targets, each with {@code labels}, {@code scrapeUrl}, {@code health} and
+     * {@code lastError}.
+     */
     public List<JsonNode> targets() {
         return items(data("/api/v1/targets?state=active").path("activeTargets"));
     }
 
-    /** Each alerting rule, with {@code name}, {@code query}, {@code health}, {@code lastError}. */
+    /** Returns the alerting rules, each with {@code name}, {@code query}, {@code health} and {@code lastError}. */
     public List<JsonNode> alertingRules() {
         return items(data("/api/v1/rules?type=alert").path("groups")).stream()
                 .flatMap(group -> items(group.path("rules")).stream())
                 .toList();
     }
 
-    /** The samples of an expression at this moment, each with {@code metric} and {@code value}. */
+    /** Runs an instant query. Each result has {@code metric} and {@code value}. */
     public List<JsonNode> query(String expression) {
         String encoded = URLEncoder.encode(expression, StandardCharsets.UTF_8);
         return items(data("/api/v1/query?query=" + encoded).path("result"));
     }
 
-    /** The series of an expression over time, each with {@code metric} and {@code values}. */
+    /** Runs a range query. Each result has {@code metric} and {@code values}. */
     public List<JsonNode> query(String expression, Instant since, Instant until, Duration step) {
         return items(data("/api/v1/query_range?query=" + URLEncoder.encode(expression, StandardCharsets.UTF_8)
                         + "&start=" + since.getEpochSecond() + "&end=" + until.getEpochSecond() + "&step="
@@ -102,7 +113,7 @@ public final class PrometheusClient implements Closeable {
                 .path("result"));
     }
 
-    /** The host and port at which one of the {@link #targets} is scraped. */
+    /** Returns the host and port at which one of the {@link #targets} is scraped. */
     public static String addressOf(JsonNode target) {
         String url = target.path("scrapeUrl").asText().replaceFirst("(?<=[^:/])/.*", "");
         try {
@@ -128,7 +139,7 @@ public final class PrometheusClient implements Closeable {
         return response.path("data");
     }
 
-    /** The remedies that come with it are about agents. */
+    /** Rewrites an error for Prometheus, because its original remedy refers to agents. */
     private CtlException translateError(CtlException e) {
         if (RequestSender.isCertificateRejected(e)) {
             return new CtlException(

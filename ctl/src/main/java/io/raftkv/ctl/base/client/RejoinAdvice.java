@@ -3,7 +3,10 @@ package io.raftkv.ctl.base.client;
 import io.raftkv.api.HealthProblem;
 import java.util.Set;
 
-/** The one way back into the cluster for a node that is fenced: superseded, removed, replaced, or without its files. */
+/**
+ * Explains how a fenced node can rejoin the cluster. The remedy is the same whether the node was superseded, removed or
+ * replaced, or lost its files.
+ */
 public final class RejoinAdvice {
     private static final Set<String> FENCED_CODES = Set.of(
             HealthProblem.SUPERSEDED,
@@ -14,18 +17,22 @@ public final class RejoinAdvice {
 
     private RejoinAdvice() {}
 
-    /** @param id of the node, or {@code ID} */
+    /**
+     * Returns the remedy.
+     *
+     * @param id the node ID, or the placeholder {@code ID}
+     */
     public static String of(String id) {
         return "to add " + (id.equals("ID") ? "the node" : id) + " back to the cluster: raftkvctl replace " + id
                 + "; its existing files are kept (see the replace runbook)";
     }
 
-    /** Whether the node is out for good, so that waiting for it is no use. */
+    /** Returns whether the node is permanently fenced, so that waiting for it is pointless. */
     public static boolean isNeeded(HealthProblem problem) {
         return FENCED_CODES.contains(problem.code());
     }
 
-    /** What an agent says of itself, without the remedy that it adds: there shall be one remedy only. */
+    /** Describes the problem. For a fenced node, the agent's own remedy is omitted so that only one is shown. */
     public static String describeProblem(HealthProblem problem) {
         return isNeeded(problem) ? problem.message() : problem.text();
     }

@@ -21,27 +21,30 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Brings a request to whichever endpoint can answer it. Repeats it, elsewhere or later, only when it certainly had no
- * effect or only reads; gives up at the deadline or after a bounded number of rounds.
+ * Sends requests with failover between endpoints. A request is retried only if it is a read or is known to have had no
+ * effect. Retries stop at the deadline or after a bounded number of rounds.
  */
 public final class RequestSender {
     private static final String AUTHORIZATION = "Authorization";
     private static final int ROUNDS_MAX = 60;
     private static final Duration INITIAL_BACKOFF = Duration.ofMillis(50);
     /**
-     * Every request gets at least this long, even at the deadline: a write cut off sooner would have an unknown
+     * The minimum time for an attempt, even at the deadline, because a write cut off sooner would have an unknown
      * outcome.
      */
     private static final Duration MIN_ATTEMPT_TIMEOUT = Duration.ofMillis(500);
 
     private static final Duration MAX_BACKOFF = Duration.ofSeconds(1);
-    /** An agent has waited three seconds for a leader when it refuses; an election that succeeds takes up to five. */
+    /**
+     * An agent waits three seconds for a leader before it rejects a request, and a successful election takes up to
+     * five.
+     */
     private static final Duration MAX_ELECTION_TIME = Duration.ofSeconds(5);
 
     private static final Duration LEADER_PROBE_TIMEOUT = Duration.ofSeconds(1);
     /**
-     * Agents explain each of their errors. From here on, an answer without an explanation is that of a load balancer or
-     * of another proxy: 502 or 504, 503 where it knows of no agent, 520 and more.
+     * Agents include an error body with every error. From this status up, a response without one comes from a load
+     * balancer or proxy: 502, 504, 503 if it has no backend, or 520 and above.
      */
     private static final int PROXY_STATUS_MIN = 500;
 
@@ -62,7 +65,7 @@ public final class RequestSender {
         this.token = token;
     }
 
-    /** @return a 2xx answer */
+    /** Sends a request with retries and returns a 2xx response. */
     HttpReply send(HttpCall call, Duration timeout) {
         return withToken(call, authorized -> sendToAny(authorized, timeout));
     }
@@ -108,8 +111,8 @@ public final class RequestSender {
     }
 
     /**
-     * Whether it is worth sending there what was refused for want of a leader. Sent blindly, a write would wait in the
-     * agent again, and be cut off at the deadline with an unknown outcome.
+     * Returns whether a request that failed for lack of a leader is worth retrying on this endpoint. Without this
+     * check, a write would block in the agent again and be cut off at the deadline with an unknown outcome.
      */
     private boolean reportsLeader(Endpoint endpoint, HttpCall refused, Deadline deadline) {
         Map<String, String> headers = new HashMap<>(refused.headers());
@@ -127,12 +130,12 @@ public final class RequestSender {
         }
     }
 
-    /** Asks the first endpoint, once. @return a 2xx answer */
+    /** Sends a request once to the first endpoint and returns a 2xx response. */
     HttpReply sendOnce(HttpCall call, Duration timeout) {
         return withToken(call, authorized -> sendTo(endpoints.get(0), authorized, Deadline.in(timeout)));
     }
 
-    /** Asks the first endpoint, once. @return a 2xx answer with its body to come */
+    /** Sends a request once to the first endpoint and returns a 2xx response with a streaming body. */
     StreamedReply stream(HttpCall call, Duration timeout, Duration stall) {
         return withToken(call, authorized -> openStream(authorized, timeout, stall));
     }
@@ -151,14 +154,14 @@ public final class RequestSender {
         }
     }
 
-    /** Whether somebody took the request and said nothing: a process that hangs, or is only starting. */
+    /** Returns whether the request was sent but timed out, which suggests a process that is hung or still starting. */
     public static boolean isResponseTimeout(CtlException problem) {
         return problem.getCause() instanceof TransportException cause
                 && cause.isTimeout()
                 && cause.effect() == RequestEffect.UNKNOWN;
     }
 
-    /** Whether an agent answered, and one side did not accept the other's certificate. */
+    /** Returns whether an agent was reached but either side rejected the other's certificate. */
     public static boolean isCertificateRejected(CtlException problem) {
         return problem.getCause() instanceof TlsHandshakeException;
     }
@@ -204,7 +207,7 @@ public final class RequestSender {
         }
     }
 
-    /** No endpoint answered, and nothing was changed. */
+    /** Signals that no agent responded and that the request had no effect. */
     private static final class NoResponseException extends CtlException {
         private static final long serialVersionUID = 1L;
 
@@ -212,7 +215,7 @@ public final class RequestSender {
             super(cause.isTimeout() ? ExitCode.TIMEOUT : ExitCode.FAILURE, cause.getMessage(), cause.remedy(), cause);
         }
 
-        /** The port wants TLS. */
+        /** Reports that the port requires TLS. */
         NoResponseException(Endpoint endpoint) {
             super(
                     ExitCode.FAILURE,
@@ -221,7 +224,7 @@ public final class RequestSender {
                             + " context: raftkvctl login --host NODE");
         }
 
-        /** A proxy answered in place of an agent. */
+        /** Reports that a proxy responded instead of an agent. */
         NoResponseException(Endpoint endpoint, int status) {
             super(
                     ExitCode.FAILURE,
@@ -270,7 +273,10 @@ public final class RequestSender {
                         proxyErrorMessage(endpoint, status) + "; the request may still have taken effect");
     }
 
-    /** Without {@link Json}, whose set-up would take longer than all the rest of a command that finds no key. */
+    /**
+     * Parses an error body without {@link Json}, whose initialization would take longer than the rest of a command that
+     * finds no key.
+     */
     private static Optional<ApiError> apiError(HttpReply reply) {
         Map<String, String> texts = new HashMap<>();
         try (JsonParser json = new JsonFactory().createParser(reply.body())) {
@@ -295,7 +301,7 @@ public final class RequestSender {
         }
     }
 
-    /** A later version may have codes that this one does not know. */
+    /** Parses an error code, with a fallback for codes added by later versions. */
     static ErrorCode codeOf(String name, ErrorCode fallback) {
         try {
             return ErrorCode.valueOf(name);
@@ -304,7 +310,7 @@ public final class RequestSender {
         }
     }
 
-    /** What the status alone tells. */
+    /** Derives an error code from the HTTP status alone. */
     private static ErrorCode codeOf(int status) {
         return switch (status) {
             case 400 -> ErrorCode.BAD_REQUEST;

@@ -25,20 +25,23 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 
 /**
- * HTTP/1.1 over plain sockets. The JDK's {@code java.net.http} costs about half a second at the start of a process,
- * and {@code HttpURLConnection} repeats requests that failed.
- * This repeats none. Safe for many threads.
+ * A thread-safe HTTP/1.1 transport over sockets that never retries a request. The JDK's {@code java.net.http} adds
+ * about half a second to process startup, and {@code HttpURLConnection} retries failed requests.
  */
 final class SocketTransport implements Closeable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
 
     private final TlsConnector tls;
-    /** By URL: to hash a record, Java first has to put code together, which takes longer than a request. */
+    /** Keyed by URL, because bootstrapping a record's generated {@code hashCode} takes longer than a request. */
     private final Map<String, Deque<HttpConnection>> idle = new HashMap<>();
 
     private boolean closed;
 
-    /** @param tls made on first use of an {@code https} endpoint */
+    /**
+     * Creates a transport.
+     *
+     * @param tls initialized on the first use of an {@code https} endpoint
+     */
     SocketTransport(TlsSockets tls) {
         this(tls::handshake);
     }
@@ -48,8 +51,10 @@ final class SocketTransport implements Closeable {
     }
 
     /**
-     * @param timeout for everything: connect, send, receive
-     * @throws TransportException if there is no answer; tells whether the request may have had an effect
+     * Sends a request and reads the whole response.
+     *
+     * @param timeout the total time for connecting, sending and receiving
+     * @throws TransportException if there is no response; it indicates whether the request may have taken effect
      */
     HttpReply send(Endpoint endpoint, HttpCall call, Duration timeout) throws TransportException {
         Deadline deadline = Deadline.in(timeout);
@@ -68,10 +73,10 @@ final class SocketTransport implements Closeable {
     }
 
     /**
-     * The same for an answer that may be large: its body comes as it is read.
+     * Sends a request and streams the response body, which may be large.
      *
-     * @param timeout until the body begins
-     * @param stallTimeout for each piece of the body
+     * @param timeout the time allowed until the body starts
+     * @param stallTimeout the timeout for each read of the body
      */
     StreamedReply stream(Endpoint endpoint, HttpCall call, Duration timeout, Duration stallTimeout)
             throws TransportException {
@@ -86,7 +91,7 @@ final class SocketTransport implements Closeable {
         }
     }
 
-    /** Of a connection that stood. */
+    /** Translates a failure on an established connection. */
     private static TransportException failure(Endpoint endpoint, IOException e) {
         if (e instanceof SSLHandshakeException refused) {
             return new TlsHandshakeException(endpoint, refused);
@@ -98,7 +103,10 @@ final class SocketTransport implements Closeable {
         return new TransportException(RequestEffect.UNKNOWN, timedOut, message, e);
     }
 
-    /** An agent may refuse a body before it has read all of it: then writing fails, and the answer is already there. */
+    /**
+     * Reads the response even if the write fails, because an agent may reject a request before it has read the whole
+     * body.
+     */
     private static HttpReply exchange(HttpConnection connection, Endpoint endpoint, HttpCall call, Deadline deadline)
             throws IOException {
         try {
@@ -182,7 +190,7 @@ final class SocketTransport implements Closeable {
     /** One HTTP/1.1 connection, used by one request at a time. */
     static final class HttpConnection implements Closeable {
         private static final int STALE_CHECK_AFTER_MILLIS = 200;
-        /** So much fits into the smallest send buffer, whether or not the other side reads. */
+        /** This many bytes fit in the smallest send buffer, even if the peer does not read. */
         private static final int BUFFERED_BYTES = 2048;
 
         private final Socket rawSocket;
@@ -191,14 +199,22 @@ final class SocketTransport implements Closeable {
         private long lastUsedNanos = System.nanoTime();
         private long writtenBytes;
 
-        /** @param socket over {@code rawSocket}: the same, or TLS */
+        /**
+         * Creates a connection.
+         *
+         * @param socket either {@code rawSocket} itself or a TLS socket layered on it
+         */
         HttpConnection(Socket rawSocket, Socket socket) throws IOException {
             this.rawSocket = rawSocket;
             this.socket = socket;
             this.reader = new HttpReader(socket.getInputStream());
         }
 
-        /** @throws SocketTimeoutException if the other side did not take all of it before the deadline */
+        /**
+         * Writes a request.
+         *
+         * @throws SocketTimeoutException if the peer does not accept all of it before the deadline
+         */
         void write(Endpoint endpoint, HttpCall call, Deadline deadline) throws IOException {
             StringBuilder head = new StringBuilder(256);
             head.append(call.method()).append(' ').append(call.target()).append(" HTTP/1.1\r\n");
@@ -214,13 +230,13 @@ final class SocketTransport implements Closeable {
                 head.append("Content-Length: ").append(call.body().length).append("\r\n");
             }
             head.append("\r\n");
-            // one write, one packet where it fits: two would meet Nagle and delayed acknowledgement
+            // Use a single write, because two would be slowed by Nagle's algorithm and delayed ACKs.
             ByteArrayOutputStream message = new ByteArrayOutputStream(head.length() + call.body().length);
             message.writeBytes(head.toString().getBytes(StandardCharsets.ISO_8859_1));
             message.writeBytes(call.body());
             writtenBytes += message.size();
             if (writtenBytes <= BUFFERED_BYTES) {
-                send(message); // most commands end here, and start no thread for a timer
+                send(message); // the common case, which avoids starting a timer thread
             } else {
                 sendWithDeadline(message, deadline);
             }
@@ -232,7 +248,10 @@ final class SocketTransport implements Closeable {
             out.flush();
         }
 
-        /** No timeout of a socket bounds a write: whoever does not read would hold it for ever. */
+        /**
+         * Writes under a timer. Socket timeouts do not apply to writes, so a peer that stops reading could block the
+         * write forever.
+         */
         private void sendWithDeadline(ByteArrayOutputStream message, Deadline deadline) throws IOException {
             CompletableFuture<Void> written = new CompletableFuture<>();
             CompletableFuture<Void> unused = written.orTimeout(deadline.remainingMillis(), TimeUnit.MILLISECONDS)
@@ -256,13 +275,13 @@ final class SocketTransport implements Closeable {
             return timedOut;
         }
 
-        /** The wire itself: closing TLS would wait for the write that hangs. */
+        /** Closes the raw socket on timeout, because closing the TLS socket would wait for the blocked write. */
         private void abortIf(boolean timedOut) {
             if (timedOut) {
                 try {
                     rawSocket.close();
                 } catch (IOException e) {
-                    // the write ends all the same
+                    // the write is aborted regardless
                 }
             }
         }
@@ -274,7 +293,10 @@ final class SocketTransport implements Closeable {
             return reply;
         }
 
-        /** Reads the head; a body of a success is left to be read, with {@code stallTimeout} for each piece. */
+        /**
+         * Reads the status and headers. A successful chunked body is left to be streamed, with {@code stallTimeout} as
+         * the read timeout.
+         */
         StreamedReply stream(Deadline deadline, Duration stallTimeout) throws IOException {
             HttpReply head = reader.head(() -> socket.setSoTimeout(deadline.remainingMillis()));
             boolean chunked = "chunked".equalsIgnoreCase(head.headers().get("transfer-encoding"));
@@ -290,7 +312,9 @@ final class SocketTransport implements Closeable {
             return reader.isReusable();
         }
 
-        /** Whether the agent closed it while it lay idle; asked before a request is entrusted to it. */
+        /**
+         * Returns whether the agent closed the connection while it was idle. Checked before the connection is reused.
+         */
         boolean isStale() {
             if (System.nanoTime() - lastUsedNanos < STALE_CHECK_AFTER_MILLIS * 1_000_000L) {
                 return false;
@@ -299,7 +323,7 @@ final class SocketTransport implements Closeable {
                 socket.setSoTimeout(1);
                 InputStream in = socket.getInputStream();
                 in.read();
-                return true; // end of stream, or bytes nobody asked for
+                return true; // end of stream, or unexpected data
             } catch (SocketTimeoutException e) {
                 return false;
             } catch (IOException e) {
@@ -312,7 +336,7 @@ final class SocketTransport implements Closeable {
             try {
                 socket.close();
             } catch (IOException e) {
-                // nothing depends on how a connection ends that is not used any more
+                // the connection is being discarded, so the error is irrelevant
             }
         }
     }

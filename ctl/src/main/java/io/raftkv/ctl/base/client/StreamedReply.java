@@ -5,13 +5,13 @@ import java.io.InputStream;
 import java.util.Map;
 
 /**
- * An answer of which the body has yet to come.
+ * An HTTP response with a streaming body.
  *
- * @param head without a body when {@code body} brings it
- * @param connection to be closed by whoever has read enough
+ * @param head the status and headers, with an empty body if the body is streamed
+ * @param connection must be closed by the caller after reading
  */
 record StreamedReply(HttpReply head, InputStream body, Closeable connection) {
-    /** By lower-case name; empty before the end of the body. */
+    /** Returns the trailers by lowercase name, or an empty map before the end of the body. */
     Map<String, String> trailers() {
         return body instanceof ChunkedResponseStream streamed ? streamed.trailers() : Map.of();
     }

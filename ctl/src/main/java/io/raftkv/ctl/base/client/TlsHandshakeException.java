@@ -4,7 +4,7 @@ import io.raftkv.api.RequestEffect;
 import java.security.cert.CertPathBuilderException;
 import javax.net.ssl.SSLException;
 
-/** Somebody answered, but TLS with it failed: the agent runs, and the certificates do not fit. */
+/** Signals that the agent was reachable but the TLS handshake failed, typically because a certificate was rejected. */
 final class TlsHandshakeException extends TransportException {
     private static final long serialVersionUID = 1L;
 

@@ -21,7 +21,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 
-/** TLS over a connected socket: the server's name is always checked; nothing falls back to plain. */
+/** Establishes TLS over a connected socket. The host name is always verified, and there is no fallback to plaintext. */
 public final class TlsSockets {
     private final ClientTlsFiles files;
     private final boolean addSystemAuthorities;
@@ -81,7 +81,7 @@ public final class TlsSockets {
         return new TrustManager[] {KeyStores.trustManager(trusted)};
     }
 
-    /** @param authorities the only ones that are trusted, in a PEM file */
+    /** Returns trust managers that trust only the CAs in the given PEM file. */
     public static TrustManager[] trusting(Path authorities) throws IOException, GeneralSecurityException {
         return new TrustManager[] {KeyStores.trustManager(PemFiles.certificates(authorities))};
     }

@@ -9,7 +9,11 @@ public final class TokenSource {
     private final Supplier<Optional<String>> reread;
     private volatile Optional<String> token;
 
-    /** @param reread returns the token that is stored now, or empty if it can be read only once */
+    /**
+     * Creates a token source.
+     *
+     * @param reread returns the currently stored token, or empty if it can be read only once
+     */
     public TokenSource(Optional<String> token, Supplier<Optional<String>> reread) {
         this.token = token;
         this.reread = reread;

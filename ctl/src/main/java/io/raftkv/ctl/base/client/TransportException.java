@@ -3,7 +3,10 @@ package io.raftkv.ctl.base.client;
 import io.raftkv.api.RequestEffect;
 import java.io.IOException;
 
-/** No answer came. {@link RequestEffect#NONE} when the request certainly never reached an agent. */
+/**
+ * Signals that no response was received. The effect is {@link RequestEffect#NONE} if the request is known not to have
+ * reached an agent.
+ */
 class TransportException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -4,9 +4,9 @@ import io.raftkv.api.kv.WatchChange;
 import java.util.List;
 
 /**
- * All that has happened between the last bookmark and this revision.
+ * The changes between the previous bookmark and this revision.
  *
- * @param reset whether the changes are the whole content instead
+ * @param reset whether the changes are instead the full current contents
  */
 public record WatchBookmark(long revision, boolean reset, List<WatchChange> changes) {
     public WatchBookmark {

@@ -15,16 +15,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/** {@code GET /watch} on one agent, from bookmark to bookmark. */
+/** Reads one agent's {@code GET /watch} stream, one bookmark at a time. */
 public final class WatchStream implements Closeable {
-    /** An agent sends a bookmark every 15 seconds, and says within 11 more that it cannot. */
+    /** An agent sends a bookmark every 15 seconds, or reports an error within another 11 seconds. */
     static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
 
     private final StreamedReply reply;
     private final BufferedReader lines;
     private final BooleanSupplier refreshToken;
 
-    /** @param refreshToken returns whether a new token is available for the next stream */
+    /**
+     * Creates a stream.
+     *
+     * @param refreshToken returns whether a new token is available for the next stream
+     */
     WatchStream(StreamedReply reply, BooleanSupplier refreshToken) {
         this.refreshToken = refreshToken;
         this.reply = reply;
@@ -32,10 +36,10 @@ public final class WatchStream implements Closeable {
     }
 
     /**
-     * Waits for the next one. What has come of an incomplete one is dropped.
+     * Blocks until the next bookmark. Changes from an incomplete bookmark are discarded.
      *
      * @throws AgentException if the agent ends the stream
-     * @throws IOException if the connection is lost, or silent for too long
+     * @throws IOException if the connection is lost or idle for too long
      */
     public WatchBookmark next() throws IOException {
         List<WatchChange> changes = new ArrayList<>();

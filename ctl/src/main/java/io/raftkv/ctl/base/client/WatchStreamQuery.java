@@ -3,10 +3,10 @@ package io.raftkv.ctl.base.client;
 import java.util.OptionalLong;
 
 /**
- * What to watch.
+ * The parameters of a watch request.
  *
- * @param after empty for the changes from now on
- * @param initial whether the whole content comes first, unless the agent knows all changes after {@code after}
+ * @param after the revision to resume after, or empty for new changes only
+ * @param initial whether the current contents are sent first, unless the agent retains all changes since {@code after}
  */
 public record WatchStreamQuery(String prefix, OptionalLong after, boolean initial, boolean values) {
     public WatchStreamQuery from(OptionalLong revision) {

@@ -1,10 +1,12 @@
 /**
- * How an agent is spoken to: typed calls over a small transport.
+ * Contains the typed agent client and its minimal HTTP transport.
  *
- * <p>Invariants: a request is repeated only when it certainly had no effect, or when it only reads; repeats are bounded
- * by the caller's timeout. Answers that carry another cluster id or epoch than the first one are refused. A token is
- * read from a file or the environment and is never printed. The JDK's {@code HttpURLConnection} must not be used: it
- * repeats requests on its own. Threads: clients and transport may be shared. Neighbours: {@code io.raftkv.api},
- * {@code context} for addresses and TLS files, {@code failure}; sees no command.
+ * <p>A request is retried only if it is a read or is known to have had no effect, and only within the caller's timeout.
+ * Responses with a different cluster ID or epoch than the first are rejected. Tokens are read from a file or the
+ * environment and are never printed. The JDK's {@code HttpURLConnection} must not be used, because it retries requests
+ * automatically.
+ *
+ * <p>The clients and the transport are thread-safe. This package depends on {@code io.raftkv.api}, on {@code context}
+ * for addresses and TLS files, and on the CLI's error types, but not on any command.
  */
 package io.raftkv.ctl.base.client;

@@ -7,7 +7,10 @@ import io.raftkv.ctl.base.output.CtlException;
 import java.util.List;
 import java.util.Optional;
 
-/** A node that has just joined has no vote yet: a cluster is as strong as it shall be once all of them have. */
+/**
+ * Waits until the given nodes are caught-up voters. New nodes join as nonvoters, so the cluster lacks its full fault
+ * tolerance until then.
+ */
 public record AwaitVotersStep(String name, Cluster cluster, List<String> ids) implements WaitStep {
     @Override
     public boolean isComplete() {
@@ -33,7 +36,10 @@ public record AwaitVotersStep(String name, Cluster cluster, List<String> ids) im
                         status.hasLeader() ? -maxLag : Long.MIN_VALUE));
     }
 
-    /** A node that gets closer will arrive: after hours of copying, what was written meanwhile takes time, too. */
+    /**
+     * Waits as long as the nodes make progress. After hours of copying, replaying the writes made in the meantime also
+     * takes time.
+     */
     @Override
     public void execute(ProgressListener listener) {
         Timeouts timeouts = cluster.timeouts();

@@ -5,33 +5,33 @@ import io.raftkv.ctl.base.context.NodeEntry;
 import java.util.List;
 import java.util.Optional;
 
-/** A living cluster, as procedures look at it and work on it. Each change can be repeated. */
+/** The interface through which procedures inspect and change a running cluster. Every change is idempotent. */
 public interface Cluster {
     ClusterStatus status();
 
-    /** How long is waited for it. */
+    /** Returns the timeouts for waiting on the cluster. */
     Timeouts timeouts();
 
-    /** One of its nodes, whether it is up or not. */
+    /** Returns a node, whether or not it is up. */
     ManagedNode node(String id);
 
-    /** One that the inventory need not have yet. */
+    /** Returns a node that need not be in the inventory yet. */
     ManagedNode node(NodeEntry entry);
 
-    /** Hands leadership over, and returns when the new leader has committed. */
+    /** Transfers leadership, and returns once the new leader has committed an entry. */
     void transferLeadership(String toNode);
 
-    /** Lets a node in, whether it runs already or not. */
+    /** Adds a node to the cluster, whether or not it is running yet. */
     void admit(JoinRequest node);
 
-    /** Takes a node out, dead or alive; leadership goes to another one first. */
+    /** Removes a node, whether or not it is running. If it is the leader, leadership is transferred first. */
     void remove(String id);
 
     /**
-     * Asks every member that runs what the node is to it.
+     * Queries every running member for its view of the node's suffrage.
      *
-     * @param suffrage that it should have; empty if nobody should list it
-     * @return who says otherwise
+     * @param suffrage the expected suffrage, or empty if no member should list the node
+     * @return the IDs of the members that report something else
      */
     List<String> disagreeingMembers(String id, Optional<String> suffrage);
 }

@@ -7,11 +7,11 @@ import io.raftkv.api.HealthProblem;
 import java.time.Instant;
 
 /**
- * Something worth knowing about a cluster.
+ * A warning or failure detected in a cluster.
  *
- * @param node whom it is about; {@code null} for the whole cluster
- * @param problem its message is the evidence: what was seen
- * @param sinceMillis since when it has been so; {@code null} if nobody remembers, or nobody was asked
+ * @param node the affected node, or {@code null} for the whole cluster
+ * @param problem the problem, whose message is the observed evidence
+ * @param sinceMillis when the condition began, or {@code null} if that was not recorded or not queried
  */
 @JsonPropertyOrder({"severity", "code", "node", "evidence", "remedy"})
 public record ClusterFinding(
@@ -34,7 +34,7 @@ public record ClusterFinding(
         return problem.message();
     }
 
-    /** {@code null} where the evidence says it. */
+    /** Returns the remedy, or {@code null} if the evidence already includes it. */
     @JsonProperty("remedy")
     public String remedy() {
         return problem.remedy();

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Judges the status of a cluster: what is wrong, what is only remarkable, and the verdict that follows. */
+/** Derives failures, warnings and an overall verdict from a cluster's status. */
 final class ClusterHealthEvaluator {
     private final ClusterStatus status;
     private final List<ClusterFinding> findings = new ArrayList<>();
@@ -21,7 +21,7 @@ final class ClusterHealthEvaluator {
         this.status = status;
     }
 
-    /** @param anyResponded whether any agent answered at all */
+    /** @param anyResponded whether any agent responded */
     static ClusterStatus of(ClusterStatus status, boolean anyResponded) {
         ClusterHealthEvaluator clusterHealthEvaluator = new ClusterHealthEvaluator(status);
         clusterHealthEvaluator.check(anyResponded);
@@ -85,7 +85,7 @@ final class ClusterHealthEvaluator {
         }
     }
 
-    /** The ids of those that have a value, by that value. */
+    /** Groups the node IDs by the given value, skipping nodes that have none. */
     private Map<String, List<String>> nodesBy(Function<NodeStatus, String> value) {
         return status.nodes().stream()
                 .filter(node -> value.apply(node) != null)
@@ -139,7 +139,7 @@ final class ClusterHealthEvaluator {
                         "NO_MEMBER",
                         node.id(),
                         reason.isEmpty() ? "is reachable, but is not a member of this cluster" : reason,
-                        // After a restart of all, no agent knows the members before its leader has begun its work.
+                        // After a full restart, agents do not know the membership until the leader has started working.
                         status.leader().isEmpty() || status.voters() == 0 ? null : joinRemedy(node));
             case "drained" ->
                 warn(
@@ -151,7 +151,7 @@ final class ClusterHealthEvaluator {
             case "promoting" -> warn("MEMBERSHIP_CHANGE", node.id(), "is being promoted to voter", null);
             default -> {}
         }
-        boolean inOtherCluster = isInOtherCluster(node) && !node.isOut(); // as MIXED_CLUSTERS says already
+        boolean inOtherCluster = isInOtherCluster(node) && !node.isOut(); // already reported as MIXED_CLUSTERS
         if (node.isVoter()
                 && node.problems().stream().anyMatch(problem -> problem.code().equals(HealthProblem.DISK_STALLED))) {
             fail(
@@ -168,7 +168,7 @@ final class ClusterHealthEvaluator {
                             ? null
                             : "check that the leader can reach this node's Raft address, " + node.address());
         }
-        // How far one is that does not answer, the leader does not know; and another cluster has another log.
+        // The leader does not know an unreachable node's progress, and a different cluster has a different log.
         if (!isInOtherCluster(node) && node.isUp() && node.lag() != null && node.lag() > NodeStatus.LAG_WARNING) {
             warn("LAG", node.id(), node.lag() + " entries behind the leader", null);
         }
@@ -206,7 +206,10 @@ final class ClusterHealthEvaluator {
                 : node.refusal().remedy().orElse(null);
     }
 
-    /** An agent that never told its id is named by its address, as the reason is. */
+    /**
+     * Strips the leading node name from a reason. An agent that never reported its ID is named by its address, which
+     * the reason repeats.
+     */
     private static String withoutName(String id, String reason) {
         return reason.startsWith(id) ? reason.substring(id.length()).replaceFirst("^:? ", "") : reason;
     }

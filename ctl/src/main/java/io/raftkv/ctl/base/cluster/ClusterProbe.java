@@ -25,13 +25,13 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Asks all nodes of a cluster at once, and collects its status. */
+/** Queries all nodes of a cluster in parallel and collects the cluster's status. */
 public final class ClusterProbe {
     private static final int THREADS_MAX = 16;
-    /** A node that does not answer for this long counts as down; a health answer is due within two seconds. */
+    /** A node that does not respond within this time counts as down. A health response is due within two seconds. */
     private static final Duration PER_NODE_TIMEOUT = Duration.ofMillis(2500);
 
-    /** An agent that says nothing for this long hangs. */
+    /** An agent that does not respond within this time is considered hung. */
     private static final Duration HANG_TIMEOUT = Duration.ofSeconds(10);
 
     private final AgentClient client;
@@ -40,7 +40,7 @@ public final class ClusterProbe {
     private final Duration atMost;
     private final NodeAddresses addresses;
 
-    /** @param timeout of the command */
+    /** @param timeout the command's timeout */
     public ClusterProbe(AgentClient client, Context context, Duration timeout) {
         this(client, context, timeout, new NodeAddresses());
     }
@@ -63,12 +63,15 @@ public final class ClusterProbe {
         return given.compareTo(limit) < 0 ? given : limit;
     }
 
-    /** The same, for nodes that may be busy: only who does not answer for that long counts as down. */
+    /** Returns a copy with the given per-node timeout, for nodes that may be busy. */
     public ClusterProbe withTimeout(Duration perNodeTimeout) {
         return new ClusterProbe(client, context, perNodeTimeout, perNodeTimeout, addresses);
     }
 
-    /** Whoever takes the question and says nothing is asked again: a busy machine answers late, and that is no fault. */
+    /**
+     * Collects the status, and retries with a longer timeout if a node accepted the request but did not respond. A late
+     * response from a busy machine is not a failure.
+     */
     public ClusterStatus collectWithRetry() {
         ClusterStatus first = collect();
         return first.nodes().stream().anyMatch(NodeStatus::isHung)
@@ -76,7 +79,7 @@ public final class ClusterProbe {
                 : first;
     }
 
-    /** Never fails because of the nodes: one that does not answer has a status, too. */
+    /** Collects the status. An unreachable node is reported in the status and never causes an exception. */
     public ClusterStatus collect() {
         ExecutorService threads = Executors.newFixedThreadPool(THREADS_MAX, DaemonThreads.factory("survey"));
         try {
@@ -99,7 +102,10 @@ public final class ClusterProbe {
         return endpoints;
     }
 
-    /** A member is found again by its id: it may be listed here as localhost and there by its name. */
+    /**
+     * Returns the endpoints of the remaining members. Members are matched by ID, because one list may use localhost
+     * where another uses the host name.
+     */
     private static Set<String> endpointsOfOtherMembers(Map<String, NodeProbeResult> probes) {
         Set<String> respondedIds = new LinkedHashSet<>();
         probes.values().forEach(probe -> probe.nodeId().ifPresent(respondedIds::add));
@@ -148,7 +154,10 @@ public final class ClusterProbe {
         }
     }
 
-    /** Figures may need a token that this user does not have; the status then has none. */
+    /**
+     * Builds a result that includes the node's stats if available. They may require a token that the user does not
+     * have.
+     */
     private static NodeProbeResult withStats(
             String endpoint, AgentClient agent, HealthResponse health, NodesResponse nodes) {
         Optional<StatsResponse> stats = Optional.empty();

@@ -9,14 +9,14 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * A cluster at one moment, as far as its nodes told.
+ * A point-in-time view of a cluster, as reported by its nodes.
  *
- * @param name of the context
- * @param clusterId {@code null} when no node told it
- * @param leader node id, "" when there is none
- * @param voters in the configuration
- * @param tolerates voters that may still fail before writes stop, of those that are {@link NodeStatus#isAble able} to
- *     go on; negative when too many already have
+ * @param name the context's name
+ * @param clusterId {@code null} if no node reported it
+ * @param leader the leader's node ID, or "" if there is none
+ * @param voters the number of configured voters
+ * @param tolerates how many more {@link NodeStatus#isAble working} voters can fail before writes stop; negative if too
+ *     many have already failed
  */
 public record ClusterStatus(
         String name,
@@ -42,7 +42,7 @@ public record ClusterStatus(
         return nodes.stream().filter(node -> node.id().equals(id)).findFirst();
     }
 
-    /** Without agents that answer, and that the cluster does not list. */
+    /** Returns the members, excluding agents that respond but are not listed by the cluster. */
     public List<NodeStatus> members() {
         return nodes.stream().filter(NodeStatus::isMember).toList();
     }
@@ -51,7 +51,11 @@ public record ClusterStatus(
         return node(id).filter(NodeStatus::isMember);
     }
 
-    /** @throws CtlException when there is no such node, naming those that there are */
+    /**
+     * Returns the node with the given ID.
+     *
+     * @throws CtlException if there is none; the error lists the known nodes
+     */
     public NodeStatus require(String id) {
         return node(id).orElseThrow(() -> new CtlException(
                 ExitCode.NOT_FOUND,
@@ -60,18 +64,23 @@ public record ClusterStatus(
                         + String.join(", ", nodes.stream().map(NodeStatus::id).toList())));
     }
 
-    /** Whether a node leads and says so itself: followers name a leader that has just died for a moment longer. */
+    /**
+     * Returns whether the leader itself confirms its role, because followers briefly keep reporting a leader that has
+     * just failed.
+     */
     public boolean hasLeader() {
         return node(leader).filter(NodeStatus::leads).isPresent();
     }
 
-    /** Whether it is known that the cluster cannot decide anything without this node, with all others at their best. */
+    /**
+     * Returns whether the cluster is known to have no quorum without this node, even if all other voters are healthy.
+     */
     @JsonIgnore
     public boolean needs(String id) {
         return node(id).filter(NodeStatus::isVoter).isPresent() && !new Quorum(voters).isReachedBy(voters - 1);
     }
 
-    /** Voters besides this node that count in this question. */
+    /** Counts the other nodes that match the predicate. */
     public long others(String id, Predicate<NodeStatus> filter) {
         return nodes.stream()
                 .filter(node -> !node.id().equals(id) && filter.test(node))
@@ -79,7 +88,8 @@ public record ClusterStatus(
     }
 
     /**
-     * Whether no member is still waiting for its vote: until then, the cluster tolerates fewer failures than it should.
+     * Returns whether no member is awaiting promotion to voter. Until then, the cluster tolerates fewer failures than
+     * intended.
      */
     @JsonIgnore
     public boolean isSettled() {
@@ -87,8 +97,8 @@ public record ClusterStatus(
     }
 
     /**
-     * Whether every member is up, follows the leader and is at most {@code lagMax} entries behind it, and none waits for
-     * its vote.
+     * Returns whether every member is up, follows the leader and lags by at most {@code lagMax} entries, and none is
+     * awaiting promotion.
      */
     public boolean isCaughtUp(long lagMax) {
         return hasLeader()

@@ -1,13 +1,13 @@
 package io.raftkv.ctl.base.cluster;
 
-/** The state of a cluster in one word. */
+/** A cluster's overall health. */
 public enum ClusterVerdict {
-    /** All members are up, agree, and the cluster can lose what it should be able to lose. */
+    /** All members are up and agree, and the cluster has its full fault tolerance. */
     HEALTHY,
-    /** It serves, but something needs attention. */
+    /** The cluster serves requests, but needs attention. */
     DEGRADED,
-    /** It has no leader: nothing can be written. */
+    /** The cluster has no leader and cannot accept writes. */
     UNAVAILABLE,
-    /** No agent answered. */
+    /** No agent responded. */
     UNREACHABLE
 }

@@ -8,13 +8,13 @@ import io.raftkv.ctl.base.cluster.HeldLease.LeaseHolder;
 import io.raftkv.ctl.base.output.CtlException;
 import java.time.Duration;
 
-/** The lease as it stands, whoever holds it. */
+/** Reads and revokes the current operation lease, regardless of its holder. */
 public final class CurrentLease {
     private static final String BREAK_OPERATION = "lease break";
 
     private CurrentLease() {}
 
-    /** From the leader if one is known: only the leader can tell when the lease expires. */
+    /** Reads the lease, from the leader if possible, because only the leader knows when it expires. */
     public static LeaseResponse read(AgentClient client) {
         try {
             LeaderResponse leader = client.leader();
@@ -27,7 +27,7 @@ public final class CurrentLease {
         return client.lease();
     }
 
-    /** For people. */
+    /** Describes the lease's expiry in human-readable form. */
     public static String formatExpiry(LeaseResponse lease) {
         if (lease.expiresInMs() == null) {
             return "unknown, because no leader is reachable";
@@ -39,9 +39,9 @@ public final class CurrentLease {
     }
 
     /**
-     * Ends exactly this lease: its number never holds again, and every change that names it is refused.
+     * Revokes the given lease. Its number is never valid again, and every change that uses it is rejected.
      *
-     * @throws CtlException exit code 9 when it has changed hands meanwhile
+     * @throws CtlException with exit code 9 if another holder has acquired the lease in the meantime
      */
     public static void revoke(AgentClient client, LeaseResponse lease) {
         LeaseRequest takeover =

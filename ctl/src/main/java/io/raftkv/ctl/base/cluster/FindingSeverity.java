@@ -1,7 +1,8 @@
 package io.raftkv.ctl.base.cluster;
 
+/** Indicates whether a finding affects the cluster's health verdict. */
 public enum FindingSeverity {
-    /** Good to know; the cluster is healthy all the same. */
+    /** The cluster still counts as healthy. */
     WARNING,
     /** Makes the cluster degraded, or worse. */
     FAILURE

@@ -18,16 +18,16 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The right to change a cluster, for as long as this is open. A renewal that fails is tried again at the next turn:
- * when the lease is lost meanwhile, the agents refuse the next change, which is what protects the cluster.
+ * Holds the operation lease, which grants the right to change a cluster, until closed. A failed renewal is retried at
+ * the next interval. If the lease is lost in the meantime, the agents protect the cluster by rejecting the next change.
  */
 public final class HeldLease implements AutoCloseable {
-    /** How long a lease outlives a raftkvctl that was killed. */
+    /** The time for which a lease outlives a killed raftkvctl process. */
     static final Duration TTL = Duration.ofSeconds(30);
 
     private static final int RENEWALS_PER_TTL = 3;
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
-    /** An agent that serves has caught up with the leader by then. */
+    /** The time within which a serving agent catches up with the leader. */
     private static final Duration LAG_MAX = Duration.ofSeconds(10);
 
     private final AgentClient client;
@@ -41,30 +41,30 @@ public final class HeldLease implements AutoCloseable {
     }
 
     /**
-     * Takes the lease. An agent of a version that knows no leases gives none, and asks for none.
+     * Acquires the lease. Agent versions without lease support neither grant nor require a lease.
      *
-     * @param operation what for, as others shall read it
-     * @throws CtlException exit code 9 while another operation holds it
+     * @param operation the description shown to other users
+     * @throws CtlException with exit code 9 if another operation holds the lease
      */
     public static HeldLease take(AgentClient client, String operation) {
         return take(client, operation, false);
     }
 
     /**
-     * Takes the lease for a journalled operation, also from an earlier process of the same operation: the caller has
-     * the lock of its journal, so that process is gone and need not be waited for.
+     * Acquires the lease for a journaled operation, taking it over from an earlier process of the same operation if
+     * necessary. The caller holds the journal lock, so that process has exited.
      *
-     * @param operation with its id
+     * @param operation the operation's description, including its ID
      */
     public static HeldLease reacquire(AgentClient client, String operation) {
         return take(client, operation, true);
     }
 
     /**
-     * The lease that an earlier process of a journalled operation left, if it still exists, so that nobody has to wait
-     * until it expires.
+     * Takes over a lease left by an earlier process of a journaled operation, so that other operations need not wait
+     * for it to expire.
      *
-     * @return empty also when no agent can tell
+     * @return empty if there is no such lease or no agent can report it
      */
     public static Optional<HeldLease> reclaim(AgentClient client, String operation) {
         try {
@@ -96,8 +96,8 @@ public final class HeldLease implements AutoCloseable {
     }
 
     /**
-     * The leader refuses, but any agent tells who holds the lease, and one that has just started lags. So while what it tells
-     * does not explain the refusal, both are asked again.
+     * Requests the lease. A rejection comes from the leader, but any agent may report the holder, and a newly started
+     * agent lags behind. Both requests are therefore retried while the reported holder does not explain the rejection.
      */
     private static long acquire(AgentClient client, String operation, boolean fromEarlierProcess) {
         String self = LeaseHolder.self();
@@ -113,7 +113,7 @@ public final class HeldLease implements AutoCloseable {
                     throw e;
                 }
                 LeaseResponse held = client.lease();
-                // It may be this very request, whose answer was lost.
+                // This request may have succeeded even though its response was lost.
                 boolean ours = held.held()
                         && operation.equals(held.operation())
                         && (self.equals(held.holder())
@@ -129,16 +129,16 @@ public final class HeldLease implements AutoCloseable {
         }
     }
 
-    /** The cluster, with this lease named in every call. */
+    /** Returns a client that sends this lease with every request. */
     public AgentClient client() {
         return lease.isPresent() ? client.withLease(lease.getAsLong()) : client;
     }
 
     /**
-     * Asks the cluster whether the lease is still this one, and renews it.
+     * Verifies that this lease is still valid, and renews it.
      *
-     * @throws AgentException LEASE_LOST when it is not
-     * @throws CtlException when that cannot be told
+     * @throws AgentException with LEASE_LOST if the lease was lost
+     * @throws CtlException if the lease's state cannot be determined
      */
     public void requireValid() {
         if (lease.isEmpty()) {
@@ -154,7 +154,7 @@ public final class HeldLease implements AutoCloseable {
                 if (lost || deadline.isExpired()) {
                     throw e;
                 }
-                // Renewing it twice does no harm: if the outcome is not known, it is renewed again.
+                // Renewal is idempotent, so an unknown outcome can be retried.
                 deadline.pause(RETRY_DELAY);
             }
         }
@@ -168,7 +168,7 @@ public final class HeldLease implements AutoCloseable {
                     try {
                         leasedClient.renewLease();
                     } catch (CtlException ignored) {
-                        // A lost lease shows at the next change, where it matters.
+                        // The next change detects a lost lease.
                     }
                 },
                 pauseMillis,
@@ -176,12 +176,12 @@ public final class HeldLease implements AutoCloseable {
                 TimeUnit.MILLISECONDS);
     }
 
-    /** Stops renewing the lease without releasing it: the cluster that gave it was stopped. */
+    /** Stops renewing the lease without releasing it, because the cluster that granted it has been stopped. */
     public void abandon() {
         renewal.shutdownNow();
     }
 
-    /** Gives the lease back; where that fails it ends by itself. */
+    /** Releases the lease. If the release fails, the lease expires. */
     @Override
     public void close() {
         renewal.shutdownNow();
@@ -189,21 +189,24 @@ public final class HeldLease implements AutoCloseable {
             try {
                 client().releaseLease();
             } catch (CtlException ignored) {
-                // The change is done; the next operation waits for the TTL at most.
+                // The change is complete, and the next operation waits at most one TTL.
             }
         }
     }
 
-    /** The name of this process that others see as the holder of a lease. */
+    /** Builds the name that identifies this process as a lease holder. */
     static final class LeaseHolder {
         private LeaseHolder() {}
 
-        /** User, host and process, such as {@code alice@ops1 pid 4711}: enough to check whether it is still alive. */
+        /**
+         * Returns the user, host and PID, such as {@code alice@ops1 pid 4711}, so that others can check whether the
+         * holder is alive.
+         */
         static String self() {
             return prefix() + ProcessHandle.current().pid();
         }
 
-        /** Whether the holder is a process of the same user on this host, perhaps an earlier one. */
+        /** Returns whether the holder is a current or earlier process of this user on this host. */
         static boolean isSameUserAndHost(String holder) {
             return holder.startsWith(prefix());
         }

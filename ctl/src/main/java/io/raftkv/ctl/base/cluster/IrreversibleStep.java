@@ -5,7 +5,7 @@ import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.journal.UndoResult;
 import java.io.IOException;
 
-/** A step with no way back. */
+/** Wraps a step that cannot be rolled back. */
 public record IrreversibleStep(Step step, String reason) implements Step {
     @Override
     public String name() {

@@ -11,17 +11,19 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** One node: its process and program, its files, and its agent. Each change can be repeated. */
+/** Controls one node's process, binary, files and agent. All changes are idempotent. */
 public interface ManagedNode {
     String id();
 
-    /** Where its agent answers clients. */
+    /** Returns the address at which the agent serves clients. */
     String http();
 
-    /** Its {@code storage.data_dir}. */
+    /** Returns the node's {@code storage.data_dir}. */
     Path dataDirectory();
 
-    /** @throws io.raftkv.ctl.base.output.CtlException when the inventory does not have it, so that nobody can reach its host */
+    /**
+     * @throws io.raftkv.ctl.base.output.CtlException if the node is not in the inventory, so its host cannot be reached
+     */
     HostService service();
 
     default AgentInstallation software() {
@@ -36,16 +38,16 @@ public interface ManagedNode {
         return files().data(location);
     }
 
-    /** Whether it says that it serves; false also when it does not answer. */
+    /** Returns whether the node reports that it is ready, or false if it does not respond. */
     boolean isReady();
 
-    /** How far it is, whatever cluster it belongs to by now; empty when it does not answer. */
+    /** Returns the node's log progress in whichever cluster it belongs to, or empty if it does not respond. */
     Optional<NodeProgress> progress();
 
     /**
-     * Refuses data requests on the node and returns when those under way were answered, or the time is over.
+     * Makes the node reject data requests, and waits until in-flight requests complete or the timeout expires.
      *
-     * @param progress hears how far it is meanwhile
+     * @param progress receives progress updates
      */
     DrainResponse drain(Duration timeout, Consumer<DrainResponse> progress);
 

@@ -10,8 +10,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Chooses between a node's configured address and the address at which it responded to a survey. The configured address is
- * preferred, because the other one may be a load balancer. But it can be a name that only the node's container can resolve.
+ * Chooses between a node's configured address and the address at which it responded to a probe. The configured address
+ * is preferred, because the other may be a load balancer, but it can be a name that only the node's container can
+ * resolve.
  */
 public final class NodeAddresses {
     private static final Duration PROBE_TIMEOUT = Duration.ofMillis(2500);

@@ -8,11 +8,11 @@ import io.raftkv.ctl.base.output.CtlException;
 import java.util.Optional;
 
 /**
- * What one agent said, or why it said nothing.
+ * One agent's responses to a status probe, or the reason that the probe failed.
  *
- * @param stats empty when it did not answer, or keeps its figures to itself
- * @param failure in words, empty when it answered
- * @param refusal why it did not answer, or kept its figures to itself
+ * @param stats empty if the agent did not respond or denied access to its stats
+ * @param failure the failure message, or empty if the agent responded
+ * @param refusal the exception that the probe or the stats request failed with
  */
 record NodeProbeResult(
         String endpoint,
@@ -22,7 +22,7 @@ record NodeProbeResult(
         Optional<ClusterTag> tag,
         Optional<String> failure,
         Optional<CtlException> refusal) {
-    /** @param refusal {@code null} where it said nothing at all */
+    /** @param refusal {@code null} if there was no response at all */
     static NodeProbeResult failed(String endpoint, String reason, CtlException refusal) {
         return new NodeProbeResult(
                 endpoint,
@@ -34,7 +34,7 @@ record NodeProbeResult(
                 Optional.ofNullable(refusal));
     }
 
-    /** The node's own id, where it told it. */
+    /** Returns the ID that the node reported, if any. */
     Optional<String> nodeId() {
         return health.map(HealthResponse::nodeId)
                 .or(() -> stats.map(response -> response.node().id()));

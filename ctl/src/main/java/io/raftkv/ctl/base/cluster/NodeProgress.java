@@ -3,9 +3,9 @@ package io.raftkv.ctl.base.cluster;
 import java.util.Optional;
 
 /**
- * What a node says of itself.
+ * The epoch and log progress that a node reports.
  *
- * @param epoch empty when it belongs to no cluster
- * @param applied entries of its log, of all that it has; 0 when it does not tell
+ * @param epoch empty if the node belongs to no cluster
+ * @param applied the number of log entries applied out of {@code last}, or 0 if not reported
  */
 public record NodeProgress(Optional<Long> epoch, long applied, long last) {}

@@ -10,19 +10,21 @@ import io.raftkv.ctl.base.output.CtlException;
 import java.util.List;
 
 /**
- * One member, or one agent that should be one. A figure that nobody told is {@code null}.
+ * The status of a member, or of an agent that is expected to be a member. Values that were not reported are
+ * {@code null}.
  *
- * @param bootId of its process: another one after each start
- * @param draining whether it is taken out of service; it votes and replicates all the same
- * @param votes whether it is a voter whose vote the cluster can have now: see {@link StatusCollector}
- * @param answersLeader in the leader's own words, whoever else reaches it; where no leader tells, whether it
- *     answers at all
+ * @param bootId the process's boot ID, which changes with each start
+ * @param draining whether the node is out of service; it still votes and replicates
+ * @param votes whether the node is a voter that can currently vote; see {@link StatusCollector}
+ * @param answersLeader whether the leader reports the node as reachable or, if no leader reports, whether the node
+ *     responds at all
  * @param role {@code leader}, {@code follower}, {@code learner}, {@code candidate} or {@code -}
- * @param state {@code up}, {@code drained}, {@code degraded}, {@code down}, or what the leader says of a change
- *     under way
- * @param lag applied entries behind the leader
- * @param problems why it is not simply up
- * @param refusal why it answered nothing, or kept its figures to itself; {@code null} if it told them
+ * @param state {@code up}, {@code drained}, {@code degraded}, {@code down}, or a membership change in progress as
+ *     reported by the leader
+ * @param lag the number of applied entries by which the node trails the leader
+ * @param problems the reasons that the node is not healthy
+ * @param refusal the reason that the node did not respond or denied access to its stats, or {@code null} if it returned
+ *     them
  */
 public record NodeStatus(
         String id,
@@ -49,22 +51,22 @@ public record NodeStatus(
         String cluster,
         List<HealthProblem> problems,
         @JsonIgnore CtlException refusal) {
-    /** A greater {@code lag} is a finding. */
+    /** A {@code lag} above this value is reported as a finding. */
     public static final long LAG_WARNING = 1_000;
-    /** So is a disk that is this full. */
+    /** Disk usage at or above this percentage is reported as a finding. */
     public static final int DISK_WARNING_PERCENT = 85;
 
     public NodeStatus {
         problems = List.copyOf(problems);
     }
 
-    /** The problems for people. */
+    /** Returns the problems in human-readable form. */
     @JsonProperty("reasons")
     public List<String> reasons() {
         return problems.stream().map(HealthProblem::text).toList();
     }
 
-    /** Whether it says itself that its cluster is no longer this one. */
+    /** Returns whether the node reports that it no longer belongs to this cluster. */
     boolean isOut() {
         return problems.stream().anyMatch(RejoinAdvice::isNeeded);
     }
@@ -78,13 +80,13 @@ public record NodeStatus(
         return !state.equals("down");
     }
 
-    /** Whether its process takes connections and does not answer. */
+    /** Returns whether the node accepts connections but does not respond. */
     @JsonIgnore
     public boolean isHung() {
         return !isUp() && refusal != null && RequestSender.isResponseTimeout(refusal);
     }
 
-    /** Whether the leader says that it is joining, or about to get its vote. */
+    /** Returns whether the leader reports that the node is joining or being promoted. */
     @JsonIgnore
     public boolean isChanging() {
         return state.equals("joining") || state.equals("promoting");
@@ -94,26 +96,26 @@ public record NodeStatus(
         return isUp() && role.equals("leader");
     }
 
-    /** Whether it says itself that it hears no leader, though there may be one. */
+    /** Returns whether the node reports that it has no contact with a leader, even if one exists. */
     boolean lacksLeader() {
         return problems.stream().anyMatch(problem -> problem.code().equals(HealthProblem.NO_LEADER));
     }
 
-    /** Whether it is a voter in the configuration; one that is down or fenced is, too. */
+    /** Returns whether the node is configured as a voter, even if it is down or fenced. */
     @JsonIgnore
     public boolean isVoter() {
         return "Voter".equals(suffrage);
     }
 
-    /** Whether it is in the configuration, with or without a vote. */
+    /** Returns whether the node is configured as a voter or nonvoter. */
     @JsonIgnore
     public boolean isMember() {
         return suffrage != null;
     }
 
     /**
-     * Whether it counts while another voter is stopped, restarted, drained or upgraded: it votes, and is at most
-     * {@link Quorum#LAG_MAX} entries behind.
+     * Returns whether the node counts toward quorum while another voter is stopped, restarted, drained or upgraded. It
+     * must vote and be at most {@link Quorum#LAG_MAX} entries behind.
      */
     @JsonIgnore
     public boolean isAble() {
@@ -126,8 +128,8 @@ public record NodeStatus(
     }
 
     /**
-     * Whether it counts when another voter is removed: the new configuration needs a majority that answers the
-     * leader.
+     * Returns whether the node counts toward quorum when another voter is removed. The new configuration needs a
+     * majority that responds to the leader.
      */
     @JsonIgnore
     public boolean isAnsweringVoter() {

@@ -13,17 +13,18 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
 
-/** Works on several nodes at the same time. */
+/** Runs a task for several nodes concurrently. */
 public final class Parallel {
     private static final int THREADS_MAX = 16;
 
     private Parallel() {}
 
     /**
-     * Returns when all are done, also when one fails: what is still at work could otherwise meet what comes next.
+     * Applies a function to all items concurrently. Waits for every task even if one fails, so that none overlaps with
+     * the caller's next action.
      *
-     * @return the answers, in the order of the items
-     * @throws RuntimeException what the first of them failed with
+     * @return the results in item order
+     * @throws RuntimeException the first failure in item order
      */
     public static <T, R> List<R> map(Collection<T> items, Function<T, R> work) {
         ExecutorService executor = Executors.newFixedThreadPool(THREADS_MAX, DaemonThreads.factory("at-once"));

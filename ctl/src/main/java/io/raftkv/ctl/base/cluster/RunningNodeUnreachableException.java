@@ -3,11 +3,14 @@ package io.raftkv.ctl.base.cluster;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 
-/** A node runs, and its HTTP port was never reached from here: clients elsewhere may be served by it. */
+/**
+ * Thrown when a node is running but its HTTP port has never been reached from this machine. The node may still be
+ * serving other clients.
+ */
 public final class RunningNodeUnreachableException extends CtlException {
     private static final long serialVersionUID = 1L;
 
-    /** @param url that was tried */
+    /** @param url the URL that was tried */
     public RunningNodeUnreachableException(String node, String url) {
         super(
                 ExitCode.TIMEOUT,

@@ -11,9 +11,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Sets the data of a node aside. Its machine, or somebody, may have started the service again since it was stopped.
+ * Sets a node's data aside. Stops the service first, because a reboot or an operator may have started it again.
  *
- * @param restarts whether the service is started again when this is taken back
+ * @param restarts whether undoing this step starts the service
  */
 public record SetAsideStep(String name, Cluster cluster, ManagedNode node, DataLocation place, boolean restarts)
         implements Step {

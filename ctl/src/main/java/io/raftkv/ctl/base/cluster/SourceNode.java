@@ -14,19 +14,20 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The node to take data from: by role and applied index, never by name.
+ * The node to copy data from. Automatic selection uses role and applied index, never the node's name.
  *
- * @param why in words, for the person who reads along
+ * @param why the reason for the choice, shown to the operator
  */
 public record SourceNode(NodeStatus node, String why) {
-    /** How long a node may take for the snapshot that is asked of it, unless its operator says otherwise. */
+    /** The default timeout for a node to create a requested snapshot. */
     public static final Duration SNAPSHOT_TIMEOUT = Duration.ofMinutes(10);
 
     /**
-     * The caught-up follower with the highest applied index, so that the leader is spared; else the leader.
+     * Chooses the caught-up follower with the highest applied index, to keep load off the leader. Falls back to the
+     * leader.
      *
-     * @throws CtlException {@link ExitCode#NO_LEADER} if nodes answer but none leads: then nobody can tell which of
-     *     them has every acknowledged write
+     * @throws CtlException with {@link ExitCode#NO_LEADER} if nodes respond but there is no leader, so it is unknown
+     *     which node has every acknowledged write
      */
     public static SourceNode choose(ClusterStatus status) {
         return tryChoose(status, node -> true).orElseThrow(() -> noSourceError(status));
@@ -58,7 +59,7 @@ public record SourceNode(NodeStatus node, String why) {
                 "raftkvctl status; to choose a node: --node ID");
     }
 
-    /** Why each of them does not do, with its address. */
+    /** Lists each node's address and the reason that the node is unsuitable. */
     private static String reasons(ClusterStatus status) {
         String text = status.nodes().stream()
                 .map(node -> reason(node, Objects.toString(node.http(), node.id())))
@@ -101,7 +102,7 @@ public record SourceNode(NodeStatus node, String why) {
                 .map(node -> new SourceNode(node, "leader; no follower is caught up and reachable"));
     }
 
-    /** The chosen one, then the others that would do, for when it fails on the way; the leader last. */
+    /** Returns the preferred node followed by the fallback nodes, with the leader last. */
     public static List<SourceNode> inPreferenceOrder(ClusterStatus status) {
         List<SourceNode> order = new ArrayList<>();
         Set<String> selected = new HashSet<>();
@@ -116,9 +117,9 @@ public record SourceNode(NodeStatus node, String why) {
     }
 
     /**
-     * Those that answer, whoever leads: the one first that has applied most.
+     * Returns the responding nodes by descending applied index, regardless of leadership.
      *
-     * @throws CtlException if there is none
+     * @throws CtlException if there are none
      */
     public static List<SourceNode> mostUpToDateFirst(ClusterStatus status) {
         List<SourceNode> order = status.nodes().stream()
@@ -132,7 +133,7 @@ public record SourceNode(NodeStatus node, String why) {
         return order;
     }
 
-    /** @throws CtlException if that node is not there or down */
+    /** @throws CtlException if the node is unknown or down */
     public static SourceNode named(ClusterStatus status, String id) {
         NodeStatus node = status.require(id);
         if (!node.isUp()) {

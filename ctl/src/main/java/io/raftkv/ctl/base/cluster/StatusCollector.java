@@ -20,7 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** Puts the answers of all nodes together. */
+/** Merges the responses of all nodes into a cluster status. */
 final class StatusCollector {
     private final Context context;
     private final List<NodeProbeResult> probes;
@@ -62,7 +62,10 @@ final class StatusCollector {
         return ClusterHealthEvaluator.of(undiagnosed, authoritativeProbe.isPresent());
     }
 
-    /** While a node leads there is a majority, also where it is only just so because others are behind. */
+    /**
+     * Returns how many more voters may fail. The result is never negative while there is a leader, because a quorum
+     * then exists even if some voters lag.
+     */
     private static int faultTolerance(Quorum quorum, String leader, List<NodeStatus> nodes) {
         boolean hasLeader = nodes.stream().anyMatch(node -> node.id().equals(leader) && node.leads());
         return hasLeader
@@ -73,8 +76,8 @@ final class StatusCollector {
     }
 
     /**
-     * Whose word counts: the node that leads in the highest epoch and term, else one that at least answered. Of two
-     * clusters in one epoch, the one with more nodes is meant.
+     * Selects the authoritative response: the leader with the highest epoch and term, or else any node that responded.
+     * If two clusters share an epoch, the cluster with more nodes wins.
      */
     private Optional<NodeProbeResult> authoritativeProbe() {
         return probes.stream()
@@ -89,7 +92,10 @@ final class StatusCollector {
                                 probe.stats().map(stats -> stats.raft().term()).orElse(0L)));
     }
 
-    /** Who keeps its figures to itself still lists the members, and itself as their leader. */
+    /**
+     * Returns whether the node is the leader. A leader that denies access to its stats still identifies itself in its
+     * member list.
+     */
     private static boolean isLeader(NodeProbeResult probe) {
         return probe.stats()
                 .map(stats -> "Leader".equalsIgnoreCase(stats.raft().state()))
@@ -128,7 +134,7 @@ final class StatusCollector {
         return List.copyOf(collected.values());
     }
 
-    /** An agent that the cluster does not list as a member, or that could not be asked. */
+    /** Returns the status of an agent that is not listed as a member or could not be queried. */
     private NodeStatus nonMemberStatus(String id, String http) {
         return status(new NodeView(id, null, null, http, null, null, null, null, null), Optional.empty());
     }
@@ -176,9 +182,9 @@ final class StatusCollector {
     }
 
     /**
-     * Who is fenced, or belongs to another epoch, answers and votes for nobody. Agents say so themselves, except those
-     * of version 1.0.0: such a one votes as long as the leader hears it. That counts for the others, too: a voter may
-     * be cut off.
+     * Returns whether the member can vote. A node that is fenced or in another epoch responds but does not vote. Agents
+     * report this themselves, except in version 1.0.0, which is assumed to vote while the leader reaches it. Leader
+     * contact is required for all versions, because a voter may be partitioned.
      */
     private boolean votes(NodeView member, Optional<NodeProbeResult> probe) {
         Optional<HealthResponse> health = probe.flatMap(NodeProbeResult::health);
@@ -189,7 +195,10 @@ final class StatusCollector {
                 && probe.flatMap(NodeProbeResult::tag).equals(cluster);
     }
 
-    /** A member is up or down as far as the agent knows that lists it, and only a leader calls one down. */
+    /**
+     * Returns whether the member responds to the leader. A member's status reflects the view of the agent that lists
+     * it, and only a leader reports a member as down.
+     */
     private static boolean respondsToLeader(NodeView member, Optional<HealthResponse> health) {
         return "up".equals(member.status()) || !"down".equals(member.status()) && health.isPresent();
     }

@@ -9,19 +9,19 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * How long a procedure waits for what, and the one way in which it waits: it looks again and again.
+ * The timeouts of a procedure, and the polling loops that apply them.
  *
- * @param start for a service to run, or its node to be let in: longer than the packages' unit gives an agent that rebuilds
- *     a large state
- * @param stop for leadership to go and requests to be answered, and for a service to be down
- * @param progress for a node that gets no further
- * @param agreement for an election, for others to catch up, and for all members to know of a change
- * @param look between two looks
- * @param isTotal whether progress gives no more time, because the operator has given one for all of it
+ * @param start the timeout for a service to start or its node to be admitted; longer than the packaged unit allows an
+ *     agent for rebuilding a large state
+ * @param stop the timeout for transferring leadership and completing requests, and for a service to stop
+ * @param progress the timeout for a node that makes no progress
+ * @param agreement the timeout for an election, for other nodes to catch up, and for a change to reach all members
+ * @param look the polling interval
+ * @param isTotal whether the operator specified an overall timeout, which progress does not extend
  */
 public record Timeouts(
         Duration start, Duration stop, Duration progress, Duration agreement, Duration look, boolean isTotal) {
-    /** @param override by the operator for any of them */
+    /** @param override the operator's override for all timeouts */
     public static Timeouts of(Optional<Duration> override) {
         return new Timeouts(
                 override.orElse(Duration.ofMinutes(20)),
@@ -32,12 +32,16 @@ public record Timeouts(
                 override.isPresent());
     }
 
-    /** The same, also with a time from the operator, as long as what is waited for gets on. */
+    /** Returns a copy in which progress extends the deadline, even if the operator specified a timeout. */
     public Timeouts extendedOnProgress() {
         return new Timeouts(start, stop, progress, agreement, look, false);
     }
 
-    /** @param onTimeout says what is wrong when there is no answer in that time */
+    /**
+     * Polls until a result is available.
+     *
+     * @param onTimeout supplies the exception to throw on timeout
+     */
     public <T> T poll(Duration timeout, Supplier<Optional<T>> check, Supplier<CtlException> onTimeout) {
         Deadline deadline = Deadline.in(timeout);
         while (true) {
@@ -53,11 +57,11 @@ public record Timeouts(
     }
 
     /**
-     * Returns when nothing is missing.
+     * Polls until no unmet condition remains.
      *
-     * @param timeout without any progress
-     * @param listener hears what is missing
-     * @param onTimeout says what is wrong when that does not pass
+     * @param timeout the maximum time without progress
+     * @param listener receives the unmet condition's description
+     * @param onTimeout creates the exception to throw on timeout
      */
     public void awaitCondition(
             Duration timeout,

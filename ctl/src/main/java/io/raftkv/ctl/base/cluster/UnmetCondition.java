@@ -1,9 +1,9 @@
 package io.raftkv.ctl.base.cluster;
 
 /**
- * What is still missing.
+ * Describes a condition that a procedure is still waiting for.
  *
- * @param reached a number that grows as long as it gets on
+ * @param reached a value that increases as progress is made
  */
 public record UnmetCondition(String words, long reached) {
     public UnmetCondition(String words) {

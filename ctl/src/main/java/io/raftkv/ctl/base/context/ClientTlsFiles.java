@@ -3,11 +3,11 @@ package io.raftkv.ctl.base.context;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** PEM files for HTTPS: whom to trust, and who we are. */
+/** The PEM files for HTTPS: the trusted CA, and the client's certificate and key. */
 public record ClientTlsFiles(Optional<Path> ca, Optional<Path> certificate, Optional<Path> key) {
     public static final ClientTlsFiles NONE = new ClientTlsFiles(Optional.empty(), Optional.empty(), Optional.empty());
 
-    /** For a context file: who reads it stands somewhere else. */
+    /** Returns a copy with absolute paths, because a context file may be read from any working directory. */
     public ClientTlsFiles absolute() {
         return new ClientTlsFiles(
                 ca.map(Path::toAbsolutePath), certificate.map(Path::toAbsolutePath), key.map(Path::toAbsolutePath));

@@ -10,14 +10,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * One cluster, as the operator named it.
+ * A named set of endpoints and credentials for one cluster.
  *
- * @param isProtected changes then need the context's name, typed
- * @param clusterId when set, an agent of any other cluster is refused
- * @param endpoints base URLs, tried in this order; never empty
- * @param tokenFile file with the bearer token
- * @param nodes inventory; may be empty or incomplete
- * @param prometheus the server that watches this cluster
+ * @param isProtected whether changes must be confirmed by typing the context's name
+ * @param clusterId if set, agents of any other cluster are rejected
+ * @param endpoints the base URLs in the order to try them; never empty
+ * @param tokenFile the file that contains the bearer token
+ * @param nodes the inventory, which may be empty or incomplete
+ * @param prometheus the server that monitors this cluster
  */
 public record Context(
         String name,
@@ -28,7 +28,7 @@ public record Context(
         ClientTlsFiles tls,
         List<NodeEntry> nodes,
         Optional<PrometheusEndpoint> prometheus) {
-    /** The context of an agent on this machine, when nothing else is configured. */
+    /** The default context, which points to an agent on this machine. */
     public static final Context LOCAL = of("local", List.of("http://localhost:8080"));
 
     public Context {
@@ -45,13 +45,13 @@ public record Context(
         nodes.forEach(node -> Check.argument(ids.add(node.id()), "context %s has two nodes '%s'", name, node.id()));
     }
 
-    /** The id of a cluster as agents write it, in small letters. Any other text stays as it is. */
+    /** Normalizes a cluster ID to the lowercase form that agents use. Other text keeps its case. */
     public static String clusterId(String text) {
         String id = text.strip();
         return id.matches("[0-9A-Fa-f-]{36}") ? id.toLowerCase(Locale.ROOT) : id;
     }
 
-    /** The addresses in a text that separates them by commas. */
+    /** Parses a comma-separated list of addresses. */
     public static List<String> parseEndpoints(String text) {
         return Arrays.stream(text.split(","))
                 .map(String::strip)
@@ -75,7 +75,7 @@ public record Context(
         return new Context(name, isProtected, clusterId, urls, tokenFile, tls, nodes, prometheus);
     }
 
-    /** The same machines, whichever cluster is on them. */
+    /** Returns a copy that accepts any cluster at the same endpoints. */
     public Context withoutClusterId() {
         return new Context(name, isProtected, Optional.empty(), endpoints, tokenFile, tls, nodes, prometheus);
     }

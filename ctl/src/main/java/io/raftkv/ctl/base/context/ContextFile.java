@@ -26,12 +26,12 @@ public record ContextFile(
         contexts = List.copyOf(contexts);
     }
 
-    /** The file's content, or an empty one when it does not exist. */
+    /** Loads the file, or returns empty content if it does not exist. */
     public static ContextFile loadIfExists(Path path) {
         return Files.exists(path) ? load(path) : new ContextFile(path, Optional.empty(), List.of(), List.of());
     }
 
-    /** @throws CtlException if it cannot be read or says something that this version does not know */
+    /** @throws CtlException if the file is unreadable or has content that this version does not support */
     public static ContextFile load(Path path) {
         try {
             return ContextYaml.parse(path, TextFile.read(path));
@@ -50,7 +50,7 @@ public record ContextFile(
         return contexts.stream().filter(context -> context.name().equals(name)).findFirst();
     }
 
-    /** With {@code context} in it, in place of one of the same name. */
+    /** Returns a copy with {@code context} added, replacing any context of the same name. */
     public ContextFile with(Context context) {
         List<Context> changed = new ArrayList<>(contexts);
         changed.removeIf(other -> other.name().equals(context.name()));
@@ -68,7 +68,7 @@ public record ContextFile(
         return new ContextFile(path, Optional.of(name), contexts, repositories);
     }
 
-    /** With {@code repository} in it, in place of one of the same name. */
+    /** Returns a copy with {@code repository} added, replacing any repository of the same name. */
     public ContextFile with(NamedRepository repository) {
         List<NamedRepository> changed = new ArrayList<>(repositories);
         changed.removeIf(other -> other.name().equals(repository.name()));
@@ -76,7 +76,7 @@ public record ContextFile(
         return new ContextFile(path, currentContext, contexts, changed);
     }
 
-    /** Replaces the file to which a link leads, and keeps its owner, its mode, its comments and its layout. */
+    /** Saves the file, following symbolic links and preserving its owner, mode, comments and layout. */
     public void save() {
         try {
             Path target = target();
@@ -97,7 +97,10 @@ public record ContextFile(
         }
     }
 
-    /** Root changes other users' files, too, and a machine's file may belong to the group of its operators. */
+    /**
+     * Copies the owner, group and mode. Root may edit another user's file, and the system-wide file may belong to an
+     * operators' group.
+     */
     private static void copyOwnerAndPermissions(Path old, Path changed) throws IOException {
         PosixFileAttributes before = Files.readAttributes(old, PosixFileAttributes.class);
         PosixFileAttributeView view = Files.getFileAttributeView(changed, PosixFileAttributeView.class);
@@ -105,7 +108,7 @@ public record ContextFile(
             view.setGroup(before.group());
             view.setOwner(before.owner());
         } catch (FileSystemException notRoot) {
-            // Whoever may replace a file of another user may not give it back.
+            // A non-root user may be able to replace another user's file, but cannot restore its owner.
         }
         view.setPermissions(before.permissions());
     }

@@ -23,8 +23,8 @@ import org.yaml.snakeyaml.scanner.ScannerImpl;
 import org.yaml.snakeyaml.tokens.CommentToken;
 
 /**
- * A change to the text of a context file: only the lines of what changes are replaced, so that comments and layout
- * stay. Not for several threads.
+ * Edits the text of a context file, replacing only the changed lines so that comments and layout are preserved. Not
+ * thread-safe.
  */
 final class ContextFileEditor {
     private static final String CURRENT = "current_context";
@@ -38,7 +38,7 @@ final class ContextFileEditor {
         }
     }
 
-    /** @return a text that reads as {@code desired}, as close to the given one as possible */
+    /** Returns text that parses to {@code desired} and differs as little as possible from the given text. */
     static String apply(String text, ContextFile desired) {
         try {
             ContextFile old = ContextYaml.parse(desired.path(), text);
@@ -53,7 +53,7 @@ final class ContextFileEditor {
                 return changed;
             }
         } catch (CtlException | IndexOutOfBoundsException e) {
-            // A layout that this does not know, such as a list in brackets: the whole text is written anew.
+            // The layout is unsupported, such as a list in brackets, so rewrite the whole file.
         }
         return allComments(text) + ContextYaml.format(desired);
     }
@@ -70,7 +70,7 @@ final class ContextFileEditor {
         return allComments.toString();
     }
 
-    /** Apart from the order, which means nothing. */
+    /** Compares two files, ignoring the order of their entries. */
     private static boolean isSame(ContextFile one, ContextFile other) {
         return one.currentContext().equals(other.currentContext())
                 && Set.copyOf(one.contexts()).equals(Set.copyOf(other.contexts()))
@@ -151,7 +151,7 @@ final class ContextFileEditor {
         return node.getStartMark().getLine();
     }
 
-    /** The line after a node. To the parser, a block also has the comments that follow it. */
+    /** Returns the line after a node. The parser's own end mark for a block includes trailing comments. */
     private static int end(Node node) {
         if (node instanceof MappingNode mapping
                 && mapping.getFlowStyle() == FlowStyle.BLOCK

@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The context files that apply here, layered: the user's over the machine's, or one named file alone. */
+/**
+ * Resolves contexts from the user's file layered over the system-wide file, or from a single explicitly specified file.
+ */
 public final class ContextStore {
     private static final Path SYSTEM_FILE = Path.of("/etc/raftkvctl/config.yaml");
 
@@ -28,12 +30,12 @@ public final class ContextStore {
     }
 
     /**
-     * A named file that does not exist can only be written: reading contexts from it fails, rather than going on with
-     * some other cluster.
+     * Opens the store. If a specified file does not exist, it can be written, but reading contexts fails so that a
+     * command never falls back to a different cluster.
      *
-     * @param explicitFile the file of {@code --config}, if given
-     * @param environment read for {@code RAFTKVCTL_CONFIG}, {@code RAFTKVCTL_CONTEXT}, {@code XDG_CONFIG_HOME}, {@code
-     *     HOME}
+     * @param explicitFile the value of {@code --config}, if given
+     * @param environment supplies {@code RAFTKVCTL_CONFIG}, {@code RAFTKVCTL_CONTEXT}, {@code XDG_CONFIG_HOME} and
+     *     {@code HOME}
      */
     public static ContextStore open(Optional<Path> explicitFile, Map<String, String> environment) {
         Optional<Path> single =
@@ -57,12 +59,12 @@ public final class ContextStore {
         return configHome.resolve("raftkvctl").resolve("config.yaml");
     }
 
-    /** Where changes are written: the named file, else the user's. */
+    /** Returns the file that receives changes: the specified file, or else the user's file. */
     public ContextFile writable() {
         return writable;
     }
 
-    /** All contexts, each name once, the user's first. */
+    /** Returns all contexts, deduplicated by name, with the user's first. */
     public List<Context> contexts() {
         if (missing) {
             throw new CtlException(
@@ -79,7 +81,7 @@ public final class ContextStore {
         return new ArrayList<>(byName.values());
     }
 
-    /** All named repositories, each name once, the user's first. */
+    /** Returns all named repositories, deduplicated by name, with the user's first. */
     public List<NamedRepository> repositories() {
         List<NamedRepository> all = new ArrayList<>();
         for (ContextFile layer : layers) {
@@ -93,9 +95,9 @@ public final class ContextStore {
     }
 
     /**
-     * The file that defines a context, for a process that runs later, as another user.
+     * Returns the file that defines a context, to pass to a process that runs later as another user.
      *
-     * @return empty for the machine's own file, which everybody reads, and for a context that no file has
+     * @return empty for the system-wide file, which all users read, or if no file defines the context
      */
     public Optional<Path> explicitConfigFile(String context) {
         return layers.stream()
@@ -106,7 +108,8 @@ public final class ContextStore {
                 .filter(file -> !file.equals(SYSTEM_FILE));
     }
 
-    // Every command comes through this method and the next. Java 17 would spend two milliseconds on setting up streams.
+    // Every command calls this method and the next. They avoid streams, which take two milliseconds to initialize on
+    // Java 17.
     public Optional<String> currentName() {
         Optional<String> name = value(environment, "RAFTKVCTL_CONTEXT");
         for (int i = 0; name.isEmpty() && i < layers.size(); i++) {
@@ -132,7 +135,9 @@ public final class ContextStore {
                                         ", ", all.stream().map(Context::name).toList()));
     }
 
-    /** The context to use when none is named by a flag: the chosen one, the only one, or an agent on this machine. */
+    /**
+     * Returns the context to use if no flag specifies one: the selected context, the only context, or the local agent.
+     */
     public Context current() {
         List<Context> all = contexts();
         Optional<String> name = currentName();

@@ -28,7 +28,10 @@ import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.representer.Representer;
 import org.yaml.snakeyaml.resolver.Resolver;
 
-/** Context files as YAML. Keys are strict: a misspelt {@code protected} must not silently mean unprotected. */
+/**
+ * Parses and formats context files as YAML. Unknown keys are rejected, so that a misspelled {@code protected} cannot
+ * silently disable protection.
+ */
 final class ContextYaml {
     private static final String API_VERSION = "raftkvctl/v1";
 
@@ -69,7 +72,7 @@ final class ContextYaml {
         }
     }
 
-    /** A command would use one of them, and a change would remove both. */
+    /** Rejects duplicate names, because a command would use only one entry and an edit would remove both. */
     private static <T> void requireDistinct(String list, List<T> items, Function<T, String> name) {
         Set<String> names = new HashSet<>();
         for (T item : items) {
@@ -215,7 +218,7 @@ final class ContextYaml {
         return dump(root);
     }
 
-    /** In block style, quoted so that older versions read the same text. */
+    /** Serializes in block style, with quoting that lets older versions read the same values. */
     static String dump(Object root) {
         DumperOptions options = new DumperOptions();
         options.setDefaultFlowStyle(DumperOptions.FlowStyle.BLOCK);
@@ -271,7 +274,7 @@ final class ContextYaml {
         return map;
     }
 
-    /** A YAML mapping whose keys are known beforehand. */
+    /** A YAML mapping with a fixed set of allowed keys. */
     private static final class Fields {
         private final Map<?, ?> map;
         private final String location;

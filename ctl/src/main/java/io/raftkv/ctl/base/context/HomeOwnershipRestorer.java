@@ -13,12 +13,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Whose home directory it is that root works in, with {@code sudo --preserve-env=HOME}. What root leaves there, contexts and
- * journals, must not lock its owner out.
+ * Gives files that root created in a user's home directory back to that user. Contexts and journals written under
+ * {@code sudo --preserve-env=HOME} would otherwise be inaccessible to the user.
  */
 public final class HomeOwnershipRestorer {
     private static final String ROOT = "root";
-    /** Data of agents, which belongs to whoever started them. */
+    /** Contains agent data, which stays owned by the user who started the agents. */
     private static final String PLAYGROUNDS = "playgrounds";
 
     private final PosixFileAttributes home;
@@ -27,7 +27,9 @@ public final class HomeOwnershipRestorer {
         this.home = home;
     }
 
-    /** To be called when a command is over. Does nothing for anybody but root, and for root's own home. */
+    /**
+     * Restores ownership after a command has finished. Does nothing unless root is using another user's home directory.
+     */
     public static void restore(Map<String, String> environment) {
         if (!System.getProperty("user.name").equals(ROOT)
                 || environment.getOrDefault("HOME", "").isBlank()) {
@@ -42,7 +44,7 @@ public final class HomeOwnershipRestorer {
                 owner.chown(directory, ContextStore.userFile(environment).getParent());
             }
         } catch (IOException | UnsupportedOperationException ignored) {
-            // Its owner is told by the next command that cannot read something.
+            // The next command that cannot read a file reports the problem.
         }
     }
 
@@ -62,7 +64,7 @@ public final class HomeOwnershipRestorer {
 
             @Override
             public FileVisitResult visitFile(Path path, BasicFileAttributes attributes) throws IOException {
-                // A second name would be that of a file elsewhere.
+                // Skip hard links, which may refer to a file elsewhere.
                 if (attributes.isRegularFile()
                         && Integer.valueOf(1)
                                 .equals(Files.getAttribute(path, "unix:nlink", LinkOption.NOFOLLOW_LINKS))) {

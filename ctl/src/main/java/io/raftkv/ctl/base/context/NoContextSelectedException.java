@@ -3,7 +3,7 @@ package io.raftkv.ctl.base.context;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 
-/** Several contexts are configured, and nobody said which one is meant. */
+/** Thrown when several contexts are configured and none is selected. */
 public final class NoContextSelectedException extends CtlException {
     private static final long serialVersionUID = 1L;
 

@@ -11,23 +11,26 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What the operator knows of one node that the node itself cannot tell when it is down.
+ * A node's inventory entry, which holds the details needed to manage the node while it is down.
  *
- * @param http base URL, e.g. {@code http://node1:8080}
- * @param ssh host for {@code ssh}: a name of ssh_config(5), {@code user@name} or {@code ssh://user@name:port};
- *     empty when the node runs on this machine, or on one that cannot be logged in to
- * @param service name of its systemd unit, if it is not {@value #SERVICE}
- * @param dataDir its {@code storage.data_dir}, if it is not {@code /var/lib/raftkv}
- * @param sudo whether the user needs {@code sudo} for what only root may do there
+ * @param http the base URL, such as {@code http://node1:8080}
+ * @param ssh the {@code ssh} destination: an ssh_config(5) name, {@code user@name} or {@code ssh://user@name:port};
+ *     empty if the node is local or its host allows no login
+ * @param service the systemd unit's name, if not {@value #SERVICE}
+ * @param dataDir the node's {@code storage.data_dir}, if not {@code /var/lib/raftkv}
+ * @param sudo whether privileged commands on the host need {@code sudo}
  */
 public record NodeEntry(
         String id, String http, Optional<String> ssh, Optional<String> service, Optional<Path> dataDir, boolean sudo) {
-    /** Of a URL whose scheme and port may be missing; a host in brackets is an IPv6 address. */
+    /** Captures the host of a URL with an optional scheme and port. A host in brackets is an IPv6 address. */
     private static final Pattern ADDRESS = Pattern.compile("(?:\\w+://)?(\\[[^]]+]|[^/:]+).*");
 
     private static final String SERVICE = "raftkv";
     private static final Path DATA_DIRECTORY = Path.of("/var/lib/raftkv");
-    /** Of systemd.unit(5), without the leading dash that a program would take for an option. */
+    /**
+     * A unit name as defined in systemd.unit(5), except that a leading dash is rejected because it would be parsed as
+     * an option.
+     */
     private static final String UNIT_NAME = "[A-Za-z0-9:_.@\\\\][A-Za-z0-9:_.@\\\\-]*";
 
     public NodeEntry {
@@ -50,7 +53,6 @@ public record NodeEntry(
         return new NodeEntry(id, http, Optional.empty(), Optional.empty(), Optional.of(dataDir), false);
     }
 
-    /** The same node under another URL. */
     public NodeEntry withUrl(String url) {
         return new NodeEntry(id, url, ssh, service, dataDir, sudo);
     }
@@ -63,13 +65,13 @@ public record NodeEntry(
         return dataDir.orElse(DATA_DIRECTORY);
     }
 
-    /** Whether it runs on this machine: no other is named for {@code ssh}, and its address leads here. */
+    /** Returns whether the node runs on this machine: it has no {@code ssh} host, and its address is local. */
     public boolean isLocal() {
         Matcher address = ADDRESS.matcher(http.strip());
         return ssh.isEmpty() && address.matches() && isLocalHost(address.group(1));
     }
 
-    /** Nobody knows where a name leads that cannot be resolved, so it does not lead here. */
+    /** Returns whether the host resolves to this machine. An unresolvable name counts as remote. */
     private static boolean isLocalHost(String host) {
         try {
             for (InetAddress address : InetAddress.getAllByName(host)) {

@@ -12,9 +12,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where a repository is: a directory of this machine, or a URL such as {@code s3://bucket/prefix?region=eu-west-1}.
+ * The location of a backup repository: a local directory, or a URL such as {@code s3://bucket/prefix?region=eu-west-1}.
  *
- * @param text a path, or a URL
+ * @param text a path or URL
  */
 public record RepositoryAddress(String text) {
     private static final Pattern URL = Pattern.compile("([A-Za-z][A-Za-z0-9+.-]*)://([^?]*)(?:\\?(.*))?");
@@ -25,7 +25,7 @@ public record RepositoryAddress(String text) {
         Check.argument(!text.isBlank(), "the repository address is empty");
         Matcher url = URL.matcher(text);
         if (url.matches()) {
-            // Without repeating it: the message may end up in a log.
+            // Omit the address from the message, which may be logged.
             Check.argument(
                     !PASSWORD.matcher(url.group(2)).matches(),
                     "a repository address must not contain a password, because other users could read it"
@@ -42,24 +42,24 @@ public record RepositoryAddress(String text) {
         return new RepositoryAddress(directory.toString());
     }
 
-    /** The kind of a remote place, such as {@code s3}; empty for a directory of this machine. */
+    /** Returns the URL scheme, such as {@code s3}, or empty for a local directory. */
     public Optional<String> scheme() {
         Matcher url = URL.matcher(text);
         return url.matches() ? Optional.of(url.group(1)) : Optional.empty();
     }
 
-    /** Of this machine; empty for a remote place. */
+    /** Returns the local directory, or empty for a remote repository. */
     public Optional<Path> directory() {
         return scheme().isPresent() ? Optional.empty() : Optional.of(Path.of(text));
     }
 
-    /** What follows {@code ://}, without settings: the host or the bucket, and the path in it. */
+    /** Returns the host or bucket and the path: the part after {@code ://}, without the settings. */
     public String location() {
         Matcher url = URL.matcher(text);
         return url.matches() ? url.group(2) : text;
     }
 
-    /** What follows the question mark, by name: how to reach the place. */
+    /** Returns the connection settings from the query string, by name. */
     public Map<String, String> settings() {
         Map<String, String> settings = new LinkedHashMap<>();
         Matcher url = URL.matcher(text);
@@ -73,28 +73,28 @@ public record RepositoryAddress(String text) {
         return settings;
     }
 
-    /** A plus sign is one: names of files have them more often than spaces. */
+    /** Decodes percent escapes. Plus signs are kept, because they are more common in file names than spaces. */
     public static String decode(String text) {
         return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
     }
 
-    /** The same with the settings of another address for this place, where it has none of its own. */
+    /** Fills in settings that this address lacks from another address of the same repository. */
     public RepositoryAddress withDefaultsFrom(RepositoryAddress defaults) {
         String own = text.contains("?") ? text.substring(text.indexOf('?') + 1) : "";
         boolean complete =
                 directory().isPresent() || own.isEmpty() || defaults.settings().isEmpty();
-        // Of two settings with the same name, the last one counts.
+        // If a setting appears twice, the last value wins.
         return complete ? this : new RepositoryAddress(defaults.text() + "&" + own);
     }
 
-    /** The same from every directory, without settings. */
+    /** Returns an identifier that is independent of the working directory and the settings. */
     public String key() {
         return directory()
                 .map(path -> path.toAbsolutePath().normalize().toString())
                 .orElseGet(() -> scheme().orElseThrow() + "://" + location());
     }
 
-    /** The same from every directory. */
+    /** Returns an equivalent address that is independent of the working directory. */
     public RepositoryAddress absolute() {
         return directory().map(path -> of(path.toAbsolutePath().normalize())).orElse(this);
     }
@@ -104,7 +104,7 @@ public record RepositoryAddress(String text) {
         return text;
     }
 
-    /** A repository without a name is called as its directory is, as far as that is a name. */
+    /** Derives a valid name for an unnamed repository from its directory name. */
     public String defaultName() {
         String last = String.valueOf(Path.of(location()).getFileName()).replaceAll("[^A-Za-z0-9._-]", "-");
         return last.matches("[A-Za-z0-9].*") ? last : "r" + last;

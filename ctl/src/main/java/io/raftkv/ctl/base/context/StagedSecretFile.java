@@ -14,8 +14,9 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 
 /**
- * A secret on its way into a file. It is on the disk before the cluster hears of it, and takes the place of what is there only
- * when the cluster has taken it: so neither a full disk nor a refusal leaves somebody without a valid token.
+ * Writes a secret to a file in two phases. The secret is synced to disk before it is sent to the cluster, and replaces
+ * the existing file only after the cluster accepts it. Neither a full disk nor a rejection can therefore leave the user
+ * without a valid token.
  */
 public final class StagedSecretFile implements AutoCloseable {
     private final Path file;
@@ -26,7 +27,10 @@ public final class StagedSecretFile implements AutoCloseable {
         this.stagedFile = stagedFile;
     }
 
-    /** Only its owner may read it. A file that it replaces keeps its owner and mode, because a program reads it. */
+    /**
+     * Stages the secret in a file that only its owner can read. If the target exists, its owner and mode are kept,
+     * because an application reads it.
+     */
     public static StagedSecretFile prepare(Path target, String secret) throws IOException {
         boolean replaces = Files.exists(target);
         if (replaces && !Files.isRegularFile(target)) {

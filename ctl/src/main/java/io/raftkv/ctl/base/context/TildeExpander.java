@@ -7,11 +7,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * A path as people write it. A shell puts the home directory in the place of {@code ~} only at the beginning of a word, so
- * it arrives here in {@code --to=~/x}, in variables and in files.
+ * Expands a leading {@code ~} in a path to the home directory. A shell expands it only at the start of a word, so it
+ * arrives unexpanded in {@code --to=~/x}, variables and files.
  */
 public final class TildeExpander {
-    /** Paths are read in many places that cannot speak to the user. */
+    /** Warnings are deferred, because many callers have no access to the user's output. */
     private static final Set<String> WARNINGS = ConcurrentHashMap.newKeySet();
 
     private TildeExpander() {}
@@ -21,8 +21,8 @@ public final class TildeExpander {
     }
 
     /**
-     * The same for a text that may be something else than a path. Earlier versions took the tilde for the name of a
-     * directory: what lies there is found.
+     * Expands a string that need not be a path. Earlier versions treated the tilde as a directory name, so an existing
+     * literal path takes precedence.
      */
     public static String text(String text) {
         return text(text, Path.of("").toAbsolutePath());
@@ -43,7 +43,7 @@ public final class TildeExpander {
         return text;
     }
 
-    /** Tells, once each, which paths were found in a directory called {@code ~}. */
+    /** Reports each path that was found in a directory named {@code ~}, once. */
     public static void flushWarnings(Consumer<String> warningSink) {
         WARNINGS.stream().filter(WARNINGS::remove).forEach(warningSink);
     }

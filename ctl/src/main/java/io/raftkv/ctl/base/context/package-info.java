@@ -1,8 +1,9 @@
 /**
- * Which cluster a command talks to: contexts from YAML files, and what overrides them.
+ * Selects the cluster that a command uses, from contexts in YAML files and their overrides.
  *
- * <p>Precedence: flag, environment, {@code --config} file, {@code $XDG_CONFIG_HOME/raftkvctl/config.yaml},
- * {@code /etc/raftkvctl/config.yaml}. A file may hold the name of a token file, never a token. Files are replaced by
- * writing a temporary one and renaming it. Neighbours: {@code failure}; SnakeYAML.
+ * <p>The order of precedence is: flag, environment, {@code --config} file,
+ * {@code $XDG_CONFIG_HOME/raftkvctl/config.yaml}, {@code /etc/raftkvctl/config.yaml}. A context file may name a token
+ * file, but never contains a token. Files are replaced by writing and renaming a temporary file. Depends on
+ * {@code failure} and SnakeYAML.
  */
 package io.raftkv.ctl.base.context;

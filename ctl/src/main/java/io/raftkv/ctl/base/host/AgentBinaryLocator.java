@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Finds the program {@code raftkv-agent} of this machine. */
+/** Locates the {@code raftkv-agent} binary on this machine. */
 public final class AgentBinaryLocator {
     private static final String VARIABLE = "RAFTKV_AGENT";
     private static final String NAME = "raftkv-agent";
@@ -19,10 +19,10 @@ public final class AgentBinaryLocator {
     private AgentBinaryLocator() {}
 
     /**
-     * Looks at {@code RAFTKV_AGENT}, then beside this installation of {@code raftkvctl} (packages put both programs into
-     * one place, a build into {@code agent/target/dist}), then along {@code PATH}.
+     * Checks {@code RAFTKV_AGENT}, then the locations next to this {@code raftkvctl} installation (packages install
+     * both programs together, and a build uses {@code agent/target/dist}), then {@code PATH}.
      *
-     * @throws CtlException when there is none, naming the places
+     * @throws CtlException if the binary is not found; the message names the searched locations
      */
     public static Path find(Map<String, String> environment) {
         String given = environment.get(VARIABLE);
@@ -59,7 +59,10 @@ public final class AgentBinaryLocator {
                 .orElse(List.of());
     }
 
-    /** @return the directory above {@code lib/} with this class's jar, or the like for classes in {@code target/} */
+    /**
+     * Returns the parent of the {@code lib/} directory that contains this class's JAR, or its equivalent for classes in
+     * {@code target/}.
+     */
     private static Optional<Path> installation() {
         try {
             Path code = Path.of(Objects.requireNonNull(

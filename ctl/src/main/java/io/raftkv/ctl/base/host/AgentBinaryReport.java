@@ -9,16 +9,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a program says of itself.
+ * The version, formats and configuration errors that an agent binary reports.
  *
- * @param problems why it would not start with the configuration that the node has, in its own words; empty when it
- *     would
+ * @param problems the errors that would prevent a start with the node's configuration; empty if there are none
  */
 public record AgentBinaryReport(BinaryFormats program, List<String> problems) {
-    /** Of version 1.0.0, which cannot say what it reads and writes. */
+    /** Matches the output of version 1.0.0, which cannot report its formats. */
     private static final Pattern VERSION_LINE = Pattern.compile("raftkv-agent (\\S+) revision=(\\S+) .*");
 
-    /** Versions 1.0 and 1.1 let the JVM write among their output, as it does of a class archive of another Java. */
+    /**
+     * Matches JVM messages that versions 1.0 and 1.1 mix into their output, such as a warning about a class archive
+     * from another Java version.
+     */
     private static final Pattern JVM_LOG_LINE = Pattern.compile("\\[[0-9.,]+s]\\[(warning|error) *].*");
 
     private static final Map<String, Integer> VERSION_1_0_FORMATS =
@@ -28,7 +30,7 @@ public record AgentBinaryReport(BinaryFormats program, List<String> problems) {
         problems = List.copyOf(problems);
     }
 
-    /** @param output what it says of itself, and a line for each problem */
+    /** @param output the binary's version information, followed by one line per problem */
     public static AgentBinaryReport parse(String node, List<String> output) {
         List<String> lines =
                 output.stream().filter(JVM_LOG_LINE.asMatchPredicate().negate()).toList();

@@ -7,75 +7,84 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The agent's program on the machine of one node, and how another one takes its place. A program is known by a mark that
- * no other build has, whatever their versions say. Each change can be repeated.
+ * Inspects and replaces the agent binary on a node's host. A binary is identified by a checksum, which distinguishes
+ * even builds of the same version. All changes are idempotent.
  */
 public interface AgentInstallation {
-    /** The mark of the program that the service starts; empty where there is none. */
+    /** Returns the checksum of the binary that the service starts, or empty if none is installed. */
     Optional<String> installed();
 
-    /** Marks in the journals of version 1.1 are shorter: they tell the code, and not the rest of its package. */
+    /**
+     * Returns whether the given binary is installed. Also accepts the shorter checksums in version 1.1 journals, which
+     * cover the code but not the rest of the package.
+     */
     default boolean isInstalled(String checksum) {
         return installed()
                 .filter(current -> current.equals(checksum) || current.startsWith(checksum + "-"))
                 .isPresent();
     }
 
-    /** The mark of the one that it replaced, if that is still there. */
+    /** Returns the checksum of the previous binary, if it is still on the host. */
     Optional<String> previous();
 
     /**
-     * Brings a package there. Nothing that runs is touched.
+     * Uploads a package without affecting the running agent.
      *
-     * @return the mark of its program
+     * @return the binary's checksum
      */
     String stage(AgentPackage agentPackage, Duration timeout);
 
-    /** Keeps what is installed, so that {@link #install} can bring it back. */
+    /** Saves the installed binary so that {@link #install} can restore it. */
     void saveForRollback();
 
-    /** Runs a program that was brought or kept, only to hear what it says of itself and of the node's configuration. */
+    /** Runs a staged or saved binary only to query its version and formats and to validate the node's configuration. */
     AgentBinaryReport inspect(String checksum);
 
-    /** Why the installed program would not start with this configuration file, in its own words; empty if it would. */
+    /**
+     * Validates a configuration file with the installed binary, and returns its error messages. An empty list means
+     * that the agent would start.
+     */
     List<String> validate(String configuration);
 
     /**
-     * What the installed program would start with, given this configuration file and the variables of its service.
+     * Returns the effective settings that the installed binary derives from this configuration file and the service's
+     * environment.
      *
-     * @return empty where it cannot tell: it would not start, or is of version 1.0 or 1.1
+     * @return empty if the agent would not start, or is version 1.0 or 1.1
      */
     default Optional<ConfigResponse> settings(String configuration) {
         return Optional.empty();
     }
 
-    /** An administrator's JWT, signed with the secret that the node's service has. */
+    /** Returns an administrator JWT signed with the service's secret. */
     String signToken(String name, Duration ttl);
 
-    /** The rules of the host that are set aside to install this program, in words for a plan. */
+    /** Describes, for a plan, the host policies that installing this binary overrides. */
     default List<String> policyOverrides(String checksum) {
         return List.of();
     }
 
     /**
-     * Waits while the host could not install this program, because its package manager works for somebody else.
+     * Waits until no other process is using the package manager that this binary's installation needs.
      *
-     * @throws HostException when that does not end in time
+     * @throws HostException on timeout
      */
     void awaitPackageManager(String checksum, Duration timeout);
 
     /**
-     * Puts a program that was brought or kept in the place of the one that is there. The configuration stays. Only while
-     * the service is down.
+     * Replaces the installed binary with a staged or saved one, keeping the configuration. The service must be stopped.
      */
     void install(String checksum, Duration timeout);
 
-    /** A package of what is installed, copied into a directory of this machine: for another node of the same version. */
+    /**
+     * Downloads a package of the installed binary to a local directory, for installing the same version on another
+     * node.
+     */
     AgentPackage fetch(Path directory);
 
-    /** Takes the program away. Configuration and data stay. Only while the service is down. */
+    /** Uninstalls the binary, keeping the configuration and data. The service must be stopped. */
     void remove();
 
-    /** Deletes what is neither installed nor the one before. */
+    /** Deletes all stored packages except the installed and previous ones. */
     void prune();
 }

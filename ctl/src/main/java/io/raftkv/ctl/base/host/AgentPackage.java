@@ -12,18 +12,19 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What an operator gives to be installed as the agent: told apart by its content, because downloads get other names.
+ * An agent package that the operator supplies for installation. The format is detected from the content, because
+ * downloads may be renamed.
  *
- * @param path absolute
+ * @param path the absolute path
  */
 public record AgentPackage(Path path, AgentPackage.Kind kind) {
-    /** In which form it comes. */
+    /** The package format. */
     public enum Kind {
         DEB("!<arch>\ndebian"),
         RPM("\u00ed\u00ab\u00ee\u00db"),
         /** One executable file, {@code kvstore}. */
         FILE("#!"),
-        /** A distribution directory, as the build leaves it in {@code agent/target/dist}, or an archive of one. */
+        /** A distribution directory, as built in {@code agent/target/dist}, or an archive of that directory. */
         TREE("\u001f\u008b");
 
         private final byte[] magic;
@@ -43,7 +44,7 @@ public record AgentPackage(Path path, AgentPackage.Kind kind) {
 
     private static final int HEADER_BYTES = 16;
 
-    /** @throws CtlException when it is nothing that an agent can be installed from */
+    /** @throws CtlException if the path is not an installable agent package */
     public static AgentPackage of(Path given) throws IOException {
         Path path = given.toAbsolutePath().normalize();
         if (Files.isDirectory(path)) {
@@ -75,12 +76,12 @@ public record AgentPackage(Path path, AgentPackage.Kind kind) {
         return path.getFileName().toString();
     }
 
-    /** Its bytes as they travel: a directory as an archive, whose paths are those of an installation. */
+    /** Returns the bytes to upload. A directory is sent as an archive that uses the installation paths. */
     CopySource source() {
         return Files.isDirectory(path) ? this::archive : CopySource.of(path);
     }
 
-    /** Twice the same bytes: a copy is checked by its hash. */
+    /** Creates a reproducible archive, because the copy is verified by its hash. */
     private InputStream archive() throws IOException {
         List<String> command = List.of(
                 "tar",

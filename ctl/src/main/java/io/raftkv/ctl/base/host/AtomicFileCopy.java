@@ -8,11 +8,15 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A file that is on the host whole or not at all: written beside its place, proven by its SHA-256, forced, renamed. Not
- * {@code scp}: that writes in place, cannot become root, and a broken connection leaves half a file under the full name.
+ * Copies a file to a host atomically: writes a temporary file next to the target, verifies its SHA-256, fsyncs it and
+ * renames it. {@code scp} is unsuitable because it writes in place, cannot become root, and leaves a partial file under
+ * the final name if the connection breaks.
  */
 public final class AtomicFileCopy {
-    /** For a program on the host a broken connection looks like the end of the file: only the hash tells. */
+    /**
+     * The receiving script. A broken connection looks like end of file on the host, so only the hash detects
+     * truncation.
+     */
     private static final String SCRIPT = """
             set -eu
             umask 077
@@ -31,7 +35,7 @@ public final class AtomicFileCopy {
             sync -- "$(dirname -- "$1")"
             """;
 
-    /** EX_IOERR of sysexits.h. */
+    /** EX_IOERR from sysexits.h. */
     static final int INCOMPLETE_STATUS = 74;
 
     private static final int BUFFER_BYTES = 64 << 10;

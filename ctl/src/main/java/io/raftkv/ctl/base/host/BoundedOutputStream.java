@@ -4,7 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 
-/** Keeps the first bytes of a stream and remembers whether there were more. Thread-safe. */
+/** Captures the first bytes of a stream and records whether the rest was truncated. Thread-safe. */
 final class BoundedOutputStream extends OutputStream {
     private final ByteArrayOutputStream captured = new ByteArrayOutputStream();
     private final int bytesMax;
@@ -34,7 +34,7 @@ final class BoundedOutputStream extends OutputStream {
         return captured.toByteArray();
     }
 
-    /** For a person. */
+    /** Returns the output for display, with secrets redacted. */
     String redactedText() {
         return HostOutputRedactor.of(new String(bytes(), StandardCharsets.UTF_8))
                 .strip();

@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** One process on this machine, with bounds on its run time and on how much of its error output is kept. */
+/** Runs a local process with a timeout and a limit on the captured standard error. */
 public final class ChildProcess {
     private static final int ERROR_BYTES_MAX = 64 << 10;
     private static final int BUFFER_BYTES = 16 << 10;
     private static final Duration KILL_GRACE = Duration.ofMillis(500);
-    /** How long to read after the process has ended: a child that it left behind may keep the pipe open forever. */
+    /** The time to keep reading after the process exits. An orphaned child may keep the pipe open indefinitely. */
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
 
     private final Process process;
@@ -27,8 +27,9 @@ public final class ChildProcess {
 
     /**
      * @param output see {@link CommandRunner#run}
-     * @return empty when time ran out; the process and its children are gone then, unless they belong to another user
-     * @throws IOException when the program cannot be started
+     * @return empty on timeout, in which case the process and its children have been killed unless they belong to
+     *     another user
+     * @throws IOException if the program cannot be started
      */
     static Optional<CommandExit> run(List<String> arguments, CommandInput input, OutputStream output, Duration timeout)
             throws IOException {
@@ -49,7 +50,7 @@ public final class ChildProcess {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException shuttingDown) {
-            // the hook is running
+            // The hook is already running.
         }
     }
 
@@ -87,12 +88,12 @@ public final class ChildProcess {
         }
     }
 
-    /** The process may end without having read everything; its exit status tells what that means. */
+    /** Writes the process's standard input. */
     private void feed(CommandInput input) {
         try (OutputStream in = process.getOutputStream()) {
             input.writeTo(in);
         } catch (IOException exitedEarly) {
-            // as said
+            // The process exited without reading all input. Its exit status shows whether that is an error.
         }
     }
 
@@ -120,7 +121,7 @@ public final class ChildProcess {
         }
     }
 
-    /** With its children: a ProxyCommand of ssh, the program under a shell. */
+    /** Kills the process and its descendants, such as an ssh ProxyCommand or a program started by a shell. */
     private void kill() {
         if (!process.isAlive()) {
             return;

@@ -1,4 +1,4 @@
 package io.raftkv.ctl.base.host;
 
-/** How a program ended; see {@link CommandOutcome}. */
+/** A program's exit status and standard error. See {@link CommandOutcome}. */
 public record CommandExit(int exitStatus, String errors) {}

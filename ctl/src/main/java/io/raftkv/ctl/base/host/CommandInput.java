@@ -4,14 +4,13 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.concurrent.CountDownLatch;
 
-/** What a command reads from its standard input. */
+/** Supplies a command's standard input. */
 @FunctionalInterface
 public interface CommandInput {
     CommandInput EMPTY = out -> {};
 
     /**
-     * Sends nothing, but stays open until the command has ended, so that the command notices when this process is
-     * gone.
+     * Sends nothing but stays open until the command exits, so that the command can detect the exit of this process.
      */
     CommandInput HELD_OPEN = out -> {
         try {
@@ -21,6 +20,6 @@ public interface CommandInput {
         }
     };
 
-    /** Called once, from a thread of its own; the stream is closed afterwards. */
+    /** Writes the input. Called once, on a dedicated thread. The stream is closed afterward. */
     void writeTo(OutputStream out) throws IOException;
 }

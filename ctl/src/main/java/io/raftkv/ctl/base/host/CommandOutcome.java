@@ -4,10 +4,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * How a command on a host ended.
+ * The result of a command on a host.
  *
- * @param output what it wrote to standard output, as it is
- * @param errors the end of what it wrote to standard error, redacted
+ * @param output the unmodified standard output
+ * @param errors the captured part of standard error, redacted
  */
 public record CommandOutcome(int exitStatus, byte[] output, String errors) {
     public boolean isSuccess() {

@@ -2,14 +2,16 @@ package io.raftkv.ctl.base.host;
 
 import java.io.OutputStream;
 
-/** Starts programs on one machine: through OpenSSH, or on this one. Safe for many threads. */
+/** Runs programs on one machine, either locally or through OpenSSH. Thread-safe. */
 public interface CommandRunner {
 
     /**
-     * Runs a program to its end.
+     * Runs a program to completion.
      *
-     * @param output receives standard output as it comes; what it throws stops the program and is thrown here
-     * @throws HostException when the machine was not reached, or time ran out; never for how the program ended
+     * @param output receives standard output as it arrives; an exception from this stream kills the program and is
+     *     rethrown
+     * @throws HostException if the machine is unreachable or the command times out, but never because of the exit
+     *     status
      */
     CommandExit run(HostCommand command, OutputStream output);
 }

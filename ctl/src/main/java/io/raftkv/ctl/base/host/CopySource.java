@@ -5,7 +5,10 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The bytes of a file for a host. They are read twice, and must be the same: once for their hash, once to be sent. */
+/**
+ * Supplies the content of a file to copy to a host. The content is read twice, to hash it and to send it, and must be
+ * identical both times.
+ */
 @FunctionalInterface
 public interface CopySource {
     InputStream open() throws IOException;

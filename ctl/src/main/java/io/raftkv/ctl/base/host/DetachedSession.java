@@ -6,15 +6,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Processes that neither Ctrl-C nor the end of this terminal reaches. Those signals go to everything in the
- * foreground, but a command that stops after the running step must not lose the processes of that step.
+ * Starts processes in a new session, so that Ctrl-C and terminal hangups do not reach them. These signals go to the
+ * whole foreground process group, but an interrupted command needs the current step's processes to finish.
  */
 public final class DetachedSession {
     private static final Path SETSID = Path.of("/usr/bin/setsid");
 
     private DetachedSession() {}
 
-    /** @return the command line that starts it so, with the same pid; where that cannot be, as it was */
+    /**
+     * Returns a command line that runs the command in a new session with the same PID, or the original command if that
+     * is not possible.
+     */
     public static List<String> of(List<String> command) {
         if (!Files.isExecutable(SETSID)) {
             return command;

@@ -6,15 +6,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Why an agent ended, from the end of its log. Other lines may stand behind that one.
+ * The reason that an agent exited, parsed from the tail of its log. The reason need not be on the last line.
  *
- * @param remedy that the agent gave with it
+ * @param remedy the remedy that the agent logged with the error
  */
 public record ExitReason(String cause, Optional<String> remedy) {
     private static final int TAIL_LINES = 50;
     private static final int LENGTH_MAX = 300;
 
-    /** Of the agent, of its JVM, and of systemd. */
+    /** Matches exit messages from the agent, its JVM and systemd. */
     private static final Pattern REASON =
             Pattern.compile("(?:^|\\]: )raftkv-agent: (?<start>.+?)(?:\\. Remedy: (?<startRemedy>.+))?$"
                     + "|fatal error, the agent stops now error=\"(?<fault>.+?)\" remedy=\"(?<faultRemedy>.+?)\" at="
@@ -37,7 +37,7 @@ public record ExitReason(String cause, Optional<String> remedy) {
                 if (reason.find()) {
                     last[0] = parse(reason);
                 } else if (line.contains(STARTED)) {
-                    last[0] = null; // who is killed leaves no word
+                    last[0] = null; // a killed agent logs no reason, so discard the previous run's
                 }
             });
         } catch (CtlException notAllowed) {

@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Ports on loopback that nobody listens on.
+ * Finds unused loopback ports.
  *
- * <p>They lie below the range from which Linux gives ports to outgoing connections (32768 upwards), so that none is
- * taken while an agent that listened there is down.
+ * <p>The ports are below Linux's ephemeral range (32768 and up), so that an outgoing connection cannot take an agent's
+ * port while the agent is down.
  */
 public final class FreePorts {
     private static final int RANGE_START = 20_000;
@@ -21,7 +21,7 @@ public final class FreePorts {
 
     private FreePorts() {}
 
-    /** @throws IOException when so many ports were not found */
+    /** @throws IOException if there are not enough free ports */
     public static List<Integer> choose(int count) throws IOException {
         RandomGenerator random = RandomGenerator.getDefault();
         List<ServerSocket> held = new ArrayList<>();

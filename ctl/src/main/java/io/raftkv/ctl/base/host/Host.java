@@ -11,11 +11,11 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * The machine of one node, for what only it can do. Every method throws {@link HostException} with the reason and the
- * remedy, and returns in bounded time. Safe for many threads.
+ * Runs commands and accesses files on a node's host. All methods return in bounded time and report failures as a
+ * {@link HostException} with a reason and a remedy. Thread-safe.
  */
 public final class Host {
-    /** In place of a node's id, where no node is meant. */
+    /** The name used instead of a node ID when no node is involved. */
     public static final String THIS_MACHINE = "this machine";
 
     private static final int OUTPUT_BYTES_MAX = 1 << 20;
@@ -24,7 +24,7 @@ public final class Host {
     private final CommandRunner runner;
     private final boolean sudo;
 
-    /** @param sudo whether what needs it is done as root, through sudo unless the user is root */
+    /** @param sudo whether privileged commands run as root, using sudo unless the user is root */
     public Host(String node, CommandRunner runner, boolean sudo) {
         this.node = node;
         this.runner = runner;
@@ -32,32 +32,30 @@ public final class Host {
     }
 
     /**
-     * Where this program runs, with the rights of this user.
+     * Returns the local machine, with the current user's privileges.
      *
-     * @param name for messages
+     * @param name the name used in messages
      */
     public static Host local(String name) {
         return new Host(name, new LocalCommandRunner(name), false);
     }
 
-    /** The id of the node that lives on it, for messages. */
+    /** Returns the ID of the node on this host, for use in messages. */
     public String node() {
         return node;
     }
 
-    /** Whether what needs it is done as root there. */
+    /** Returns whether privileged commands run as root. */
     public boolean usesSudo() {
         return sudo;
     }
 
-    /** A program that needs the rights that the inventory gives there. */
+    /** Creates a command that runs with the privileges configured in the inventory. */
     public HostCommand privileged(String... arguments) {
         return HostCommand.of(arguments).asRoot(sudo);
     }
 
-    /**
-     * Runs a program to its end; an exit status other than zero is an answer. Of its output at most 1 MiB is allowed.
-     */
+    /** Runs a program to completion. A nonzero exit status is returned as a result. Output is limited to 1 MiB. */
     public CommandOutcome run(HostCommand command) {
         return run(command, OUTPUT_BYTES_MAX);
     }
@@ -74,7 +72,7 @@ public final class Host {
         return new CommandOutcome(exit.exitStatus(), output.bytes(), exit.errors());
     }
 
-    /** Its clock against that of this machine. */
+    /** Measures the host's clock offset relative to this machine. */
     public ClockOffset clock() {
         long before = System.currentTimeMillis();
         long hostMillis =
@@ -83,7 +81,7 @@ public final class Host {
         return new ClockOffset(hostMillis - (before + after) / 2, (after - before + 1) / 2);
     }
 
-    /** Runs a program and hands on each line of its output as it comes. */
+    /** Runs a program and passes each output line to the consumer as it arrives. */
     public CommandOutcome stream(HostCommand command, Consumer<String> lines) {
         LineOutput output = new LineOutput(lines);
         CommandOutcome outcome = pipe(command, output);
@@ -91,13 +89,13 @@ public final class Host {
         return outcome;
     }
 
-    /** Runs a program and hands on its output as it is, however much it is. */
+    /** Runs a program and copies its raw output to the stream, with no size limit. */
     public CommandOutcome pipe(HostCommand command, OutputStream output) {
         CommandExit exit = execute(command, output);
         return new CommandOutcome(exit.exitStatus(), new byte[0], exit.errors());
     }
 
-    /** As {@link #stream}, redacted for a person, of a program that must succeed. */
+    /** Streams output like {@link #stream}, but redacts it and requires the program to succeed. */
     public void read(HostCommand command, Consumer<String> lines) {
         CommandOutcome outcome = stream(command, line -> lines.accept(HostOutputRedactor.of(line)));
         if (!outcome.isSuccess()) {
@@ -130,12 +128,12 @@ public final class Host {
                 null);
     }
 
-    /** Puts a file there, whole or not at all, forced to its disk; what was there before stays until then. */
+    /** Copies a file to the host atomically and fsyncs it. An existing file is unchanged until the copy completes. */
     public void copy(Path file, HostFile target, Duration timeout) throws IOException {
         copy(CopySource.of(file), file.toString(), target, timeout);
     }
 
-    /** @param name of what is copied, for messages */
+    /** @param name the source's name, for use in messages */
     public void copy(CopySource source, String name, HostFile target, Duration timeout) throws IOException {
         HostCommand command = AtomicFileCopy.command(source, target, sudo, timeout);
         CommandOutcome outcome = run(command);
@@ -150,7 +148,7 @@ public final class Host {
         }
     }
 
-    /** The bytes of a file there, as they are: what is shown of them is the caller's business. */
+    /** Reads a file's raw bytes. The caller is responsible for redaction. */
     public byte[] read(String path, int bytesMax) {
         HostCommand command = privileged("cat", "--", path);
         CommandOutcome outcome = run(command, bytesMax);
@@ -174,7 +172,7 @@ public final class Host {
         return failed(command, outcome);
     }
 
-    /** Cuts a stream into lines; a line longer than the bound is cut there. Used by one thread. */
+    /** Splits a stream into lines, breaking any line that exceeds the length limit. Not thread-safe. */
     static final class LineOutput extends OutputStream {
         private static final int LINE_BYTES_MAX = 64 << 10;
 
@@ -197,7 +195,7 @@ public final class Host {
             }
         }
 
-        /** Hands on what has no line end. */
+        /** Emits the final unterminated line. */
         @Override
         public void close() {
             if (line.size() > 0) {

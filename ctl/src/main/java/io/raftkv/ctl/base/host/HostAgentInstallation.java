@@ -14,22 +14,24 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The agent that a host has installed: from a package, as a single file, or copied into place as in version 1.0.0. What
- * was brought and what was replaced stay on the host, each in a directory that has the program's mark for its name.
+ * Manages the agent installed on a host, whether from a package, as a single file, or copied into place as in version
+ * 1.0.0. Uploaded and replaced packages are kept on the host, each in a directory named after its checksum.
  */
 final class HostAgentInstallation implements AgentInstallation {
     private static final String HOME = "/var/lib/raftkvctl";
     private static final String INCOMING = HOME + "/incoming";
-    /** A slow disk, a busy package manager. */
+    /** Allows for a slow disk or a busy package manager. */
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
-    /** {@code refuse} in the scripts: the last two lines are the reason and the remedy. */
+    /**
+     * The exit status of the scripts' {@code refuse} function. The last two error lines are the reason and the remedy.
+     */
     private static final int REFUSED_STATUS = 65;
 
     private final Host host;
     private final String unit;
 
-    /** @param unit of systemd, which says which program it starts */
+    /** @param unit the systemd unit, which determines the binary that is started */
     HostAgentInstallation(Host host, String unit) {
         this.host = host;
         this.unit = unit;
@@ -164,7 +166,10 @@ final class HostAgentInstallation implements AgentInstallation {
         return outcome;
     }
 
-    /** What the shell of a host runs: POSIX, with the GNU tools. The first argument names the function. */
+    /**
+     * The scripts that run on the host, written for a POSIX shell with GNU tools. An argument selects the function to
+     * call.
+     */
     static final class InstallScripts {
         private InstallScripts() {}
 
@@ -181,7 +186,10 @@ final class HostAgentInstallation implements AgentInstallation {
             refuse() { printf '%s\\n' "$1" "$2" >&2; exit 65; }
             """;
 
-        /** The service's unit decides which program counts. With the package's unit, a single file wins. */
+        /**
+         * Detects the installed binary from the service's unit. With the packaged unit, a single-file binary takes
+         * precedence.
+         */
         private static final String DETECT = """
             starts() {
                 systemctl show --property=ExecStart --value "$unit" | sed -n 's/^{ path=\\([^ ;]*\\).*/\\1/p' | head -n 1
@@ -305,8 +313,8 @@ final class HostAgentInstallation implements AgentInstallation {
             """;
 
         /**
-         * Package managers do not keep what they replace. A .deb can be made again of what is installed; an .rpm has to be
-         * found.
+         * Saves the installed package, because package managers do not keep what they replace. A .deb can be rebuilt
+         * from the installed files, but an .rpm must be found on the host.
          */
         private static final String SAVE_FOR_ROLLBACK = """
             keep() {
@@ -364,7 +372,10 @@ final class HostAgentInstallation implements AgentInstallation {
             }
             """;
 
-        /** As the service sees it: its variables come from its unit, and from files that only systemd reads correctly. */
+        /**
+         * Runs the agent in the service's environment, which comes from the unit and from files that only systemd
+         * parses correctly.
+         */
         private static final String INSPECT = """
             environment() { # options of systemd-run, one on each line
                 systemctl show --property=EnvironmentFiles --value "$unit" |

@@ -8,14 +8,14 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A program and its arguments for a host, never a line for a shell.
+ * A program and its arguments to run on a host. A command is never a shell command line.
  *
- * @param arguments the program first; none holds a NUL, which no argument can carry, or {@link InvalidUtf8}
- * @param asRoot needs root's rights there; {@code sudo -n} gives them to a user who has not
- * @param timeout until it must have ended, the connection to the host included
+ * @param arguments the program followed by its arguments, none of which may contain NUL or {@link InvalidUtf8}
+ * @param asRoot whether the command needs root privileges, which a non-root user obtains with {@code sudo -n}
+ * @param timeout the time limit, including connection setup
  */
 public record HostCommand(List<String> arguments, boolean asRoot, CommandInput input, Duration timeout) {
-    /** For what is meant to run until somebody stops it. */
+    /** The timeout for commands that run until they are stopped. */
     public static final Duration NO_LIMIT = Duration.ofDays(36_500);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -49,16 +49,17 @@ public record HostCommand(List<String> arguments, boolean asRoot, CommandInput i
         return new HostCommand(arguments, asRoot, input, time);
     }
 
-    /** For somebody to paste into a shell. */
+    /** Returns a quoted command line that can be pasted into a shell. */
     public String toShellLine() {
         return PosixQuoting.line(arguments);
     }
 
-    /** For messages: what a person would have typed, without what is secret. */
+    /** Returns a readable, redacted form of the command for messages. */
     String describe() {
         String joined = arguments.get(0).equals("sh") && arguments.size() > 3
                 ? String.join(
-                        " ", arguments.subList(3, arguments.size())) // the script is ours, its name says what it does
+                        // Omit our script's body, because its name describes it.
+                        " ", arguments.subList(3, arguments.size()))
                 : String.join(" ", arguments);
         return HostOutputRedactor.of(joined.replace('\n', ' '));
     }

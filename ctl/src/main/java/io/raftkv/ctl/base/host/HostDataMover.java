@@ -23,16 +23,16 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 
 /**
- * Moves data directories on a host, by the agent's program there. Where that is missing, or older than this, the host gets
- * the few classes that it takes, and runs them with its Java.
+ * Moves data directories on a host by running its agent binary. If the binary is missing or too old, uploads the few
+ * required classes and runs them with the host's Java.
  */
 public final class HostDataMover implements DataMover {
-    /** Of this machine, with the rights of this user. */
+    /** Moves data on this machine, with the current user's privileges. */
     public static final DataMover LOCAL = HostDataMover::moveLocally;
 
     private static final List<String> PACKAGES = List.of("api", "datadir", "disk", "util");
 
-    /** Root may only run what nobody else could have written. */
+    /** Uses a private directory, because root must not run code that another user could have modified. */
     private static final String UPLOAD_AND_RUN_SCRIPT = """
             set -eu
             umask 077
@@ -85,7 +85,7 @@ public final class HostDataMover implements DataMover {
                 || e instanceof HostException hostError && hostError.problem() == HostProblem.COMMAND_NOT_FOUND;
     }
 
-    /** From the jar that this program runs from, or from a build that was not packaged. */
+    /** Writes the required classes as a JAR, reading them from the running JAR or an unpackaged build. */
     private static void writeJar(OutputStream out) throws IOException {
         Path code = Path.of(URI.create(MoveProgram.class
                 .getProtectionDomain()

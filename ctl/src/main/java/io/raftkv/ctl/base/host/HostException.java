@@ -2,7 +2,7 @@ package io.raftkv.ctl.base.host;
 
 import io.raftkv.ctl.base.output.CtlException;
 
-/** Something could not be done on a host. */
+/** Thrown when an action on a host fails. */
 public final class HostException extends CtlException {
     private static final long serialVersionUID = 1L;
 

@@ -3,7 +3,7 @@ package io.raftkv.ctl.base.host;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Why a program on a host failed, if the cause is the host and not the program itself. */
+/** Recognizes command failures that are caused by the host rather than by the program. */
 final class HostFailureClassifier {
     static final int NOT_FOUND_STATUS = 127;
     private static final Pattern SUDO_REFUSED =
@@ -20,7 +20,7 @@ final class HostFailureClassifier {
 
     private HostFailureClassifier() {}
 
-    /** @return empty when the program itself has to say what was wrong */
+    /** @return empty if no host problem is recognized, so the program's own result applies */
     static Optional<HostException> of(String node, HostCommand command, CommandExit exit) {
         String errors = exit.errors();
         if (exit.exitStatus() == 0) {

@@ -4,11 +4,11 @@ import io.raftkv.util.Check;
 import java.util.Optional;
 
 /**
- * A file on a host, as it shall be.
+ * The desired path, mode and owner of a file on a host.
  *
- * @param path absolute
- * @param mode octal, as {@code chmod} takes it
- * @param owner {@code user:group}; whoever writes it when empty
+ * @param path the absolute path
+ * @param mode the octal mode, as accepted by {@code chmod}
+ * @param owner {@code user:group}, or empty for the user who writes the file
  */
 public record HostFile(String path, String mode, Optional<String> owner) {
     public HostFile {

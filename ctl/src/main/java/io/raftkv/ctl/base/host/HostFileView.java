@@ -11,18 +11,18 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The files of a host, through the shell and the GNU tools there: a machine need not have an agent yet. Paths come as
- * arguments, never within a script.
+ * Inspects a host's files using its shell and GNU tools, so the agent need not be installed. Paths are passed as
+ * arguments and never embedded in a script.
  */
 public final class HostFileView implements FileView {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    /** EX_NOINPUT of sysexits.h: there is none. */
+    /** EX_NOINPUT from sysexits.h, which the scripts return for "not found". */
     private static final int ABSENT = 66;
 
     /**
-     * {@code test -e} also says no to who may not look. What {@code stat} says is read there, of that program alone and in
-     * its own language: words of a shell or of sudo on the way mean nothing here.
+     * Uses {@code stat}, because {@code test -e} is also false if permission is denied. The error is matched on the
+     * host, in the C locale, so that messages from a shell or sudo cannot be mistaken for it.
      */
     private static final String EXISTS = """
             LC_ALL=C; export LC_ALL
@@ -37,7 +37,7 @@ public final class HostFileView implements FileView {
             readlink -e -- "$1"
             """;
 
-    /** Blocks and their size, of the file system where the path lies or will lie. */
+    /** Prints the available block count and block size of the file system that contains, or will contain, the path. */
     private static final String USABLE = """
             set -eu
             there=$1
@@ -58,7 +58,7 @@ public final class HostFileView implements FileView {
             exit 66
             """;
 
-    /** The directory without links on the way, a NUL, and what is mounted where. */
+    /** Prints the directory's canonical path, a NUL and the mount table. */
     private static final String MOUNTS = "set -e; readlink -ez -- \"$1\"; cat " + MountPoints.FILE;
 
     private final Host host;
@@ -105,7 +105,7 @@ public final class HostFileView implements FileView {
         return runScript(script, path, Set.of()).orElseThrow();
     }
 
-    /** @return what the script printed; empty when it says that there is none */
+    /** @return the script's output, or empty if the script reports "not found" */
     private Optional<String> runScript(String script, Path path, Set<String> names) throws IOException {
         List<String> arguments = new ArrayList<>(List.of("sh", "-c", script, "look at", path.toString()));
         arguments.addAll(names);

@@ -2,12 +2,12 @@ package io.raftkv.ctl.base.host;
 
 import java.util.regex.Pattern;
 
-/** Takes secrets out of what hosts say before a person, a log or a support archive sees it. */
+/** Removes secrets from host output before it reaches the user, a log or a support archive. */
 public final class HostOutputRedactor {
     private static final String MASK = "[redacted]";
     private static final Pattern KEY_BLOCK =
             Pattern.compile("-----BEGIN ([A-Z ]*PRIVATE KEY)-----.*?(-----END \\1-----|\\z)", Pattern.DOTALL);
-    /** RFC 6750; and the JWTs themselves (RFC 7519), wherever they stand. */
+    /** Matches bearer credentials (RFC 6750). JWTs (RFC 7519) are also redacted wherever they appear. */
     private static final Pattern BEARER = Pattern.compile("(?i)(\\b(?:bearer|basic)\\s+)[A-Za-z0-9._~+/=-]{8,}");
 
     private static final Pattern TOKEN =

@@ -2,7 +2,7 @@ package io.raftkv.ctl.base.host;
 
 import io.raftkv.api.ExitCode;
 
-/** What can be wrong with a host, told apart because what to do about it differs. The names are for programs. */
+/** Classifies host failures by the remedy that they need. The constant names are machine-readable error codes. */
 public enum HostProblem {
     HOST_UNREACHABLE(ExitCode.UNREACHABLE),
     HOST_KEY_UNKNOWN(ExitCode.HOST_NOT_TRUSTED),
@@ -15,7 +15,7 @@ public enum HostProblem {
     HOST_TIMEOUT(ExitCode.TIMEOUT),
     HOST_DISK_FULL(ExitCode.REFUSED),
     SERVICE_FAILED(ExitCode.FAILURE),
-    /** A program for the agent that would not run there, or cannot be installed. */
+    /** The agent binary would not run on the host or cannot be installed. */
     SOFTWARE_REFUSED(ExitCode.REFUSED),
     COPY_INCOMPLETE(ExitCode.FAILURE),
     HOST_COMMAND_FAILED(ExitCode.FAILURE);

@@ -5,39 +5,39 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * The process of one node, whoever looks after it: systemd on some host, or a playground. Each change can be repeated:
- * to start what runs and to stop what is down does nothing.
+ * Controls a node's process, whether it is managed by systemd or by a playground. Changes are idempotent: starting a
+ * running service or stopping a stopped service has no effect.
  */
 public interface HostService {
     Path DEFAULT_CONFIG_DIRECTORY = Path.of("/etc/raftkv");
 
-    /** Starts it and returns when the agent answers. */
+    /** Starts the service and waits until the agent responds. */
     void start(Duration timeout);
 
-    /** Stops it gracefully and returns when no process of it runs any more. */
+    /** Stops the service gracefully and waits until all of its processes have exited. */
     void stop(Duration timeout);
 
     ServiceStatus status();
 
-    /** Whether its machine starts it when it boots. That of a playground starts nothing. */
+    /** Returns whether the service starts at boot. A playground service never does. */
     default boolean startsAtBoot() {
         return false;
     }
 
-    /** @param enabled whether its machine shall start it when it boots; what runs now stays as it is */
+    /** Enables or disables starting at boot, without affecting the running process. */
     default void setStartsAtBoot(boolean enabled) {}
 
-    /** Where its {@code config.yaml}, {@code raftkv.env} and {@code tls/} are. */
+    /** Returns the directory that contains {@code config.yaml}, {@code raftkv.env} and {@code tls/}. */
     default Path configDirectory() {
         return DEFAULT_CONFIG_DIRECTORY;
     }
 
-    /** The program that it starts. */
+    /** Returns the agent installation that the service runs. */
     AgentInstallation software();
 
-    /** The files of its machine. */
+    /** Returns the files on the service's host. */
     NodeFiles files();
 
-    /** @param lines hears each line, redacted, oldest first */
+    /** @param lines receives each redacted line, oldest first */
     void log(LogQuery query, Consumer<String> lines);
 }

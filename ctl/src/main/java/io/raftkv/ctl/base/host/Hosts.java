@@ -7,11 +7,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** The way to every host of an inventory. Connections are shared, and end with this object. Safe for many threads. */
+/**
+ * Provides access to the hosts in an inventory. Connections are shared and are closed with this object. Thread-safe.
+ */
 public final class Hosts implements AutoCloseable {
-    /** For jump hosts and keys that are not the user's: a file of ssh_config(5). */
+    /** The variable that names an ssh_config(5) file, for jump hosts and keys other than the user's. */
     public static final String SSH_CONFIG = "RAFTKVCTL_SSH_CONFIG";
-    /** Another program that takes the arguments of {@code ssh}. */
+    /** The variable that names an alternative program that accepts the arguments of {@code ssh}. */
     public static final String SSH_PROGRAM = "RAFTKVCTL_SSH";
 
     private final Map<String, String> environment;
@@ -19,31 +21,31 @@ public final class Hosts implements AutoCloseable {
     private final Map<String, Host> hosts = new HashMap<>();
     private SshConnections connections;
 
-    /** @param serviceLookup finds the service of a node that systemd does not look after */
+    /** @param serviceLookup finds the service of a node that systemd does not manage */
     public Hosts(Map<String, String> environment, Function<NodeEntry, Optional<HostService>> serviceLookup) {
         this.environment = Map.copyOf(environment);
         this.serviceLookup = serviceLookup;
     }
 
-    /** Connects to nothing yet. */
+    /** Returns the node's host without connecting to it. */
     public synchronized Host host(NodeEntry node) {
         return hosts.computeIfAbsent(node.id(), id -> new Host(id, runner(node), node.sudo()));
     }
 
-    /** Where this program runs; it need not be a node. */
+    /** Returns the local machine, which need not run a node. */
     public Host thisMachine() {
         return Host.local(Host.THIS_MACHINE);
     }
 
-    /** Connects to nothing yet. */
+    /** Returns the node's service without connecting to its host. */
     public HostService service(NodeEntry node) {
         Optional<HostService> other = node.isLocal() ? serviceLookup.apply(node) : Optional.empty();
         return other.orElseGet(() -> new SystemdService(host(node), node.serviceName()));
     }
 
     /**
-     * What a person types on this machine to run a line of a shell on that of a node, with root's rights where this
-     * program would take them.
+     * Returns the command that an operator types on this machine to run a shell line on a node's host, with sudo if
+     * raftkvctl would use it.
      */
     public String manualCommand(NodeEntry node, String line) {
         String hostLine = node.sudo() ? "sudo " + line : line;
@@ -83,7 +85,7 @@ public final class Hosts implements AutoCloseable {
         };
     }
 
-    /** A machine that is no node, but keeps files. Connects to nothing yet. */
+    /** Returns a file server outside the cluster without connecting to it. */
     public synchronized SftpHost fileServer(SshLogin login) {
         SshCommandRunner ssh = new SshCommandRunner(
                 login.name(),

@@ -1,6 +1,6 @@
 package io.raftkv.ctl.base.host;
 
-/** What {@code proc(5)} says of a process that is still there. */
+/** The state of a live process according to {@code proc(5)}. */
 public enum LiveProcessState {
     RUNNING,
     STOPPED_BY_SIGNAL

@@ -5,11 +5,11 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
 
-/** This machine. */
+/** Runs commands on this machine. */
 final class LocalCommandRunner implements CommandRunner {
     private final String node;
 
-    /** @param node for messages */
+    /** @param node the name used in messages */
     LocalCommandRunner(String node) {
         this.node = node;
     }

@@ -5,15 +5,15 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Which lines of a service's log.
+ * Selects lines from a service's log.
  *
- * @param since only those not older than this, by the host's clock
- * @param until only those older than this
- * @param linesMax the newest of them
- * @param follow go on with new ones, until the process is stopped
+ * @param since the maximum age, by the host's clock
+ * @param until the minimum age
+ * @param linesMax the maximum number of lines, counted from the newest
+ * @param follow whether to stream new lines until the process is stopped
  */
 public record LogQuery(Optional<Duration> since, Optional<Duration> until, int linesMax, boolean follow) {
-    /** As a number of lines: no limit. */
+    /** The line count that means no limit. */
     public static final int ALL = 1_000_000;
 
     public LogQuery {

@@ -11,9 +11,9 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
 
-/** The files of a node on its machine, and the way to move its data directory there. */
+/** Provides access to a node's files and moves its data directory on its host. */
 public record NodeFiles(FileView view, DataMover mover) {
-    /** Of this machine, with the rights of this user. */
+    /** The files on this machine, accessed with the current user's privileges. */
     public static final NodeFiles LOCAL = new NodeFiles(LocalDataMover.FILES, HostDataMover.LOCAL);
 
     public static NodeFiles of(Host host) {
@@ -25,10 +25,10 @@ public record NodeFiles(FileView view, DataMover mover) {
     }
 
     /**
-     * Where the data goes that a restore replaces.
+     * Returns the path to which a restore moves the existing data.
      *
-     * @return empty when there is none
-     * @throws io.raftkv.ctl.base.output.CtlException for a link to a directory that can be renamed
+     * @return empty if there is no data
+     * @throws io.raftkv.ctl.base.output.CtlException if the path is a link to a directory that can be renamed
      */
     public Optional<Path> setAsidePath(Path data) throws IOException {
         try {
@@ -38,7 +38,7 @@ public record NodeFiles(FileView view, DataMover mover) {
         }
     }
 
-    /** The same, for the data of a member that the cluster goes on without. */
+    /** Like {@link #setAsidePath}, but for the data of a removed member. */
     public Optional<Path> setAsidePathForRemoved(Path data) throws IOException {
         try {
             return MovableDataDirectory.setAsidePathForRemoved(view, data, Instant.now());

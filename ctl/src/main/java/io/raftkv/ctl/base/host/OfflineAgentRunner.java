@@ -14,12 +14,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** {@code raftkv-agent offline …} on one machine. Its exit codes become those of raftkvctl. */
+/** Runs {@code raftkv-agent offline} commands on one machine and maps their exit codes to raftkvctl's. */
 public final class OfflineAgentRunner {
     private static final String MESSAGE_PREFIX = "raftkv-agent: ";
     private static final String REMEDY_PREFIX = "  try: ";
 
-    /** By number: in a container the account need not have a name. Who is not root can only be the owner already. */
+    /**
+     * Switches to the directory's owner by numeric ID, because an account in a container may have no name. A non-root
+     * user must already be the owner.
+     */
     private static final String AS_OWNER = """
             directory=$1; shift
             [ "$(id -u)" = 0 ] && [ -e "$directory" ] || exec "$@"
@@ -33,7 +36,7 @@ public final class OfflineAgentRunner {
     private final List<String> prefix;
     private final boolean exitWithParent;
 
-    /** @param program its path, or its name where the host's PATH has it */
+    /** @param program the binary's path, or its name if it is on the host's PATH */
     public OfflineAgentRunner(Host host, String program, boolean asRoot) {
         this(host, program, asRoot, List.of(), false);
     }
@@ -46,22 +49,25 @@ public final class OfflineAgentRunner {
         this.exitWithParent = exitWithParent;
     }
 
-    /** The same, with commands that end when this process does, also when it is killed. */
+    /** Returns a copy whose commands exit when this process exits or is killed. */
     public OfflineAgentRunner exitWithParent() {
         return new OfflineAgentRunner(host, program, asRoot, prefix, true);
     }
 
-    /** The same program as the user whom a data directory belongs to: what it writes there, the agent must replace. */
+    /**
+     * Returns a copy that runs as the data directory's owner, so that the agent can later replace the files that a
+     * command writes.
+     */
     public OfflineAgentRunner asOwnerOf(String directory) {
         List<String> asOwner = List.of("sh", "-c", AS_OWNER, program, directory);
         return new OfflineAgentRunner(host, program, asRoot, asOwner, exitWithParent);
     }
 
     /**
-     * Runs one command to its end; reading every byte of a large directory takes as long as it takes.
+     * Runs a command to completion with no timeout, because reading a large directory can take arbitrarily long.
      *
-     * @param lines hears its result as it comes
-     * @throws CtlException if there is no result, with the agent's reason and remedy
+     * @param lines receives the output as it arrives
+     * @throws CtlException with the agent's reason and remedy if there is no result
      */
     public OfflineRunResult run(List<String> arguments, Consumer<String> lines) {
         return run(command(arguments), lines);
@@ -83,10 +89,10 @@ public final class OfflineAgentRunner {
     }
 
     /**
-     * Runs one whose result is bytes.
+     * Runs a command that produces binary output.
      *
-     * @param output may have received some of them when this fails
-     * @throws CtlException if it did not succeed, with the agent's reason and remedy
+     * @param output may have received partial output on failure
+     * @throws CtlException with the agent's reason and remedy if the command fails
      */
     public void pipe(List<String> arguments, OutputStream output) {
         CommandOutcome outcome = host.pipe(command(arguments), output);
@@ -96,10 +102,10 @@ public final class OfflineAgentRunner {
     }
 
     /**
-     * Starts a command that waits for a signal to begin. So the half second that the program needs to start passes while the
-     * data that it will read is still being written.
+     * Launches a command that waits for a start signal, so that the agent's half-second startup overlaps with writing
+     * its input data.
      *
-     * @param arguments of a command that knows {@code --when-told}, without it
+     * @param arguments the arguments of a command that supports {@code --when-told}, excluding that option
      */
     public PrestartedCommand prepare(List<String> arguments) {
         return new PrestartedCommand(this, arguments);
@@ -123,10 +129,10 @@ public final class OfflineAgentRunner {
                 .filter(code -> code.value() == status)
                 .findFirst()
                 .map(OfflineAgentRunner::translate)
-                .orElse(ExitCode.FAILURE); // of a shell, for example
+                .orElse(ExitCode.FAILURE); // for example, a shell's exit status
     }
 
-    /** By meaning: the same number can mean something else here. */
+    /** Maps an exit code by meaning, because the two programs use some numbers differently. */
     private static ExitCode translate(AgentExitCode code) {
         return switch (code) {
             case OK -> ExitCode.OK;
@@ -143,7 +149,7 @@ public final class OfflineAgentRunner {
         };
     }
 
-    /** Of a move that this process has tried itself. */
+    /** Converts the failure of a move that ran in this process. */
     static CtlException failure(OfflineException e) {
         return new CtlException(
                 translate(e.exitCode()), e.getMessage(), e.remedy().orElse(null), e);
@@ -171,7 +177,7 @@ public final class OfflineAgentRunner {
         return new CtlException(exitCode, withHostName(reason), remedy);
     }
 
-    /** Names the host that has the problem, because several may have been asked. */
+    /** Prefixes the reason with the host's name, because several hosts may be involved. */
     private String withHostName(String reason) {
         return host.node().equals(Host.THIS_MACHINE) ? reason : host.node() + ": " + reason;
     }

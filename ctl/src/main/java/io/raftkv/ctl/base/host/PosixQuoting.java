@@ -5,8 +5,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Arguments as one line that a POSIX shell takes apart into the same arguments again (POSIX.1-2017, Shell Command
- * Language, 2.2.2). {@code ssh} joins its arguments with blanks and the user's shell over there splits them.
+ * Quotes arguments into a line that a POSIX shell parses back into the same arguments (POSIX.1-2017, Shell Command
+ * Language, 2.2.2). This is needed because {@code ssh} joins its arguments with spaces and the remote shell splits
+ * them.
  */
 final class PosixQuoting {
     private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_@%+:,./-]+");
@@ -17,7 +18,7 @@ final class PosixQuoting {
         return arguments.stream().map(PosixQuoting::argument).collect(Collectors.joining(" "));
     }
 
-    /** Within single quotes nothing has a meaning but the single quote itself. */
+    /** Quotes one argument. Inside single quotes, only the single quote is special. */
     static String argument(String text) {
         return PLAIN.matcher(text).matches() ? text : "'" + text.replace("'", "'\\''") + "'";
     }

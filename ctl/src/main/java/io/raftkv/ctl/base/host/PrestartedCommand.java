@@ -8,8 +8,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * A command of an {@link OfflineAgentRunner} that has started and waits for the signal to begin. If it is closed before that, it
- * ends. If it ended too early, because the connection to its host was lost or its program cannot wait, it is run again.
+ * An {@link OfflineAgentRunner} command that has been launched and waits for a start signal. Closing it before the
+ * signal makes it exit. If it exits early, because the connection was lost or the binary does not support waiting, it
+ * is run again.
  */
 public final class PrestartedCommand implements Closeable {
     private static final String WAIT_OPTION = "--when-told";
@@ -43,10 +44,10 @@ public final class PrestartedCommand implements Closeable {
     }
 
     /**
-     * Lets it begin, and waits for its end.
+     * Sends the start signal and waits for the command to finish.
      *
-     * @return what it printed
-     * @throws io.raftkv.ctl.base.output.CtlException if there is no result, with the agent's reason and remedy
+     * @return the command's output
+     * @throws io.raftkv.ctl.base.output.CtlException with the agent's reason and remedy if there is no result
      */
     public String execute() {
         if (result.isDone()) {

@@ -10,16 +10,16 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * One process, told apart from a later one that was given the same pid.
+ * Identifies a process in a way that is safe against PID reuse.
  *
- * @param startTicks clock ticks from boot to the start of the process ({@code proc(5)}, field 22 of {@code stat})
- * @param bootId the boot of this machine that the ticks count from
+ * @param startTicks the process's start time in clock ticks since boot ({@code proc(5)}, field 22 of {@code stat})
+ * @param bootId the ID of the machine boot from which the ticks are counted
  */
 public record ProcessIdentity(long pid, long startTicks, String bootId) {
     private static final Path PROCESSES = Path.of("/proc");
     private static final Path BOOT_ID = PROCESSES.resolve("sys/kernel/random/boot_id");
 
-    /** @return the process that has this pid now, empty when there is none */
+    /** Returns the process that currently has this PID, if any. */
     public static Optional<ProcessIdentity> of(long pid) throws IOException {
         Optional<Stat> stat = Stat.read(pid);
         if (stat.isEmpty()) {
@@ -29,9 +29,10 @@ public record ProcessIdentity(long pid, long startTicks, String bootId) {
     }
 
     /**
-     * A running process with these words one after the other in its command line; paths in them make it unmistakable.
+     * Finds a running process whose command line contains these consecutive arguments. Paths among the arguments make
+     * the match unambiguous.
      *
-     * @return empty when there is none
+     * @return empty if there is no such process
      */
     public static Optional<ProcessIdentity> findByArguments(List<String> arguments) throws IOException {
         byte[] bytes = ('\0' + String.join("\0", arguments) + '\0').getBytes(StandardCharsets.UTF_8);
@@ -60,7 +61,7 @@ public record ProcessIdentity(long pid, long startTicks, String bootId) {
         }
     }
 
-    /** @throws IllegalArgumentException when the line was not made by {@link #format} */
+    /** @throws IllegalArgumentException if the line was not produced by {@link #format} */
     public static ProcessIdentity parse(String line) {
         String[] fields = line.strip().split(" ");
         if (fields.length != 3) {
@@ -73,7 +74,7 @@ public record ProcessIdentity(long pid, long startTicks, String bootId) {
         return pid + " " + startTicks + " " + bootId;
     }
 
-    /** @return the state of this very process, empty when it has ended, whoever has its pid now */
+    /** Returns the process's state, or empty if it has exited, even if its PID has been reused. */
     public Optional<LiveProcessState> state() throws IOException {
         if (!bootId.equals(currentBootId())) {
             return Optional.empty();
@@ -81,7 +82,7 @@ public record ProcessIdentity(long pid, long startTicks, String bootId) {
         return Stat.read(pid).filter(stat -> stat.startTicks() == startTicks).map(Stat::state);
     }
 
-    /** @throws IOException where there is no {@code proc(5)} */
+    /** @throws IOException if {@code proc(5)} is unavailable */
     public static ProcessIdentity ofThisProcess() throws IOException {
         return of(ProcessHandle.current().pid()).orElseThrow(() -> new IOException("/proc does not show this process"));
     }
@@ -91,10 +92,10 @@ public record ProcessIdentity(long pid, long startTicks, String bootId) {
     }
 
     private record Stat(LiveProcessState state, long startTicks) {
-        /** Field 20, counted from field 3, the first after the command's name. */
+        /** The offset of field 20 from field 3, which is the first field after the command name. */
         private static final int THREADS_AFTER_NAME = 17;
 
-        /** Field 22, likewise. */
+        /** The offset of field 22 from field 3. */
         private static final int START_TICKS_AFTER_NAME = 19;
 
         static Optional<Stat> read(long pid) throws IOException {
@@ -109,11 +110,11 @@ public record ProcessIdentity(long pid, long startTicks, String bootId) {
                 }
                 return Optional.empty();
             }
-            // The name stands in parentheses and may itself contain blanks and parentheses: the last one closes it.
+            // The name is in parentheses and may itself contain spaces and parentheses, so find the last closing
+            // parenthesis.
             String[] fields = line.substring(line.lastIndexOf(')') + 2).split(" ");
             char letter = fields[0].charAt(0);
-            // Of a process with several threads, the first one may end before those that still hold its files and
-            // locks.
+            // The main thread may exit while other threads still hold the process's files and locks.
             boolean threadsLeft = letter == 'Z' && Integer.parseInt(fields[THREADS_AFTER_NAME]) > 1;
             if (letter == 'X' || letter == 'Z' && !threadsLeft) {
                 return Optional.empty();

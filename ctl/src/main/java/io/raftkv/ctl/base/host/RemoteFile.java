@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A small file on a host that tells a node what to do: its configuration, or what belongs to that. The text passes through
- * this process only: no command line, journal or message ever has it.
+ * A small file on a host that belongs to a node's configuration. The content passes only through this process and never
+ * appears in a command line, journal or message.
  *
- * @param path absolute
+ * @param path the absolute path
  */
 public record RemoteFile(Host host, String path) {
     private static final int BYTES_MAX = 1 << 20;
@@ -24,7 +24,7 @@ public record RemoteFile(Host host, String path) {
         return host.read(path, BYTES_MAX);
     }
 
-    /** @return empty where there is none */
+    /** Returns the content, or empty if the file does not exist. */
     public Optional<byte[]> bytesIfExists() {
         try {
             return Optional.of(bytes());
@@ -36,7 +36,7 @@ public record RemoteFile(Host host, String path) {
         }
     }
 
-    /** However it was saved. */
+    /** Decodes the content, detecting its encoding. */
     public String decode(byte[] saved) {
         try {
             return TextFile.decode(path, saved);
@@ -61,7 +61,7 @@ public record RemoteFile(Host host, String path) {
         return new RemoteFilePermissions(fields[0], fields[1]);
     }
 
-    /** The file that this one leads to, if it is a link: to write there leaves the link as it is. */
+    /** Returns the target if this file is a symbolic link. Writing to the target preserves the link. */
     public RemoteFile resolveLinks() {
         String target = host.require(
                         HostCommand.of("readlink", "-e", "--", path).asRoot(host.usesSudo()))
@@ -73,7 +73,7 @@ public record RemoteFile(Host host, String path) {
         return new RemoteFile(host, path + suffix);
     }
 
-    /** Whole or not at all. */
+    /** Replaces the file atomically. */
     public void write(byte[] bytes, RemoteFilePermissions permissions) {
         try {
             host.copy(
@@ -94,7 +94,11 @@ public record RemoteFile(Host host, String path) {
         host.run(host.privileged("rm", "-f", "--", path));
     }
 
-    /** @return why the agent there would not start with this text in this place, in its own words; empty if it would */
+    /**
+     * Validates the text with the host's agent.
+     *
+     * @return the agent's error messages, or an empty list if the agent would start with this text
+     */
     public List<String> validate(String text, RemoteFilePermissions permissions, AgentInstallation agent) {
         RemoteFile candidate = withSuffix(".next");
         try {

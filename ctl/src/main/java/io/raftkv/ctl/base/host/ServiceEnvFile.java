@@ -8,10 +8,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** {@code raftkv.env} on the host of a node: the variables that its service starts with, and among them its secrets. */
+/**
+ * Reads and edits {@code raftkv.env} on a node's host, which holds the service's environment variables, including its
+ * secrets.
+ */
 public final class ServiceEnvFile {
     public static final String SECRET = "RAFTKV_JWT_SECRET";
-    /** Accepted, but not used. */
+    /** The variable for a second secret, which is accepted but not used for signing. */
     public static final String SECOND_SECRET = "RAFTKV_JWT_SECRET_ALSO";
 
     private final RemoteFile file;
@@ -27,7 +30,7 @@ public final class ServiceEnvFile {
         return file;
     }
 
-    /** Empty where there is no file. */
+    /** Returns the content, or an empty string if the file does not exist. */
     public String text() {
         return file.bytesIfExists().map(file::decode).orElse("");
     }
@@ -36,7 +39,7 @@ public final class ServiceEnvFile {
         return valueIn(text(), variable);
     }
 
-    /** A file that is there keeps its rights and its other lines. */
+    /** Sets a variable, preserving an existing file's permissions and other lines. */
     public void set(String variable, String value) {
         Optional<String> text = file.bytesIfExists().map(file::decode);
         String changed = with(text.orElse(""), variable, Optional.of(value));
@@ -52,7 +55,9 @@ public final class ServiceEnvFile {
         }
     }
 
-    /** As it is written, with its quotes, so that it means the same in another file. The last line that sets it counts. */
+    /**
+     * Returns the variable's last assigned value verbatim, including quotes, so that it can be copied to another file.
+     */
     public static Optional<String> valueIn(String text, String variable) {
         return text.lines()
                 .filter(line -> assigns(line, variable))
@@ -61,7 +66,7 @@ public final class ServiceEnvFile {
                 .filter(value -> !ValueParsers.unquote(value).isEmpty());
     }
 
-    /** @param value empty to take the variable out */
+    /** @param value empty to remove the variable */
     public static String with(String text, String variable, Optional<String> value) {
         if (valueIn(text, variable).equals(value)) {
             return text;

@@ -2,6 +2,7 @@ package io.raftkv.ctl.base.host;
 
 import java.util.Locale;
 
+/** The lifecycle state of a node's service. */
 public enum ServiceState {
     RUNNING,
     STARTING,

@@ -3,10 +3,10 @@ package io.raftkv.ctl.base.host;
 import java.util.Optional;
 
 /**
- * What is known of a service without asking the agent.
+ * A service's status according to its service manager.
  *
- * @param pid of its main process while it has one
- * @param detail in the words of whoever looks after it, e.g. {@code inactive (dead)}
+ * @param pid the main process's PID, if there is one
+ * @param detail the service manager's description, such as {@code inactive (dead)}
  */
 public record ServiceStatus(ServiceState state, Optional<Long> pid, String detail) {
 
@@ -14,7 +14,7 @@ public record ServiceStatus(ServiceState state, Optional<Long> pid, String detai
         return state == ServiceState.STOPPED || state == ServiceState.FAILED;
     }
 
-    /** Whether its last start failed, and systemd waits before it tries the next one. */
+    /** Returns whether the last start failed and systemd is waiting to retry. */
     public boolean isAwaitingRestart() {
         return state == ServiceState.STARTING && pid.isEmpty();
     }

@@ -6,7 +6,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.concurrent.TimeUnit;
 
-/** The streams to and from the SFTP service. It ends with this object, or with this process. */
+/** The streams to and from an SFTP subsystem. The session ends when this channel is closed or this process exits. */
 public final class SftpChannel implements AutoCloseable {
     private static final int ERROR_BYTES_MAX = 16 << 10;
     private static final long EXIT_TIMEOUT_MILLIS = 2_000;
@@ -28,7 +28,7 @@ public final class SftpChannel implements AutoCloseable {
         try (InputStream from = process.getErrorStream()) {
             from.transferTo(errors);
         } catch (IOException closed) {
-            // with the process
+            // The stream closes when the process exits.
         }
     }
 
@@ -40,11 +40,11 @@ public final class SftpChannel implements AutoCloseable {
         return process.getOutputStream();
     }
 
-    /** Why the service ended, or never began. */
+    /** Returns the reason that the session ended or failed to start. */
     public HostException failure() {
         try {
             if (!process.waitFor(EXIT_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)) {
-                process.destroy(); // closes the streams, too: what an ended process said would be lost
+                process.destroy(); // only after a timeout, because this closes the streams and discards unread output
                 process.waitFor(EXIT_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
             }
             reader.join(EXIT_TIMEOUT_MILLIS);

@@ -4,10 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 
-/**
- * A machine that keeps files for others: its SFTP service, and its shell where it lets us use one. Both go through one
- * connection.
- */
+/** Provides access to a file server's SFTP subsystem and, if permitted, its shell. Both share one SSH connection. */
 public final class SftpHost {
     private static final String SERVICE = "sftp";
 
@@ -21,7 +18,7 @@ public final class SftpHost {
         this.name = name;
     }
 
-    /** @throws HostException if there is no ssh on this machine; all else shows in what comes over the channel */
+    /** @throws HostException if ssh is not installed locally; all other failures surface on the channel */
     public SftpChannel connect() {
         try {
             ProcessBuilder builder = new ProcessBuilder(DetachedSession.of(ssh.subsystem(SERVICE)));
@@ -33,10 +30,11 @@ public final class SftpHost {
     }
 
     /**
-     * The digest of a file, computed where it is. Many accounts may only transfer files.
+     * Computes a file's digest on the server.
      *
-     * @param path as SFTP takes it
-     * @return in hexadecimal; empty if this account cannot do that
+     * @param path the SFTP path
+     * @return the hexadecimal digest, or empty if the account cannot compute it, as many accounts are restricted to
+     *     file transfer
      */
     public Optional<String> sha256(String path, Duration timeout) {
         try {

@@ -3,7 +3,7 @@ package io.raftkv.ctl.base.host;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Wraps a program so that it speaks English, and has root's rights when it needs them. */
+/** Wraps a command in a shell that sets the locale and obtains root privileges if required. */
 final class ShellWrapper {
     private static final String AS_CURRENT_USER = "exec \"$@\"";
     /** Root does not need sudo, and a minimal system may not have it. */
@@ -15,7 +15,7 @@ final class ShellWrapper {
         return wrap(command, "");
     }
 
-    /** @param preamble what the shell does before it starts the program */
+    /** @param preamble shell code to run before the program starts */
     static List<String> wrap(HostCommand command, String preamble) {
         String script = CommandLocale.SCRIPT + preamble + (command.asRoot() ? AS_ROOT : AS_CURRENT_USER);
         List<String> wrapped = new ArrayList<>(List.of("sh", "-c", script, "sh"));

@@ -12,14 +12,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Another machine, through the system's own {@code ssh}: the user's configuration, agent, certificates and jump hosts
- * apply. What must not depend on them is set here: never ask, never accept an unknown host key, no forwarding.
+ * Runs commands on a remote machine through the system's {@code ssh}, so the user's configuration, agent, certificates
+ * and jump hosts apply. Regardless of that configuration, prompts and forwarding are disabled and unknown host keys are
+ * rejected.
  */
 final class SshCommandRunner implements CommandRunner {
     private static final Pattern IPV6_URL = Pattern.compile("ssh://([^/]+@)?\\[([^\\]/]+)](?::(\\d+))?/?");
 
     private static final int CONNECT_SECONDS_MAX = 10;
-    /** A host that has stopped answering is given up after three of these. */
+    /** The keepalive interval. The connection is dropped after three missed keepalives. */
     private static final int ALIVE_SECONDS = 5;
 
     private static final int CONTROL_PERSIST_SECONDS = 60;
@@ -32,10 +33,10 @@ final class SshCommandRunner implements CommandRunner {
     private final SshConnections connections;
 
     /**
-     * @param node for messages
-     * @param host name, {@code user@name} or {@code ssh://} address, as the inventory has it
-     * @param configuration instead of the user's and the system's, if given
-     * @param identity the only key that is offered, if given
+     * @param node the name used in messages
+     * @param host the name, {@code user@name} or {@code ssh://} address from the inventory
+     * @param configuration an optional SSH configuration file that replaces the user and system files
+     * @param identity if present, the only key to offer
      */
     SshCommandRunner(
             String node,
@@ -80,7 +81,7 @@ final class SshCommandRunner implements CommandRunner {
                     node + ": the login shell on " + host + " exited before it ran " + command.describe(),
                     "look for an exit command in the shell's startup files, such as ~/.bashrc");
         }
-        // Not even a shell for the command: what the login shell says is the reason, wherever it says it.
+        // The command's shell never started, so report the login shell's output from either stream.
         return new CommandExit(exitStatus, errors.isBlank() ? commandOutput.precedingText() : errors);
     }
 
@@ -92,7 +93,7 @@ final class SshCommandRunner implements CommandRunner {
                 e);
     }
 
-    /** @param errors what ssh printed before it ended */
+    /** @param errors the standard error of ssh */
     HostException failure(String errors) {
         StringBuilder sshArguments = new StringBuilder();
         configuration.ifPresent(file -> sshArguments.append("-F ").append(file).append(' '));
@@ -100,7 +101,10 @@ final class SshCommandRunner implements CommandRunner {
         return SshFailureClassifier.of(node, host, sshArguments + host, errors);
     }
 
-    /** Whether the shared connection stands: then 255 was the exit status of the program, not of ssh. */
+    /**
+     * Returns whether the shared connection is alive, in which case exit status 255 came from the program and not from
+     * ssh.
+     */
     private boolean isConnected() {
         List<String> arguments = baseArguments();
         arguments.addAll(List.of("-o", controlPath(), "-O", "check"));
@@ -131,7 +135,7 @@ final class SshCommandRunner implements CommandRunner {
         return arguments;
     }
 
-    /** The command line that connects both streams with a subsystem of the host's ssh server, such as {@code sftp}. */
+    /** Returns the command line that connects standard input and output to an SSH subsystem, such as {@code sftp}. */
     List<String> subsystem(String name) {
         List<String> arguments = argumentsWithOptions();
         arguments.add("-s");
@@ -140,7 +144,7 @@ final class SshCommandRunner implements CommandRunner {
         return arguments;
     }
 
-    /** ssh refuses an address of IPv6 in a URL, so it gets the parts. */
+    /** Returns the destination arguments. An IPv6 URL is split into its parts, because ssh rejects it. */
     private List<String> destination() {
         Matcher url = IPV6_URL.matcher(host);
         if (!url.matches()) {
@@ -163,7 +167,7 @@ final class SshCommandRunner implements CommandRunner {
                 "ControlMaster=auto",
                 controlPath(),
                 "ControlPersist=" + CONTROL_PERSIST_SECONDS,
-                "LogLevel=INFO", // below it, ssh keeps its reasons to itself
+                "LogLevel=INFO", // at lower levels, ssh omits failure reasons
                 "ClearAllForwardings=yes",
                 "ForwardAgent=no",
                 "ForwardX11=no",
@@ -175,15 +179,15 @@ final class SshCommandRunner implements CommandRunner {
     }
 
     /**
-     * What the program on the host writes, without what its login shell wrote before: the output of a {@code ~/.bashrc}, and
-     * banners, which come with the errors. A mark on both streams divides them.
+     * Strips login output, such as {@code ~/.bashrc} output and banners on standard error, from a remote program's
+     * output. A marker on both streams separates the two.
      */
     static final class LoginOutputFilter extends OutputStream {
         private static final String MARKER = "\002raftkvctl\003";
         /**
-         * For the shell on the host. Written so, the mark is not in the command itself, which a login shell may print
-         * ({@code set -x}). Errors are redacted before they come here; the semicolon keeps the mark from being taken for the
-         * secret behind a last word such as {@code Password:}.
+         * Shell code that prints the marker. The escapes keep the marker out of the command text, which a login shell
+         * may echo ({@code set -x}). Standard error is redacted before it is parsed, and the semicolon prevents the
+         * marker from being redacted as the secret after a trailing {@code Password:}.
          */
         static final String PRINT_MARKER = "printf \"\\002raftkvctl\\003\"; printf \";\\002raftkvctl\\003\" >&2; ";
 
@@ -209,7 +213,7 @@ final class SshCommandRunner implements CommandRunner {
             while (!started && next < offset + length) {
                 char read = (char) bytes[next++];
                 preceding.write(read);
-                // The first character of the mark occurs only there, so a partial match never hides a later one.
+                // The marker's first character occurs only once in it, so a partial match never hides a later match.
                 matched = read == MARKER.charAt(matched) ? matched + 1 : read == MARKER.charAt(0) ? 1 : 0;
                 started = matched == MARKER.length();
             }
@@ -218,7 +222,7 @@ final class SshCommandRunner implements CommandRunner {
             }
         }
 
-        /** Whether the host came as far as to start the program. */
+        /** Returns whether the host started the program. */
         boolean hasStarted() {
             return started;
         }
@@ -227,7 +231,10 @@ final class SshCommandRunner implements CommandRunner {
             return preceding.redactedText();
         }
 
-        /** @return all of them if the program was not started: then they say why */
+        /**
+         * Returns the error output after the marker. If the program never started, returns all of it, because it
+         * contains the reason.
+         */
         static String errors(String text) {
             int mark = text.indexOf(MARKER);
             return mark < 0 ? text : text.substring(mark + MARKER.length()).strip();
@@ -235,11 +242,11 @@ final class SshCommandRunner implements CommandRunner {
     }
 
     /**
-     * What {@code ssh} means when it exits with 255, told by its English messages (OpenSSH 7.6 to 9.9). An unknown one
-     * is passed on as it is.
+     * Classifies an {@code ssh} exit status of 255 by its English error message (OpenSSH 7.6 to 9.9). Unknown messages
+     * are passed through.
      */
     static final class SshFailureClassifier {
-        /** The exit status of ssh itself (ssh(1), EXIT STATUS); a program on the host may have it, too. */
+        /** The exit status for an error in ssh itself (ssh(1), EXIT STATUS). A remote program may also return it. */
         static final int EXIT_STATUS = 255;
 
         private record ErrorPattern(Pattern pattern, HostProblem problem) {
@@ -248,7 +255,7 @@ final class SshCommandRunner implements CommandRunner {
             }
         }
 
-        /** In this order: a changed key makes ssh say the words of an unknown one, too. */
+        /** Order matters, because ssh also prints the unknown-key message for a changed key. */
         private static final List<ErrorPattern> ERROR_PATTERNS = List.of(
                 ErrorPattern.of("REMOTE HOST IDENTIFICATION HAS CHANGED", HostProblem.HOST_KEY_CHANGED),
                 ErrorPattern.of("Host key verification failed|host key is known for", HostProblem.HOST_KEY_UNKNOWN),
@@ -264,10 +271,10 @@ final class SshCommandRunner implements CommandRunner {
         private SshFailureClassifier() {}
 
         /**
-         * @param node for the message
-         * @param host as ssh was told it
-         * @param sshArguments what to type after {@code ssh} to get there by hand
-         * @param errors what ssh printed
+         * @param node the name used in the message
+         * @param host the destination that was passed to ssh
+         * @param sshArguments the {@code ssh} arguments for connecting manually
+         * @param errors the standard error of ssh
          */
         static HostException of(String node, String host, String sshArguments, String errors) {
             HostProblem problem = ERROR_PATTERNS.stream()
@@ -306,7 +313,7 @@ final class SshCommandRunner implements CommandRunner {
             };
         }
 
-        /** The line that says it, without the frame of hash signs and the advice that ssh prints around it. */
+        /** Extracts the line that states the reason, without the banner and advice that ssh prints around it. */
         private static String reason(HostProblem problem, String errors) {
             if (problem == HostProblem.HOST_KEY_CHANGED) {
                 return "";
@@ -316,7 +323,7 @@ final class SshCommandRunner implements CommandRunner {
                     .filter(line -> !line.isEmpty())
                     .toList();
             if (lines.isEmpty()) {
-                return ": the connection was lost"; // of a shared one, nothing more is told
+                return ": the connection was lost"; // ssh gives no details for a shared connection
             }
             for (ErrorPattern errorPattern : ERROR_PATTERNS) {
                 for (String line : lines) {

@@ -16,19 +16,19 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The connections that several commands to the same host share (ssh_config(5), ControlMaster): their sockets, in a
- * directory that only this user can enter, gone with this object.
+ * Manages the multiplexed connections that commands to the same host share (ssh_config(5), ControlMaster). The control
+ * sockets are in a private directory that is removed on close.
  */
 final class SshConnections implements AutoCloseable {
     private static final Pattern NAME = Pattern.compile("raftkvctl-ssh-(\\d+)-.*");
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(2);
-    /** The address of a socket has 108 bytes, the last of them zero (unix(7)). */
+    /** A socket address has 108 bytes, including the terminating NUL (unix(7)). */
     private static final int SOCKET_BYTES_MAX = 107;
-    /** SHA-1 in hexadecimal: what ssh puts in place of {@code %C}. */
+    /** The length of the hexadecimal SHA-1 that ssh substitutes for {@code %C}. */
     private static final int HASH_BYTES = 40;
-    /** A dot and 16 random characters, which ssh appends while it makes the socket. */
+    /** A dot and 16 random characters, which ssh appends while creating the socket. */
     private static final int TEMP_SUFFIX_BYTES = 17;
-    /** In a path with other characters ssh would expand some, and take it apart at others. */
+    /** Matches paths that ssh neither expands nor splits. */
     private static final Pattern PLAIN_PATH = Pattern.compile("/[A-Za-z0-9_./-]*");
 
     private static final Path FALLBACK_DIRECTORY = Path.of("/tmp");
@@ -43,12 +43,11 @@ final class SshConnections implements AutoCloseable {
     }
 
     /**
-     * @param program {@code ssh}, or what takes its place
-     * @param environment read for {@code XDG_RUNTIME_DIR}, which is private already and not kept on a disk
+     * @param program {@code ssh} or its replacement
+     * @param environment supplies {@code XDG_RUNTIME_DIR}, which is already private and is not stored on disk
      */
     static SshConnections open(String program, Map<String, String> environment) {
-        // Not Files.createTempDirectory: its names are so long that no socket would fit into a login session's
-        // directory.
+        // Files.createTempDirectory generates names that are too long for a socket path in a login session's directory.
         String name = "raftkvctl-ssh-" + ProcessHandle.current().pid() + "-"
                 + Integer.toHexString(new SecureRandom().nextInt());
         Path base = Optional.ofNullable(environment.get("XDG_RUNTIME_DIR"))
@@ -70,7 +69,7 @@ final class SshConnections implements AutoCloseable {
         }
     }
 
-    /** How long the path of a socket in there gets, at its longest. */
+    /** Returns the maximum length of a socket path in the directory. */
     private static int socketBytes(Path directory) {
         return directory.toString().length() + "/".length() + HASH_BYTES + TEMP_SUFFIX_BYTES;
     }
@@ -79,7 +78,7 @@ final class SshConnections implements AutoCloseable {
         return program;
     }
 
-    /** {@code %C} is a hash of user, host and port, so that the name's length does not depend on theirs. */
+    /** Returns the ControlPath. {@code %C} is a hash of the user, host and port, so the name has a fixed length. */
     String controlPath() {
         return directory.resolve("%C").toString();
     }
@@ -89,7 +88,7 @@ final class SshConnections implements AutoCloseable {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException termination) {
-            return; // the hook does it
+            return; // the shutdown hook disconnects
         }
         disconnect();
     }
@@ -97,17 +96,17 @@ final class SshConnections implements AutoCloseable {
     private void disconnect() {
         try (Stream<Path> sockets = Files.list(directory)) {
             for (Path socket : sockets.toList()) {
-                // The socket names the connection; ssh wants a host all the same.
+                // The socket identifies the connection, but ssh still requires a host argument.
                 List<String> exit = List.of(program, "-F", "none", "-S", socket.toString(), "-O", "exit", "--", "host");
                 ChildProcess.run(exit, CommandInput.EMPTY, OutputStream.nullOutputStream(), EXIT_TIMEOUT);
             }
             remove(directory);
         } catch (IOException | RuntimeException e) {
-            // A connection that stays ends by itself when nobody has used it for a while.
+            // Any remaining connection closes automatically after its idle timeout.
         }
     }
 
-    /** What a process left that was killed; its connections have ended by themselves. */
+    /** Removes directories left by killed processes, whose connections close automatically. */
     private static void removeStaleDirectories(Path base) {
         try (Stream<Path> entries = Files.list(base)) {
             for (Path entry : entries.toList()) {
@@ -118,7 +117,7 @@ final class SshConnections implements AutoCloseable {
                 }
             }
         } catch (IOException | RuntimeException ignored) {
-            // another user's, or removed by another process at this moment
+            // The directory belongs to another user or is being removed concurrently.
         }
     }
 

@@ -4,11 +4,11 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * How to get in.
+ * The parameters of an SSH login.
  *
- * @param name for messages
- * @param destination as {@code ssh} takes it: {@code user@name}, or {@code ssh://user@name:port}
- * @param configuration of ssh instead of the user's and the system's, if given
- * @param identity the only key that is offered, if given
+ * @param name the name used in messages
+ * @param destination the {@code ssh} destination: {@code user@name} or {@code ssh://user@name:port}
+ * @param configuration an optional SSH configuration file that replaces the user and system files
+ * @param identity if present, the only key to offer
  */
 public record SshLogin(String name, String destination, Optional<Path> configuration, Optional<Path> identity) {}

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
-/** A unit of systemd on some host. */
+/** Controls a node's systemd unit on its host. */
 public final class SystemdService implements HostService {
     private static final int JOURNAL_TAIL_LINES = 10;
     /** systemctl(1), EXIT STATUS: the unit is not loaded. */
@@ -28,7 +28,10 @@ public final class SystemdService implements HostService {
         this.unit = unit;
     }
 
-    /** As long as the unit's own timeout if it takes that: type notify, it is over when the agent answers. */
+    /**
+     * Starts the unit, which can take as long as the unit's own timeout. With {@code Type=notify}, the start completes
+     * when the agent responds.
+     */
     @Override
     public void start(Duration timeout) {
         systemctl("start", timeout);
@@ -122,7 +125,7 @@ public final class SystemdService implements HostService {
         return NodeFiles.of(host);
     }
 
-    /** systemd(1), "Units": the states that a unit can have. */
+    /** Maps the unit states that are listed in systemd(1), "Units". */
     private static ServiceState state(String active) {
         return switch (active) {
             case "active", "reloading" -> ServiceState.RUNNING;
@@ -134,8 +137,8 @@ public final class SystemdService implements HostService {
     }
 
     /**
-     * Given both a time and a number, journalctl of some versions takes the oldest lines. If it finds that many, the newest
-     * ones are all recent enough, and are asked for without the time.
+     * Reads the journal. Some journalctl versions return the oldest lines if given both a time and a count. If the
+     * count is reached, the newest lines are all recent enough, so they are requested again without the time.
      */
     @Override
     public void log(LogQuery query, Consumer<String> lines) {
@@ -166,7 +169,8 @@ public final class SystemdService implements HostService {
         HostCommand command = host.privileged(arguments.toArray(String[]::new));
         CommandOutcome outcome =
                 host.stream(query.follow() ? command.withTimeout(HostCommand.NO_LIMIT) : command, line -> {
-                    if (!line.startsWith("-- ")) { // journalctl's own words: where the journal begins, that it is empty
+                    // Skip journalctl's own notices, such as the journal's start or "No entries".
+                    if (!line.startsWith("-- ")) {
                         lines.accept(HostOutputRedactor.of(line));
                     }
                 });

@@ -1,6 +1,6 @@
 package io.raftkv.ctl.base.journal;
 
-/** How a run came back, other than by an exception. */
+/** The result of an execution or rollback that did not throw an exception. */
 public enum ExecutionOutcome {
     ENDED,
     /** Stopped between two steps, on request; it can be resumed. */

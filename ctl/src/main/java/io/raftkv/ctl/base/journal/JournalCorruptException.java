@@ -4,7 +4,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import java.nio.file.Path;
 
-/** A journal that cannot be trusted: a line is damaged, and it is not just a half-written last line. */
+/** Thrown when a journal contains a corrupt line that is not a torn write at the end. */
 final class JournalCorruptException extends CtlException {
     private static final long serialVersionUID = 1L;
 

@@ -16,7 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** The file of one operation, open for appending. What {@link #append} returned from is on the disk. */
+/** An operation's journal file, open for appending. A record is durable when {@link #append} returns. */
 final class JournalFile implements Closeable {
     private static final int SIZE_BYTES_MAX = 16 << 20;
 
@@ -31,7 +31,7 @@ final class JournalFile implements Closeable {
         this.operation = operation;
     }
 
-    /** Durable, with its name, when this returns. */
+    /** Creates the journal and fsyncs both the file and its directory. */
     static JournalFile create(Disk disk, Path path, PermissionPolicy permissionPolicy, JournalRecord.Begun begun)
             throws IOException {
         DiskFile file = disk.create(path);
@@ -49,10 +49,10 @@ final class JournalFile implements Closeable {
     }
 
     /**
-     * Cuts off a torn tail before anything can be appended. If a process was killed, the rest may be only in the page
-     * cache: it is forced to disk before anybody acts on it.
+     * Opens the journal and truncates any torn tail. Records written by a killed process may be only in the page cache,
+     * so they are fsynced before use.
      *
-     * @throws JournalCorruptException if it cannot be trusted
+     * @throws JournalCorruptException if the journal is corrupt
      */
     static JournalFile open(Disk disk, Path path) throws IOException {
         DiskFile file = disk.openForWriting(path);
@@ -71,7 +71,7 @@ final class JournalFile implements Closeable {
         }
     }
 
-    /** @return empty when the first line was never completed: the operation never began */
+    /** @return empty if the first line is incomplete, which means that the operation never began */
     static Optional<Operation> read(Disk disk, Path path) throws IOException {
         try (DiskFile file = disk.openForReading(path)) {
             JournalCodec.Content content = content(path, file);
@@ -109,14 +109,14 @@ final class JournalFile implements Closeable {
         }
     }
 
-    /** What the journal says so far. */
+    /** Returns the operation as recorded so far. */
     Operation operation() {
         return operation;
     }
 
     /**
-     * @throws IOException if it could not be written and forced; nothing can be appended any more, because nobody knows
-     *     what is on the disk
+     * @throws IOException if the write or fsync fails; further appends are then rejected, because the on-disk state is
+     *     unknown
      */
     void append(JournalRecord record) throws IOException {
         Operation next = operation.with(record);
@@ -140,16 +140,16 @@ final class JournalFile implements Closeable {
     }
 
     /**
-     * The bytes of a journal: per record one line, the CRC32C of its JSON in eight hexadecimal digits, a blank, the
-     * JSON, a line feed. Lines at the end that are not whole, with no whole one after them, are a write that was cut
-     * short: it was never acted upon. The rule of the agent's log.
+     * Encodes and decodes a journal. Each record is one line: the JSON's CRC32C as eight hexadecimal digits, a space,
+     * the JSON and a line feed. As in the agent's WAL, invalid lines with no valid line after them are a torn write
+     * that was never acted on.
      */
     static final class JournalCodec {
         private static final int CHECKSUM_DIGITS = 8;
 
         private JournalCodec() {}
 
-        /** @param validBytes where the next line belongs; what is behind it is torn */
+        /** @param validBytes the offset for the next line; any bytes beyond it are a torn write */
         record Content(List<JournalRecord> records, long validBytes) {}
 
         static byte[] encode(JournalRecord record) {
@@ -158,7 +158,7 @@ final class JournalFile implements Closeable {
             return line.getBytes(StandardCharsets.UTF_8);
         }
 
-        /** @throws JournalCorruptException naming line and offset of the first line that is not as it was written */
+        /** @throws JournalCorruptException with the line number and offset of the first corrupt line */
         static Content decode(Path file, byte[] bytes) {
             List<JournalRecord> records = new ArrayList<>();
             int start = 0;

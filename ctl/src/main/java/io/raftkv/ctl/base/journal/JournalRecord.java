@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 
 /**
- * One line of a journal ({@code agent/docs/formats/operation.md}). Times are milliseconds since 1970; steps count from
- * 1, as the plan does.
+ * One line of an operation journal ({@code agent/docs/formats/operation.md}). Times are milliseconds since the Unix
+ * epoch. Steps are numbered from 1, as in the plan.
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
 @JsonSubTypes({
@@ -25,7 +25,7 @@ public sealed interface JournalRecord {
 
     long atMillis();
 
-    /** Always the first. */
+    /** Records the start of the operation. This is always the first record. */
     record Begun(
             int formatVersion,
             String id,
@@ -45,24 +45,40 @@ public sealed interface JournalRecord {
         }
     }
 
-    /** Another process resumes the operation. */
+    /** Records that another process resumed the operation. */
     record Resumed(OperatorIdentity operator, long atMillis) implements JournalRecord {}
 
-    /** Forced before the action begins: from here on the step may have had an effect. */
+    /**
+     * Records the intent to run a step, and is fsynced before the action begins. From this point, the step may have
+     * taken effect.
+     */
     record Intended(int step, long atMillis) implements JournalRecord {}
 
-    /** @param found the proof held, and no action was needed */
+    /**
+     * Records that a step is complete.
+     *
+     * @param found whether the postcondition already held, so no action was needed
+     */
     record Done(int step, boolean found, long atMillis) implements JournalRecord {}
 
-    /** The action failed and its proof does not hold, or the step could not be undone now. */
+    /**
+     * Records that an action failed and its postcondition does not hold, or that an attempt to undo the step failed.
+     */
     record Failed(int step, String error, int exitCode, long atMillis) implements JournalRecord {}
 
-    /** Forced before the first undo: from now on, the operation can only be rolled back. */
+    /**
+     * Records the start of a rollback, and is fsynced before the first undo. From this point, the operation can only be
+     * rolled back.
+     */
     record AbortBegun(OperatorIdentity operator, long atMillis) implements JournalRecord {}
 
-    /** @param undone false for a step that cannot be rolled back */
+    /**
+     * Records the result of undoing a step.
+     *
+     * @param undone false for a step that cannot be rolled back
+     */
     record Undone(int step, boolean undone, String remark, long atMillis) implements JournalRecord {}
 
-    /** Always the last. */
+    /** Records the end of the operation. This is always the last record. */
     record Ended(OperationOutcome as, String remark, long atMillis) implements JournalRecord {}
 }

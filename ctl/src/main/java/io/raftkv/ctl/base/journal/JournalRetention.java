@@ -3,10 +3,10 @@ package io.raftkv.ctl.base.journal;
 import java.time.Duration;
 
 /**
- * How long ended operations are remembered; unfinished ones are never forgotten.
+ * The retention policy for finished operations. Unfinished operations are never deleted.
  *
- * @param count of the youngest that are kept
- * @param age after which even those go
+ * @param count the number of most recent operations to keep
+ * @param age the age after which even those operations are deleted
  */
 public record JournalRetention(int count, Duration age) {
     public static final JournalRetention DEFAULT = new JournalRetention(200, Duration.ofDays(90));

@@ -4,7 +4,7 @@ import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** The journal could not be written, so nothing more may be done: what is on the disk is not known. */
+/** Thrown when the journal cannot be written. The operation must stop, because the on-disk state is unknown. */
 final class JournalWriteException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -3,18 +3,18 @@ package io.raftkv.ctl.base.journal;
 import java.util.function.IntPredicate;
 
 /**
- * Which steps of an operation need the lease on changes to the cluster.
+ * Defines which steps of an operation need the operation lease.
  *
- * @param steps by their number, from 1
- * @param withoutCluster whether the operation may also run on a lost cluster, which cannot give a lease: it then
- *     says so and continues
- * @param kept whether the lease is kept during a step that does not need it, because the cluster that gave it comes
- *     back
+ * @param steps tests a 1-based step number
+ * @param withoutCluster whether the operation prints a notice and continues if the cluster is down and cannot grant a
+ *     lease
+ * @param kept whether the lease is retained during steps that do not need it, because the cluster that granted it will
+ *     return
  */
 public record LeasePolicy(IntPredicate steps, boolean withoutCluster, boolean kept) {
-    /** Every step, and nothing without it. */
+    /** Requires the lease for every step. */
     public static final LeasePolicy ALL_STEPS = new LeasePolicy(step -> true, false, true);
 
-    /** Of an operation that touches no cluster. */
+    /** Requires no lease, for operations that do not touch a cluster. */
     public static final LeasePolicy NONE = new LeasePolicy(step -> false, true, false);
 }

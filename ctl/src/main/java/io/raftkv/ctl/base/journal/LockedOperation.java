@@ -4,7 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** An operation that only this process may continue, until it closes it. */
+/** An operation that this process has exclusive access to until it is closed. */
 public final class LockedOperation implements Closeable {
     private final Path path;
     private final JournalFile journal;
@@ -20,7 +20,7 @@ public final class LockedOperation implements Closeable {
         return journal.operation();
     }
 
-    /** Durable when it returns. */
+    /** Appends a record and fsyncs it. */
     public void append(JournalRecord record) throws JournalWriteException {
         try {
             journal.append(record);

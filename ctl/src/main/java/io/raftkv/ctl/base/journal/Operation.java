@@ -16,17 +16,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a journal says of its operation. A value: each record makes the next one.
+ * An operation's state as recorded in its journal. Immutable: applying a record produces a new instance.
  *
- * @param aborting whether the operation can only be rolled back from now on
- * @param lastMillis time of the last record
+ * @param aborting whether a rollback has begun, so the operation can only be rolled back
+ * @param lastMillis the time of the last record
  */
 public record Operation(Begun begun, List<StepState> steps, boolean aborting, Optional<Ended> ended, long lastMillis) {
     public Operation {
         steps = List.copyOf(steps);
     }
 
-    /** @throws IllegalArgumentException when the records are no journal */
+    /** @throws IllegalArgumentException if the records do not form a valid journal */
     static Operation of(List<JournalRecord> records) {
         Check.argument(
                 !records.isEmpty() && records.get(0) instanceof Begun, "a journal must start with a 'begun' record");
@@ -86,24 +86,24 @@ public record Operation(Begun begun, List<StepState> steps, boolean aborting, Op
         return begun.id();
     }
 
-    /** What it was begun with, as its kind knows it. */
+    /** Returns the parameters that the operation was started with, as the given type. */
     public <T> T parameters(Class<T> type) {
         return Procedure.readParameters(begun.parameters(), type);
     }
 
-    /** @throws CtlException when it has ended */
+    /** @throws CtlException if the operation has ended */
     public void requireOpen() {
         ended.ifPresent(end -> {
             throw new CtlException(ExitCode.REFUSED, "operation " + id() + " has ended: " + end.as());
         });
     }
 
-    /** Whether every action that was begun has been rolled back: then there is nothing left to roll back. */
+    /** Returns whether nothing remains to roll back, because every started action has been undone. */
     public boolean isWithoutEffect() {
         return steps.stream().noneMatch(StepState::mayHaveActed);
     }
 
-    /** Steps that could not be rolled back, after an abort. */
+    /** Returns the steps that an abort could not roll back. */
     public List<StepState> notUndone() {
         return steps.stream()
                 .filter(step -> step.progress() == StepPhase.NOT_UNDONE)

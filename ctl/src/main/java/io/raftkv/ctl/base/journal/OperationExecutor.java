@@ -11,9 +11,9 @@ import java.util.OptionalInt;
 import java.util.function.BooleanSupplier;
 
 /**
- * Carries out an operation, or rolls it back. Each journal record is forced to disk before the change that it
- * announces, or after the one that it reports. So the process may end at any instruction: the next one checks the
- * proofs.
+ * Executes an operation or rolls it back. Each journal record is fsynced before the change that it announces or after
+ * the change that it reports. The process may therefore crash at any point, and the next process recovers by checking
+ * the steps' postconditions.
  */
 public final class OperationExecutor {
     private final Procedure procedure;
@@ -25,9 +25,9 @@ public final class OperationExecutor {
     private OptionalInt failedStep = OptionalInt.empty();
 
     /**
-     * @param stopRequested asked between steps
-     * @param permit asked before a step that has something to do
-     * @throws CtlException when the steps are not those that the operation began with
+     * @param stopRequested polled between steps
+     * @param permit checked before each step that has work to do
+     * @throws CtlException if the steps differ from those that the operation began with
      */
     public OperationExecutor(
             Procedure procedure,
@@ -55,10 +55,10 @@ public final class OperationExecutor {
     }
 
     /**
-     * Checks the proofs from the first step on, and carries out every step whose proof does not hold.
+     * Checks all steps in order and executes each step whose postcondition does not hold.
      *
-     * @throws IOException or {@link CtlException} of the step that failed; if no step had any effect, the operation has
-     *     ended as aborted, otherwise it can be resumed
+     * @throws IOException or {@link CtlException} from the failed step; the operation ends as aborted if no step had
+     *     any effect, and can be resumed otherwise
      */
     public ExecutionOutcome execute() throws IOException {
         journal.operation().requireOpen();
@@ -86,8 +86,8 @@ public final class OperationExecutor {
     }
 
     /**
-     * Number of the step that stopped {@link #execute}: its action failed, and the journal says so, or the look before
-     * it; empty when that was somebody else's lease, or the journal.
+     * Returns the number of the step whose precheck or journaled action failure stopped {@link #execute}. Empty if the
+     * cause was another holder's lease or the journal itself.
      */
     public OptionalInt failedStep() {
         return failedStep;
@@ -117,7 +117,7 @@ public final class OperationExecutor {
         listener.done(number, step.name());
     }
 
-    /** @return whether it is done already; when not, it can be begun */
+    /** @return true if the step is already done, or false if it is ready to run */
     private boolean checkDoneOrRequireReady(int number, Step step) throws IOException {
         try {
             if (step.isComplete()) {
@@ -131,7 +131,10 @@ public final class OperationExecutor {
         }
     }
 
-    /** An action that failed may have had its effect, and one that did not may lack it: the proof decides. */
+    /**
+     * Runs the action and decides success by the postcondition, because a failed action may have taken effect and a
+     * successful action may not have.
+     */
     private static void act(Step step, ProgressListener progress) throws IOException {
         try {
             step.execute(progress);
@@ -165,10 +168,10 @@ public final class OperationExecutor {
     }
 
     /**
-     * Rolls back whatever may have had an effect, last step first.
+     * Rolls back every step that may have taken effect, in reverse order.
      *
-     * @throws IOException or {@link CtlException} of the undo that failed; steps before that one were not touched, and
-     *     the abort can be repeated
+     * @throws IOException or {@link CtlException} from the failed undo; earlier steps are untouched, and the abort can
+     *     be retried
      */
     public ExecutionOutcome rollBack(OperatorIdentity operator) throws IOException {
         journal.operation().requireOpen();

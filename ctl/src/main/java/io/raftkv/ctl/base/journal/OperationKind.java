@@ -5,36 +5,46 @@ import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import java.util.List;
 
-/** A kind of procedure as commands know it: built again from a journal, and what it says when it is done. */
+/**
+ * A type of journaled operation as the CLI sees it. It rebuilds the procedure from a journal, defines its lease and
+ * rollback rules, and reports its result.
+ */
 public interface OperationKind extends ProcedureKind {
-    /** The result, made from the journal alone: the same whether the operation was interrupted or not. */
+    /**
+     * Builds the result from the journal alone, so that it is the same whether or not the operation was interrupted.
+     */
     CommandReport report(Operation done);
 
-    /** Which of its steps hold the lease on changes to the cluster: all, unless a kind knows better. */
+    /** Returns which steps need the operation lease. By default, all do. */
     default LeasePolicy lease(JsonNode parameters) {
         return LeasePolicy.ALL_STEPS;
     }
 
-    /** @throws CtlException if the operation has gone too far to be rolled back; nothing was changed then */
+    /**
+     * Checks that the operation can still be rolled back, without changing anything.
+     *
+     * @throws CtlException if it has progressed too far
+     */
     default void requireRollbackPossible(Operation operation) {}
 
     /**
-     * Whether a failure of this step rolls the operation back at once, because nobody can have written anything since
-     * it started; otherwise the operator decides.
+     * Returns whether a failure of this step triggers an automatic rollback, which is safe only if no client can have
+     * written since the operation started. Otherwise, the operator decides.
      *
-     * @param initial the operation as this process found it: what an earlier one began may have served since
-     * @param step its number, from 1
+     * @param initial the operation's state when this process opened it; nodes started by an earlier process may have
+     *     served clients since
+     * @param step the 1-based step number
      */
     default boolean rollsBackOnFailure(Operation initial, int step) {
         return false;
     }
 
-    /** Whether nodes are down because of the operation. */
+    /** Returns whether nodes are down because of the operation. */
     default boolean hasStoppedNodes(Operation current) {
         return false;
     }
 
-    /** What clients lose if the operation is rolled back now, in words. */
+    /** Describes what clients would lose if the operation were rolled back at this point. */
     default List<String> rollbackLosses(Operation operation) {
         return List.of();
     }

@@ -1,20 +1,20 @@
 package io.raftkv.ctl.base.journal;
 
-/** Hears how an operation goes, after the journal has it. Steps count from 1. */
+/** Receives an operation's progress events after they have been journaled. Steps are numbered from 1. */
 public interface OperationListener {
     OperationListener NONE = new OperationListener() {};
 
-    /** Whether the step is done already is being asked, which can take a while on a host. */
+    /** Called before checking whether the step is already done, which can be slow on a remote host. */
     default void checking(int step, String name) {}
 
-    /** An action, or an undo, begins. */
+    /** Called when an action or undo begins. */
     default ProgressListener started(int step, String name) {
         return ProgressListener.NONE;
     }
 
     default void done(int step, String name) {}
 
-    /** The proof held before anything was done. */
+    /** Called if the postcondition held without any action. */
     default void alreadyDone(int step, String name) {}
 
     default void failed(int step, String name) {}

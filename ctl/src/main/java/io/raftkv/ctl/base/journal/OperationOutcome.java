@@ -3,13 +3,13 @@ package io.raftkv.ctl.base.journal;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 
-/** How an operation was over. */
+/** The final outcome of an operation. */
 public enum OperationOutcome {
-    /** Every proof held. */
+    /** Every step's postcondition held. */
     DONE,
-    /** Everything that can be taken back was. */
+    /** Every reversible step was rolled back. */
     ABORTED,
-    /** Given up as it stood: neither finished nor taken back. */
+    /** The operation was abandoned without being finished or rolled back. */
     FAILED;
 
     @JsonValue

@@ -3,7 +3,7 @@ package io.raftkv.ctl.base.journal;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 
-/** How it stands. */
+/** The current state of a stored operation. */
 public enum OperationState {
     RUNNING,
     /** Unfinished, and no process is running it. */

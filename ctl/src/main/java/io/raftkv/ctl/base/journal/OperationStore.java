@@ -30,7 +30,7 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The directory of all operations of one user: {@code <id>.journal} and {@code <id>.lock} for each. */
+/** Stores one user's operations in a directory, with an {@code <id>.journal} and an {@code <id>.lock} file for each. */
 public final class OperationStore {
     private static final String JOURNAL = ".journal";
     private static final String LOCK = ".lock";
@@ -51,11 +51,11 @@ public final class OperationStore {
     }
 
     /**
-     * Begins an operation: durable, and locked for this process, when it returns. Old ended ones are forgotten.
+     * Begins an operation, which is durable and locked by this process on return. Also prunes old finished operations.
      *
-     * @param id from {@link #newId}
-     * @param context name of the cluster's context
-     * @throws CtlException when an unfinished operation works on the same subject
+     * @param id an ID from {@link #newId}
+     * @param context the name of the cluster's context
+     * @throws CtlException if an unfinished operation has the same subject
      */
     public LockedOperation begin(
             Procedure procedure, String id, String context, OperatorIdentity operator, String program)
@@ -89,7 +89,7 @@ public final class OperationStore {
         }
     }
 
-    /** An id that no operation here has, short enough to be typed. */
+    /** Returns an unused ID that is short enough to type. */
     public String newId() throws IOException {
         for (int tried = 0; ; tried++) {
             int digits = tried < SHORT_ID_ATTEMPTS ? 4 : 8;
@@ -100,7 +100,7 @@ public final class OperationStore {
         }
     }
 
-    /** @throws CtlException when an unfinished operation works on the subject */
+    /** @throws CtlException if an unfinished operation has this subject */
     public void requireFree(String subject) throws IOException {
         if (disk.exists(directory)) {
             list().forEach(other -> requireNoConflict(other, subject));
@@ -125,7 +125,10 @@ public final class OperationStore {
                 "raftkvctl op resume " + other.id() + ", or raftkvctl op abort " + other.id());
     }
 
-    /** Makes the directory, for its owner only, and keeps other processes from beginning or forgetting anything. */
+    /**
+     * Creates the directory with owner-only access, and locks it so that no other process can begin or prune
+     * operations.
+     */
     private OperationLock lockDirectory() throws IOException {
         disk.createDirectories(directory);
         PermissionPolicy.OWNER_ONLY.restrict(directory);
@@ -133,10 +136,10 @@ public final class OperationStore {
     }
 
     /**
-     * Opens an operation to resume it or to roll it back.
+     * Opens an operation to resume it or roll it back.
      *
-     * @param onTakeover hears of a process that had it and is gone
-     * @throws CtlException when there is none, when another process is at it, or when its journal is damaged
+     * @param onTakeover notified if the lock is taken over from a dead process
+     * @throws CtlException if the operation does not exist, another process is running it, or its journal is corrupt
      */
     public LockedOperation open(String id, Consumer<String> onTakeover) throws IOException {
         requireExisting(id);
@@ -149,7 +152,7 @@ public final class OperationStore {
         }
     }
 
-    /** @throws CtlException when there is none */
+    /** @throws CtlException if the operation does not exist */
     public StoredOperation read(String id) throws IOException {
         requireExisting(id);
         return stored(id).orElseThrow(() -> notFound(id));
@@ -168,7 +171,7 @@ public final class OperationStore {
                 "run raftkvctl op list as the user who started the operation");
     }
 
-    /** All operations, the newest first. */
+    /** Returns all operations, newest first. */
     public List<StoredOperation> list() throws IOException {
         List<StoredOperation> operations = new ArrayList<>();
         for (String id : ids()) {
@@ -178,7 +181,7 @@ public final class OperationStore {
         return operations;
     }
 
-    /** Names only, without a look into the files. */
+    /** Returns the operation IDs without reading the journals. */
     public List<String> ids() throws IOException {
         List<String> ids = new ArrayList<>();
         for (Path file : disk.list(directory)) {
@@ -193,7 +196,7 @@ public final class OperationStore {
         return ids;
     }
 
-    /** @return empty for one that never began, because its first line was never completed */
+    /** @return empty if the first line is incomplete, which means that the operation never began */
     private Optional<StoredOperation> stored(String id) throws IOException {
         Optional<Long> pid = OperationLock.holder(lock(id)).map(ProcessIdentity::pid);
         try {
@@ -208,7 +211,7 @@ public final class OperationStore {
         return stored.operation().map(known -> known.begun().atMillis()).orElse(Long.MAX_VALUE);
     }
 
-    /** Also removes what is left of a process that was killed before its operation had begun. */
+    /** Applies the retention policy, and removes files left by a process that was killed before its operation began. */
     private void prune(List<StoredOperation> stored) throws IOException {
         Set<String> known = stored.stream().map(StoredOperation::id).collect(Collectors.toSet());
         for (String id : ids()) {
@@ -246,9 +249,9 @@ public final class OperationStore {
     }
 
     /**
-     * Lets one process at a time in. The kernel's lock on the file decides, and ends with its process. The file's
-     * content names the owner, as a {@link ProcessIdentity}, and is still there if the process was killed. The file
-     * itself is never removed while it may be locked: otherwise two processes could each lock a file of that name.
+     * An exclusive interprocess lock based on a kernel file lock, which is released when its process exits. The file
+     * contains the holder's {@link ProcessIdentity}, which remains if the process is killed. The file is never deleted
+     * while it may be locked, because two processes could then lock different files with the same name.
      */
     static final class OperationLock implements Closeable {
         private final FileChannel channel;
@@ -258,9 +261,9 @@ public final class OperationStore {
         }
 
         /**
-         * @param description is locked, for the message, e.g. {@code operation 9f2c}
-         * @param onTakeover hears of a holder that is gone
-         * @throws CtlException {@link ExitCode#LOCKED} when a living process has it
+         * @param description the locked resource's name for messages, such as {@code operation 9f2c}
+         * @param onTakeover notified if the previous holder has died
+         * @throws CtlException with {@link ExitCode#LOCKED} if a live process holds the lock
          */
         static OperationLock acquire(Path file, String description, Consumer<String> onTakeover) throws IOException {
             FileChannel channel = open(file);
@@ -288,7 +291,7 @@ public final class OperationStore {
             }
         }
 
-        /** Waits for the lock: only for locks that are held briefly. */
+        /** Blocks until the lock is acquired. Use only for locks that are held briefly. */
         static OperationLock await(Path file) throws IOException {
             FileChannel channel = open(file);
             try {
@@ -316,7 +319,8 @@ public final class OperationStore {
         }
 
         /**
-         * The process that holds it now. Not for one's own lock: to open its file and close it again would release it.
+         * Returns the current holder. Must not be called on a lock that this process holds, because opening and closing
+         * the file would release the lock.
          */
         static Optional<ProcessIdentity> holder(Path file) throws IOException {
             try {

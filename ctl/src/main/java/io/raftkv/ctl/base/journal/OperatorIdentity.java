@@ -6,12 +6,12 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * Who does something, and from where.
+ * Identifies the user who runs a command, and the machine that it runs on.
  *
- * @param user of the process
- * @param sudoUser who became that user through sudo; may be {@code null}
- * @param host this machine
- * @param from the address that the user is logged in from; {@code null} when that is this machine, or not known
+ * @param user the process's user
+ * @param sudoUser the user who invoked sudo, or {@code null}
+ * @param host this machine's name
+ * @param from the address that the user is logged in from, or {@code null} if local or unknown
  */
 public record OperatorIdentity(String user, String sudoUser, String host, String from) {
     private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
@@ -33,7 +33,7 @@ public record OperatorIdentity(String user, String sudoUser, String host, String
         }
     }
 
-    /** For people: {@code root (sudo by eva) on node1 from 192.0.2.7}. */
+    /** Returns a description such as {@code root (sudo by eva) on node1 from 192.0.2.7}. */
     public String describe() {
         return user + (sudoUser == null ? "" : " (sudo by " + sudoUser + ")") + " on " + host
                 + (from == null ? "" : " from " + from);

@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** Who may read what was just created, before anything is in it. */
+/** Restricts access to a newly created file or directory before anything is written to it. */
 interface PermissionPolicy {
     PermissionPolicy OWNER_ONLY = path -> Files.setPosixFilePermissions(
             path, PosixFilePermissions.fromString(Files.isDirectory(path) ? "rwx------" : "rw-------"));

@@ -6,11 +6,12 @@ import io.raftkv.ctl.base.output.TextStyle;
 import java.util.List;
 
 /**
- * What a command is about to do. It is shown before anything is done; with {@code --dry-run}, nothing else happens.
+ * Describes the changes that a command is about to make. It is shown before any change; with {@code --dry-run}, the
+ * command stops there.
  *
- * @param title with the name of what is touched, e.g. {@code Remove node3 from prod}
- * @param steps in order
- * @param consequences what will be different afterwards, and what could go wrong
+ * @param title a summary that names the target, such as {@code Remove node3 from prod}
+ * @param steps the steps in order
+ * @param consequences the effects and risks
  */
 public record Plan(String title, List<String> steps, List<String> consequences) {
     public Plan {
@@ -18,7 +19,7 @@ public record Plan(String title, List<String> steps, List<String> consequences) 
         consequences = List.copyOf(consequences);
     }
 
-    /** Shows exactly what will be carried out: the procedure's own steps. */
+    /** Creates a plan from a procedure's own steps, so that it matches what is executed. */
     public static Plan of(Procedure procedure) {
         return new Plan(procedure.title(), procedure.stepNames(), procedure.consequences());
     }
@@ -27,7 +28,7 @@ public record Plan(String title, List<String> steps, List<String> consequences) 
         return addTo(CommandReport.of("Plan", this).line(Cell.of("PLAN  " + title, TextStyle.STRONG)));
     }
 
-    /** Steps and consequences, below a title. */
+    /** Appends the steps and consequences to a report that already has a title. */
     public CommandReport addTo(CommandReport report) {
         for (int i = 0; i < steps.size(); i++) {
             report.line("  " + (i + 1) + ". " + steps.get(i));

@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What is to be done: the plan that an operator is shown, and the steps that are carried out, in one object.
+ * A multi-step change, which serves both as the plan shown to the operator and as the steps to execute.
  *
- * @param kind which {@code ProcedureKind} can build it again
- * @param title with the name of what is touched
- * @param subject what no two procedures may work on at once, e.g. {@code context prod}
- * @param clusterId where it is known
- * @param parameters all that the kind needs to build it again; no secrets
- * @param consequences what will be different afterwards, and what could go wrong
+ * @param kind the name of the {@code ProcedureKind} that can rebuild the procedure
+ * @param title a description that names the target
+ * @param subject the resource that only one procedure may work on at a time, such as {@code context prod}
+ * @param clusterId the cluster's ID, if known
+ * @param parameters the data needed to rebuild the procedure, which must not contain secrets
+ * @param consequences the procedure's effects and risks
  */
 public record Procedure(
         String kind,
@@ -33,10 +33,10 @@ public record Procedure(
     }
 
     /**
-     * One that works on the cluster of a context.
+     * Creates a procedure that works on a context's cluster.
      *
-     * @param clusterId {@code null} where it is not known
-     * @param parameters a record, which {@link Operation#parameters} gives back
+     * @param clusterId {@code null} if unknown
+     * @param parameters a record, which {@link Operation#parameters} later returns
      */
     public static Procedure ofContext(
             String kind,
@@ -51,7 +51,7 @@ public record Procedure(
                 kind, title, "context " + context, Optional.ofNullable(clusterId), json, steps, consequences);
     }
 
-    /** The parameters as their kind knows them, of what a journal has. */
+    /** Deserializes journaled parameters to the given type. */
     public static <T> T readParameters(JsonNode journaled, Class<T> type) {
         try {
             return Json.mapper().treeToValue(journaled, type);

@@ -2,19 +2,20 @@ package io.raftkv.ctl.base.journal;
 
 import java.io.IOException;
 
-/** Knows how the steps of one kind of procedure are made from what a journal says. */
+/** Rebuilds the steps of one kind of procedure from a journal. */
 public interface ProcedureKind {
     String name();
 
     /**
-     * Builds the procedure of an operation that an earlier process began. Changes nothing.
+     * Rebuilds the procedure of an operation that an earlier process began, without side effects.
      *
-     * @throws io.raftkv.ctl.base.output.CtlException when what it worked on is no longer there
+     * @throws io.raftkv.ctl.base.output.CtlException if the operation's target no longer exists
      */
     Procedure rebuild(Operation operation) throws IOException;
 
     /**
-     * Removes what only the proofs needed, once the operation has ended; called again if it may not have finished.
+     * Removes state that only the postcondition checks needed, after the operation has ended. Called again if an
+     * earlier call may not have finished.
      */
     default void cleanUp(Operation ended) throws IOException {}
 }

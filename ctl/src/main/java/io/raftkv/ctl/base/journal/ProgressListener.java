@@ -1,6 +1,6 @@
 package io.raftkv.ctl.base.journal;
 
-/** What a running step can say about how far it is. May be called from any thread. */
+/** Receives progress updates from a running step. May be called from any thread. */
 public interface ProgressListener {
     ProgressListener NONE = new ProgressListener() {
         @Override
@@ -10,9 +10,9 @@ public interface ProgressListener {
         public void note(String message) {}
     };
 
-    /** @param totalBytes 0 when not known */
+    /** @param totalBytes 0 if unknown */
     void bytes(long doneBytes, long totalBytes);
 
-    /** A few words, e.g. {@code voters 2 of 3}. */
+    /** Reports a short status message, such as {@code voters 2 of 3}. */
     void note(String message);
 }

@@ -3,49 +3,53 @@ package io.raftkv.ctl.base.journal;
 import java.io.IOException;
 
 /**
- * One step of a procedure. It may be carried out more than once, by different processes, and anything may happen in
- * between. So what decides whether it is done is its proof, never a record of it.
+ * One step of a procedure. A step may be executed more than once, by different processes, with arbitrary changes in
+ * between. Completion is therefore determined by checking the step's postcondition, never by a journal record.
  */
 public interface Step {
     /**
-     * A line of the plan, the same whenever the procedure is built from the same parameters. Journals keep it, and an
-     * operation resumes only where all names are as it began: a name that was released is never reworded.
+     * Returns the step's line in the plan, which is the same for the same parameters. Names are journaled, and an
+     * operation resumes only if all names match, so a released name must never be reworded.
      */
     String name();
 
     /**
-     * The proof: whether the effect of the action is there, whoever brought it about. It stays true while later steps
-     * of the procedure are carried out. A step whose proof holds is not carried out.
+     * Checks the postcondition: whether the action's effect is present, regardless of what caused it. The postcondition
+     * must remain true while later steps run. A step whose postcondition holds is skipped.
      *
-     * @throws IOException or {@link io.raftkv.ctl.base.output.CtlException} when it cannot be told; the step is then
-     *     neither repeated nor taken as done
+     * @throws IOException or {@link io.raftkv.ctl.base.output.CtlException} if the result cannot be determined; the
+     *     step is then neither repeated nor considered done
      */
     boolean isComplete() throws IOException;
 
     /**
-     * The precondition, looked at before the action; nothing is changed here.
+     * Checks the precondition before the action, without side effects.
      *
-     * @throws io.raftkv.ctl.base.output.CtlException when the action must not be tried
+     * @throws io.raftkv.ctl.base.output.CtlException if the action must not be attempted
      */
     default void requireReady() throws IOException {}
 
     /**
-     * Whether part of the effect already existed before the operation began: then a rollback always includes this step.
+     * Returns whether part of the effect existed before the operation began, in which case a rollback always includes
+     * this step.
      */
     default boolean hasPriorEffect() {
         return false;
     }
 
-    /** Called only when the proof does not hold. May find what an earlier, interrupted action left. */
+    /**
+     * Performs the action. Called only if the postcondition does not hold. May encounter partial results of an earlier,
+     * interrupted attempt.
+     */
     void execute(ProgressListener listener) throws IOException;
 
     /**
-     * Takes the effect back, of an action that may also have been interrupted or not have begun. May itself be
-     * interrupted and repeated.
+     * Reverts the action, which may have been interrupted or never started. The undo may itself be interrupted and
+     * repeated.
      *
-     * @return how it ended, when nothing went wrong
-     * @throws IOException or {@link io.raftkv.ctl.base.output.CtlException} when it could not be taken back now; nothing
-     *     that came before this step is touched then
+     * @return the undo's result
+     * @throws IOException or {@link io.raftkv.ctl.base.output.CtlException} if this attempt fails; earlier steps are
+     *     then left untouched
      */
     UndoResult undo(ProgressListener listener) throws IOException;
 }

@@ -2,17 +2,16 @@ package io.raftkv.ctl.base.journal;
 
 import java.io.IOException;
 
-/**
- * Asked before each step that is carried out or taken back: whether this process may still change what it works on.
- */
+/** Checks, before each step is executed or undone, that this process is still allowed to make changes. */
 @FunctionalInterface
 public interface StepPermit {
-    /** Always permits: nobody else can be changing the same thing. */
+    /** Permits every step. Used when no other process can change the same target. */
     StepPermit ALWAYS = (number, step) -> {};
 
     /**
-     * @param number of the step, from 1
-     * @throws IOException or {@link io.raftkv.ctl.base.output.CtlException} when not; the step is not begun then
+     * @param number the 1-based step number
+     * @throws IOException or {@link io.raftkv.ctl.base.output.CtlException} if the step is not permitted, in which case
+     *     it is not started
      */
     void require(int number, Step step) throws IOException;
 }

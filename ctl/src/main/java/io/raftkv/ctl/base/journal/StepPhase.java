@@ -3,7 +3,7 @@ package io.raftkv.ctl.base.journal;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 
-/** How far it is. */
+/** The phase that a journaled step has reached. */
 public enum StepPhase {
     PENDING,
     INTENDED,

@@ -3,12 +3,12 @@ package io.raftkv.ctl.base.journal;
 import java.util.Optional;
 
 /**
- * What the journal says of one step.
+ * A step's state as recorded in the journal.
  *
- * @param mayHaveActed its action was begun at least once, and has not been rolled back since
- * @param beganMillis when the last action began
- * @param endedMillis when it was last known to be done, failed or undone
- * @param note an error, or what an undo remarked
+ * @param mayHaveActed whether the action was started at least once and has not been rolled back since
+ * @param beganMillis the time at which the last action began
+ * @param endedMillis the time at which the step was last recorded as done, failed or undone
+ * @param note an error message, or a remark from the undo
  */
 public record StepState(
         int number,
@@ -24,12 +24,12 @@ public record StepState(
                 number, name, StepPhase.PENDING, false, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
-    /** Whether an abort has to look at it. */
+    /** Returns whether an abort must undo this step. */
     public boolean isToBeUndone() {
         return mayHaveActed && progress != StepPhase.NOT_UNDONE;
     }
 
-    /** Whether the journal says anything about it, even if it was only found to be done already. */
+    /** Returns whether the step has been reached and not undone, even if it needed no action. */
     public boolean isBegun() {
         return progress != StepPhase.PENDING && progress != StepPhase.UNDONE;
     }

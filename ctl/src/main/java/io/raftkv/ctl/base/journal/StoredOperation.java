@@ -3,11 +3,11 @@ package io.raftkv.ctl.base.journal;
 import java.util.Optional;
 
 /**
- * One operation as it lies on the disk.
+ * An operation as read from disk.
  *
- * @param operation empty if its journal cannot be trusted
- * @param problem why not
- * @param pid of the process that carries it out now
+ * @param operation empty if the journal is corrupt
+ * @param problem a description of the corruption
+ * @param pid the PID of the process that is currently running the operation
  */
 public record StoredOperation(String id, Optional<Operation> operation, Optional<String> problem, Optional<Long> pid) {
 

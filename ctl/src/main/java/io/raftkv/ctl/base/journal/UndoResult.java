@@ -3,20 +3,20 @@ package io.raftkv.ctl.base.journal;
 import java.util.Optional;
 
 /**
- * How taking a step back ended.
+ * The result of undoing a step.
  *
- * @param undone whether the state is that before the step
- * @param remark what an operator should know, e.g. where data was kept; the reason when it was not undone
+ * @param undone whether the state before the step was restored
+ * @param remark information for the operator, such as where data was kept, or the reason that the step was not undone
  */
 public record UndoResult(boolean undone, Optional<String> remark) {
     public static final UndoResult UNDONE = new UndoResult(true, Optional.empty());
 
-    /** @param remark what was kept, and where */
+    /** @param remark describes the data that was kept and its location */
     public static UndoResult undone(String remark) {
         return new UndoResult(true, Optional.of(remark));
     }
 
-    /** For a step that can never be rolled back: the steps before it are rolled back all the same. */
+    /** Returns the result for an irreversible step. Earlier steps are still rolled back. */
     public static UndoResult impossible(String reason) {
         return new UndoResult(false, Optional.of(reason));
     }

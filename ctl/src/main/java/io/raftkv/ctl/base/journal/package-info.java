@@ -1,15 +1,18 @@
 /**
- * Multi-step commands that survive the end of their process.
+ * Supports multi-step commands that can be resumed or rolled back after their process exits.
  *
  * <p>A {@link io.raftkv.ctl.base.journal.Procedure} is a list of {@link io.raftkv.ctl.base.journal.Step}s, each with a
- * precondition, an action, a proof and an undo; it is the plan that is shown and the plan that is carried out.
- * {@link io.raftkv.ctl.base.journal.OperationExecutor} carries it out or takes it back, and keeps a journal
- * ({@code agent/docs/formats/operation.md}) in the user's {@link io.raftkv.ctl.base.journal.OperationStore}. After an
- * interruption a {@link io.raftkv.ctl.base.journal.ProcedureKind} makes the same steps again from the parameters in it.
+ * precondition, an action, a postcondition and an undo. The same object is shown as the plan and then executed.
+ * {@link io.raftkv.ctl.base.journal.OperationExecutor} executes it or rolls it back, and writes a journal
+ * ({@code agent/docs/formats/operation.md}) to the user's {@link io.raftkv.ctl.base.journal.OperationStore}. After an
+ * interruption, a {@link io.raftkv.ctl.base.journal.ProcedureKind} rebuilds the same steps from the journaled
+ * parameters.
  *
- * <p>Invariants: a record is forced before what it announces begins; a step whose proof holds is not carried out; what
- * may have had an effect is taken back in reverse order; one process at a time; once an abort has begun there is only
- * the way back. Only the owner can read the files, and nothing secret is in them. Threads: one. Neighbours: the agent's
- * {@code disk}, {@code process}, {@code failure}; knows no kind of procedure.
+ * <p>Invariants: a record is fsynced before the action that it announces. A step whose postcondition holds is skipped.
+ * Steps that may have taken effect are undone in reverse order. Only one process runs an operation at a time. Once an
+ * abort has begun, only rollback is possible. The files are readable only by their owner and contain no secrets.
+ *
+ * <p>This package is single-threaded. It depends on the agent's {@code disk}, on {@code process} and on
+ * {@code failure}, but not on any specific procedure.
  */
 package io.raftkv.ctl.base.journal;

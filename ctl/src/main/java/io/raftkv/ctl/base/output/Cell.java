@@ -2,7 +2,9 @@ package io.raftkv.ctl.base.output;
 
 import java.util.Objects;
 
-/** One field of a table, or a piece of a line. Whatever it is made of, its text can be seen and stays on its line. */
+/**
+ * A styled table cell or line fragment. Control characters are escaped, so the text is visible and stays on one line.
+ */
 public record Cell(String text, TextStyle style) {
     public Cell {
         text = TerminalEscaper.escapeLine(Objects.requireNonNull(text, "text"));

@@ -1,6 +1,10 @@
 package io.raftkv.ctl.base.output;
 
-/** @param wideOnly left out unless the wide form is asked for */
+/**
+ * A table column's heading, alignment and visibility.
+ *
+ * @param wideOnly whether the column appears only in wide output
+ */
 public record Column(String heading, boolean alignRight, boolean wideOnly) {
     public static Column left(String heading) {
         return new Column(heading, false, false);

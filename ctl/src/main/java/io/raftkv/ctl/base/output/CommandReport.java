@@ -8,13 +8,13 @@ import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 
 /**
- * The result of one command, before anybody decided how to print it.
+ * The result of a command, independent of the output format.
  *
- * <p>{@code data} is what programs read: any value that {@link io.raftkv.api.Json} can map to an object. The text is
- * what people read: lines and tables in order. The names are for {@code -o name}, one per line.
+ * <p>{@code data} is the machine-readable form and can be any value that {@link io.raftkv.api.Json} maps to an object.
+ * The human-readable form is a sequence of lines and tables. The names are printed one per line for {@code -o name}.
  */
 public final class CommandReport {
-    /** Longer lines are hard to read, however wide the terminal is. */
+    /** The maximum paragraph width. Longer lines are hard to read even on a wide terminal. */
     private static final int PAGE_COLUMNS = 120;
 
     private final String kind;
@@ -27,12 +27,15 @@ public final class CommandReport {
         this.data = Objects.requireNonNull(data, "data");
     }
 
-    /** @param kind of the result, e.g. {@code ClusterStatus}; with {@code data} the stable interface for programs */
+    /**
+     * @param kind the result type, such as {@code ClusterStatus}; together with {@code data}, it is a stable interface
+     *     for scripts
+     */
     public static CommandReport of(String kind, Object data) {
         return new CommandReport(kind, data);
     }
 
-    /** One line of text for people; pieces are joined as they are. */
+    /** Adds a line of text. The pieces are joined without separators. */
     public CommandReport line(Object... pieces) {
         parts.add(new Line(cells(pieces)));
         return this;
@@ -45,29 +48,29 @@ public final class CommandReport {
     }
 
     /**
-     * As {@link #line}, of words: a terminal gets it in lines that fit. Elsewhere it stays whole, so that a search finds
-     * it.
+     * Adds a {@link #line} that is word-wrapped on a terminal. Elsewhere it stays on one line so that it can be
+     * searched.
      *
-     * @param indent of all lines but the first
+     * @param indent the indentation of continuation lines
      */
     public CommandReport wrappedLine(int indent, Object... pieces) {
         parts.add(new Prose(indent, Integer.MAX_VALUE, cells(pieces)));
         return this;
     }
 
-    /** Part of a page that is to be read, wherever it is printed. */
+    /** Adds a paragraph that is word-wrapped whether or not the output is a terminal. */
     public CommandReport paragraph(int indent, String text) {
         parts.add(new Prose(indent, PAGE_COLUMNS, cells(text)));
         return this;
     }
 
-    /** @param level 1 for the title, 2 for a section; it matters in Markdown only */
+    /** @param level 1 for the title or 2 for a section; used only in Markdown */
     public CommandReport heading(int level, String text) {
         parts.add(new Heading(level, Cell.of(text, TextStyle.STRONG)));
         return this;
     }
 
-    /** One item of a list. */
+    /** Adds a list item. */
     public CommandReport item(Object... pieces) {
         parts.add(new Item(cells(pieces)));
         return this;
@@ -79,8 +82,8 @@ public final class CommandReport {
     }
 
     /**
-     * @param ofNothing replaces the headings if there are no rows, so that a script that skips the first line skips it,
-     *     too
+     * @param ofNothing the message that replaces the header if there are no rows, so that scripts that skip the first
+     *     line also skip the message
      */
     public CommandReport table(Table table, String ofNothing) {
         parts.add(new Rows(table, ofNothing));
@@ -109,7 +112,7 @@ public final class CommandReport {
         return names;
     }
 
-    /** @param columns of the terminal, asked at most once */
+    /** @param columns supplies the terminal width; called at most once */
     List<String> text(boolean wide, Palette palette, IntSupplier columns) {
         boolean needsWidth = parts.stream()
                 .anyMatch(part -> part instanceof Prose
@@ -125,7 +128,7 @@ public final class CommandReport {
         return lines;
     }
 
-    /** Each part is a block of its own, except that items form one list. */
+    /** Renders each part as a Markdown block. Consecutive items form one list. */
     List<String> markdown() {
         List<String> lines = new ArrayList<>();
         Part previous = null;

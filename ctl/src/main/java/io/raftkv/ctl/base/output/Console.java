@@ -15,10 +15,10 @@ import java.nio.file.Path;
 import java.util.function.IntSupplier;
 
 /**
- * The three standard streams, and which of them a person looks at.
+ * Holds the three standard streams and records which of them are terminals.
  *
- * @param out UTF-8, buffered: {@link Output} flushes it
- * @param err UTF-8, flushed at each line
+ * @param out a buffered UTF-8 stream that {@link Output} flushes
+ * @param err a UTF-8 stream that is flushed after each line
  */
 public record Console(
         InputStream in,
@@ -28,7 +28,10 @@ public record Console(
         boolean outTerminal,
         boolean errTerminal,
         Console.Screen screen) {
-    /** Set by the launcher, which can ask for each stream: any of {@code i}, {@code o}, {@code e}. */
+    /**
+     * Lists the streams that are terminals, as any of {@code i}, {@code o} and {@code e}. Set by the launcher, which
+     * can test each stream separately.
+     */
     public static final String TERMINALS_PROPERTY = "raftkvctl.terminals";
 
     private static final int DEFAULT_COLUMNS = 80;
@@ -44,14 +47,14 @@ public record Console(
     }
 
     /**
-     * What the terminal can do, if there is one.
+     * The capabilities of the terminal, if there is one.
      *
-     * @param dumb it only adds text at the end: no colours, no moving lines ({@code TERM=dumb})
-     * @param columns asked only when needed, because it takes a moment
+     * @param dumb whether the terminal lacks colors and cursor movement ({@code TERM=dumb})
+     * @param columns supplies the width lazily, because querying it is slow
      */
     public record Screen(boolean dumb, IntSupplier columns) {}
 
-    /** The same, on a terminal that only adds text at the end. */
+    /** Returns a copy of this console for a dumb terminal. */
     public Console onDumbTerminal() {
         return new Console(in, out, err, inTerminal, outTerminal, errTerminal, new Screen(true, screen.columns()));
     }
@@ -60,7 +63,8 @@ public record Console(
         String terminals = System.getProperty(TERMINALS_PROPERTY, System.console() == null ? "" : "ioe");
         return new Console(
                 new BufferedInputStream(
-                        new FileInputStream(FileDescriptor.in)), // bare, it would seek, which no pipe can
+                        // An unwrapped FileInputStream would seek, which fails on a pipe.
+                        new FileInputStream(FileDescriptor.in)),
                 new PrintStream(new BufferedOutputStream(new StandardOutput(), 1 << 16), false, StandardCharsets.UTF_8),
                 new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8),
                 terminals.contains("i"),
@@ -69,7 +73,9 @@ public record Console(
                 new Screen(false, Console::terminalWidth));
     }
 
-    /** Java cannot ask for it; {@code stty} looks at its standard input. */
+    /**
+     * Returns the terminal width. Java has no API for it, so this runs {@code stty}, which queries its standard input.
+     */
     private static int terminalWidth() {
         try {
             Process stty = new ProcessBuilder("sh", "-c", "stty size <&2 2>/dev/null")
@@ -84,8 +90,8 @@ public record Console(
     }
 
     /**
-     * The process's stdout, which reports failed writes. A {@link java.io.PrintStream} would hide them: a full disk
-     * would look like success, and a command whose reader has gone would keep working for nobody.
+     * Writes to stdout and reports failed writes. A {@link java.io.PrintStream} would swallow them, so a full disk
+     * would look like success and a command would keep running after its reader had exited.
      */
     static final class StandardOutput extends OutputStream {
         private static final Path DESCRIPTOR = Path.of("/proc/self/fd/1");
@@ -97,7 +103,7 @@ public record Console(
             write(new byte[] {(byte) value}, 0, 1);
         }
 
-        /** @throws StdoutWriteException unchecked, so that it passes through the streams around this one */
+        /** @throws StdoutWriteException if the write fails; unchecked so that it propagates through wrapping streams */
         @Override
         public void write(byte[] bytes, int offset, int length) {
             try {
@@ -107,7 +113,10 @@ public record Console(
             }
         }
 
-        /** The system's message may be in any language; but a pipe can fail in one way only. */
+        /**
+         * Detects a broken pipe from the descriptor's type, because the error message may be localized and a pipe has
+         * no other failure mode.
+         */
         private static boolean isPipe(IOException problem) {
             try {
                 String target = Files.readSymbolicLink(DESCRIPTOR).toString();

@@ -14,7 +14,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.util.Optional;
 
-/** A command cannot go on. Carries what its user should hear: what happened, the exit code, and the way out. */
+/** Thrown when a command fails. Carries a message for the user, an exit code and an optional remedy. */
 public class CtlException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -29,7 +29,7 @@ public class CtlException extends RuntimeException {
         this(exitCode, message, remedy, null);
     }
 
-    /** @param remedy what to do about it, a command line where there is one; may be {@code null} */
+    /** @param remedy the suggested fix, preferably a command line; may be {@code null} */
     public CtlException(ExitCode exitCode, String message, String remedy, Throwable cause) {
         super(message, cause);
         this.exitCode = exitCode;
@@ -40,7 +40,10 @@ public class CtlException extends RuntimeException {
         return exitCode;
     }
 
-    /** What the process ends with: the number of {@link #exitCode}, unless the user has chosen another one for this failure. */
+    /**
+     * Returns the process exit status: the value of {@link #exitCode}, unless the user chose another status for this
+     * failure.
+     */
     public int exitStatus() {
         return exitCode.value();
     }
@@ -49,12 +52,12 @@ public class CtlException extends RuntimeException {
         return Optional.ofNullable(remedy);
     }
 
-    /** The name of the error for programs; an agent's code where an agent answered. */
+    /** Returns the machine-readable error code, which is the agent's code if the error came from an agent. */
     public String code() {
         return exitCode.name();
     }
 
-    /** The exit code that ends a command which threw this. */
+    /** Returns the exit code for a command that threw the given exception. */
     public static ExitCode exitCodeOf(Exception problem) {
         if (problem instanceof CtlException known) {
             return known.exitCode();
@@ -65,7 +68,7 @@ public class CtlException extends RuntimeException {
         return problem instanceof IOException io ? codeOf(io) : ExitCode.FAILURE;
     }
 
-    /** What the agent's file formats throw. */
+    /** Maps exceptions from the agent's file formats to exit codes. */
     private static ExitCode codeOf(IOException problem) {
         if (problem instanceof BackupInvalidException
                 || problem instanceof SnapshotInvalidException
@@ -84,7 +87,7 @@ public class CtlException extends RuntimeException {
         return problem instanceof InsufficientSpaceException ? ExitCode.NO_ROOM : codeOfFileError(problem);
     }
 
-    /** The JDK tells most of these apart by the words of the C library only. */
+    /** Maps file system errors to exit codes. The JDK distinguishes most of them only by the C library's message. */
     private static ExitCode codeOfFileError(IOException problem) {
         String message = String.valueOf(problem.getMessage());
         if (message.endsWith("No space left on device") || message.endsWith("Disk quota exceeded")) {

@@ -1,6 +1,6 @@
 package io.raftkv.ctl.base.output;
 
-/** How many columns of a terminal a text takes. */
+/** Computes the number of terminal columns that text occupies. */
 final class DisplayWidth {
     private DisplayWidth() {}
 
@@ -14,7 +14,7 @@ final class DisplayWidth {
         return width;
     }
 
-    /** @return the start of the text, as much as fits */
+    /** Returns the longest prefix that fits in the given number of columns. */
     static String truncate(String text, int columns) {
         int width = 0;
         for (int i = 0; i < text.length(); ) {

@@ -7,8 +7,9 @@ import sun.misc.Signal;
 import sun.misc.SignalHandler;
 
 /**
- * Ctrl-C for work in steps: the first asks to stop when the running step is over, the second ends the process at once,
- * as it would anyway. The same for the end of the terminal and for {@code kill}. Close it when the work is over.
+ * Handles Ctrl-C during multi-step work. The first signal requests a stop after the current step, and the second
+ * terminates the process immediately. SIGHUP and SIGTERM are handled the same way. Close the handler when the work is
+ * done.
  */
 public final class GracefulStopHandler implements AutoCloseable, BooleanSupplier {
     private final Output output;
@@ -22,7 +23,7 @@ public final class GracefulStopHandler implements AutoCloseable, BooleanSupplier
                 Signal signal = new Signal(name);
                 previousHandlers.put(signal, Signal.handle(signal, this::request));
             } catch (IllegalArgumentException e) {
-                continue; // kept by the virtual machine, which was told so with -Xrs
+                continue; // the JVM reserves the signal when run with -Xrs
             }
         }
     }

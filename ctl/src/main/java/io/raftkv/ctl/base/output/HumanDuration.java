@@ -4,9 +4,11 @@ import io.raftkv.config.ValueParsers;
 import java.time.Duration;
 import java.util.regex.Pattern;
 
-/** Times as people write them: {@code 1h30m}, {@code 7 days}, {@code 5min}, {@code 250ms}. */
+/**
+ * Parses and formats human-readable durations, such as {@code 1h30m}, {@code 7 days}, {@code 5min} and {@code 250ms}.
+ */
 public final class HumanDuration {
-    /** Only people count in weeks; the agent's configuration does not. */
+    /** Matches weeks, which the agent's configuration parser does not support. */
     private static final Pattern WEEKS = Pattern.compile("(?i)(\\d{1,9})\\s*(?:w|weeks?)(?![A-Za-z])");
 
     private HumanDuration() {}
@@ -23,7 +25,8 @@ public final class HumanDuration {
     }
 
     /**
-     * The largest unit, and the next one where it still says something: {@code 12d}, {@code 3h12m}, {@code 4.2s}.
+     * Formats a duration in its largest unit, plus the next unit where significant: {@code 12d}, {@code 3h12m},
+     * {@code 4.2s}.
      */
     public static String format(Duration duration) {
         long seconds = duration.toSeconds();

@@ -4,17 +4,18 @@ import io.raftkv.config.ValueParsers;
 import io.raftkv.util.Check;
 import java.util.Locale;
 
-/** Bytes for people, in powers of 1024: {@code 1.2GiB}. */
+/** Parses and formats human-readable byte sizes. Output uses powers of 1024, such as {@code 1.2GiB}. */
 public final class HumanSize {
     private static final String[] UNITS = {"B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"};
 
     private HumanSize() {}
 
     /**
-     * {@code 20MiB} and {@code 20M} are in powers of 1024, {@code 20MB} in powers of 1000.
+     * Parses a size. {@code 20MiB} and {@code 20M} use powers of 1024, and {@code 20MB} uses powers of 1000.
      *
-     * @return bytes
-     * @throws IllegalArgumentException if the text is not a number with a unit up to TiB, or is one like {@code 1.000 MB}
+     * @return the size in bytes
+     * @throws IllegalArgumentException if the text is not a number with a unit up to TiB, or is ambiguous, like
+     *     {@code 1.000 MB}
      */
     public static long parse(String text) {
         ValueParsers.ambiguityWarning(text).ifPresent(message -> {

@@ -13,16 +13,19 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** An instant as people write it: {@code 2026-12-17T02:00:00Z}, {@code 2026-12-17 03:00}, {@code 2h ago}, {@code 14:30}. */
+/**
+ * Parses human-readable times, such as {@code 2026-12-17T02:00:00Z}, {@code 2026-12-17 03:00}, {@code 2h ago} and
+ * {@code 14:30}.
+ */
 public final class HumanTime {
-    /** All that is asked for lies in the past, so an age needs no further word. */
+    /** Matches a relative time. The word "ago" is optional because all requested times are in the past. */
     private static final Pattern AGE = Pattern.compile("(\\d+\\s*[A-Za-z].*?)(?i: +ago)?");
 
     private static final Pattern TIME_OF_DAY =
             Pattern.compile("(?:(?i:(today|yesterday)) +)?((?:[01]?\\d|2[0-3]):[0-5]\\d(?::[0-5]\\d)?)");
     private static final Pattern DOTTED_DATE = Pattern.compile("^(\\d\\d)\\.(\\d\\d)\\.(\\d{4}),? +(\\d\\d:)");
 
-    /** A day, a month or an hour of one digit. */
+    /** Matches a single-digit day, month or hour. */
     private static final Pattern SINGLE_DIGIT =
             Pattern.compile("(?<![\\d:+-])\\d(?=\\.\\d\\d?\\.\\d{4}|\\.\\d{4},? |:\\d\\d)");
 
@@ -32,9 +35,10 @@ public final class HumanTime {
     private HumanTime() {}
 
     /**
-     * @param zone for a time that names none
-     * @return to the millisecond, for an age
-     * @throws IllegalArgumentException if the text is none of these, or a local time that the zone has twice or never
+     * @param zone the zone to use if the text specifies none
+     * @return the instant; relative times are truncated to milliseconds
+     * @throws IllegalArgumentException if the format is not supported, or the local time is ambiguous or nonexistent in
+     *     the zone
      */
     public static Instant parse(String text, Instant now, ZoneId zone) {
         String input = text.strip();
@@ -55,7 +59,7 @@ public final class HumanTime {
         return AGE.matcher(text.strip()).matches();
     }
 
-    /** A time of day is the last one of these; a date with dots has its day first, everywhere. */
+    /** Resolves a time of day to its most recent occurrence. A dotted date is read as day first in every locale. */
     private static String resolveDate(String input, LocalDateTime now) {
         Matcher day = TIME_OF_DAY.matcher(input);
         if (day.matches()) {
@@ -75,7 +79,9 @@ public final class HumanTime {
         }
     }
 
-    /** With a T before the time, and after it no blank, Z for UTC, and an offset such as +01:00. */
+    /**
+     * Normalizes to ISO 8601, with a T before the time, no space after it, and either Z or an offset such as +01:00.
+     */
     private static String iso(String input) {
         Matcher parts = DATE_AND_TIME.matcher(input);
         if (!parts.matches()) {

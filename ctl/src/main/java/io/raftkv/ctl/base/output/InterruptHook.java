@@ -3,8 +3,8 @@ package io.raftkv.ctl.base.output;
 import java.util.function.Supplier;
 
 /**
- * What to say if Ctrl-C ends the process while a step runs: the current state, and how to continue. The process
- * ends with 130 by itself. Close this when the step is over.
+ * A shutdown hook that cleans up, or reports the current state and how to continue, if Ctrl-C terminates the process
+ * during a step. The JVM then exits with code 130. Close the hook when the step is done.
  */
 public final class InterruptHook implements AutoCloseable {
     private final Thread hook;
@@ -13,7 +13,7 @@ public final class InterruptHook implements AutoCloseable {
         this.hook = hook;
     }
 
-    /** @param message asked for at the moment of the interruption, from another thread */
+    /** @param message supplies the message; called on another thread at the time of the interrupt */
     public static InterruptHook withMessage(Output output, Supplier<String> message) {
         return run(() -> {
             output.console().err().print("\n");
@@ -33,7 +33,7 @@ public final class InterruptHook implements AutoCloseable {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException e) {
-            // the process is ending already, and the hook is running
+            // The JVM is already shutting down, and the hook is running.
         }
     }
 }

@@ -3,18 +3,21 @@ package io.raftkv.ctl.base.output;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Text for Markdown as GitHub reads it. Whatever a user or a node has put into it stays text. */
+/** Escapes text for GitHub Flavored Markdown, so that input from users or nodes is never interpreted as markup. */
 public final class Markdown {
-    /** An underscore within a word marks nothing, so names such as {@code NO_LEADER} stay readable. */
+    /**
+     * Matches inline markup. Underscores within a word are not markup, so names such as {@code NO_LEADER} stay
+     * readable.
+     */
     private static final Pattern MARKUP = Pattern.compile(
             "[\\\\`*\\[\\]<>|~&$#@]" + "|(?<![\\p{L}\\p{N}])_|_(?![\\p{L}\\p{N}])" + "|:(?=//)|(?<=(?i:www))\\.");
 
-    /** What begins a list, a rule or the line under a heading. */
+    /** Matches the start of a list, a horizontal rule or a heading underline. */
     private static final Pattern BLOCK = Pattern.compile("^(\\d{1,9}(?=[.)](?: |$))|(?=[-+=]))");
 
     private Markdown() {}
 
-    /** On one line, fit for a paragraph, a heading or a cell. */
+    /** Escapes the text as a single line for use in a paragraph, heading or table cell. */
     public static String escape(String text) {
         return BLOCK.matcher(inline(text)).replaceFirst("$1\\\\");
     }

@@ -3,7 +3,7 @@ package io.raftkv.ctl.base.output;
 import java.util.List;
 import java.util.function.IntSupplier;
 
-/** The one way for a command to speak: results to stdout in the chosen format, everything else to stderr. */
+/** Handles all command output. Results go to stdout in the selected format, and everything else goes to stderr. */
 public final class Output {
     private static final String CLEAR_SCREEN = "\033[H\033[2J";
 
@@ -13,7 +13,7 @@ public final class Output {
     private final Palette outPalette;
     private final Palette errPalette;
 
-    /** @param colors whether colours are allowed at all; a stream that is no terminal stays without them */
+    /** @param colors whether colors are allowed; they are used only on streams that are terminals */
     public Output(Console console, OutputFormat format, Verbosity verbosity, boolean colors) {
         this.console = console;
         this.format = format;
@@ -31,7 +31,7 @@ public final class Output {
         return format;
     }
 
-    /** The same listener, with reports as text on stderr: for what a person reads before answering a question. */
+    /** Returns an output that prints reports as text on stderr, for information shown before a prompt. */
     public Output toStderr() {
         Console swapped = new Console(
                 console.in(),
@@ -60,7 +60,9 @@ public final class Output {
         console.out().flush();
     }
 
-    /** As {@link #printStreamed}, but on a terminal it takes the place of the last one, as {@code --watch} does. */
+    /**
+     * Prints like {@link #printStreamed}, but replaces the previous result on a terminal, as {@code --watch} requires.
+     */
     public void printRefreshed(CommandReport report) {
         boolean humanReadable = format == OutputFormat.TABLE || format == OutputFormat.WIDE;
         if (humanReadable && console.outTerminal() && !console.screen().dumb()) {
@@ -86,7 +88,7 @@ public final class Output {
         return report.text(format == OutputFormat.WIDE, outPalette, columns);
     }
 
-    /** Programs get them as they are. */
+    /** Prints one name per line. Names are escaped only on a terminal. */
     private void printNames(CommandReport report) {
         for (String name : report.names()) {
             console.out().println(console.outTerminal() ? TerminalEscaper.escapeLine(name) : name);
@@ -97,54 +99,55 @@ public final class Output {
         lines.forEach(console.out()::println);
     }
 
-    /** Prints a line of another program's result as soon as it comes. */
+    /** Prints and flushes a line of another program's output. */
     public void printLine(String line) {
         console.out().println(TerminalEscaper.escapeMessage(line));
         console.out().flush();
     }
 
-    /** Writes bytes as they are: a value, an exported stream. */
+    /** Writes bytes unmodified, such as a value or an export stream. */
     public void writeRaw(byte[] bytes) {
         console.out().write(bytes, 0, bytes.length);
         console.out().flush();
     }
 
-    /** Tells the person what is going on; silent with {@code --quiet}. */
+    /** Prints an informational message, unless {@code --quiet} is set. */
     public void info(String line) {
         info("", line);
     }
 
-    /** @param prefix is printed as it is, with its colour */
+    /** @param prefix a prefix that is printed unescaped, including its color codes */
     private void info(String prefix, String line) {
         if (!isQuiet()) {
             console.err().println(prefix + TerminalEscaper.escapeMessage(line));
         }
     }
 
-    /** Asks something; the answer is read from the same line. */
+    /** Prints a prompt without a trailing newline. */
     public void prompt(String question) {
         console.err().print(TerminalEscaper.escapeMessage(question));
         console.err().flush();
     }
 
-    /** A step that succeeded. */
+    /** Reports a successful step. */
     public void done(String line) {
         info(errPalette.paint("✓", TextStyle.GOOD) + " ", line);
     }
 
-    /** A step that failed; the error follows. */
+    /** Reports a failed step. The error is printed separately. */
     public void failed(String line) {
         info(errPalette.paint("✗", TextStyle.BAD) + " ", line);
     }
 
-    /** Something the person should know though the command goes on; also with {@code --quiet}. */
+    /** Prints a warning, even with {@code --quiet}. */
     public void warn(String line) {
         console.err()
                 .println(errPalette.paint("warning:", TextStyle.WARNING) + " " + TerminalEscaper.escapeMessage(line));
     }
 
     /**
-     * A problem that needs no action, because it was fixed or the error mentions it, too; silent with {@code --quiet}.
+     * Prints a warning that needs no action, because the problem was fixed or the error also mentions it. Suppressed by
+     * {@code --quiet}.
      */
     public void warnUnlessQuiet(String line) {
         if (!isQuiet()) {
@@ -152,19 +155,19 @@ public final class Output {
         }
     }
 
-    /** Detail for {@code --verbose}. */
+    /** Prints a message only with {@code --verbose}. */
     public void verbose(String line) {
         if (verbosity == Verbosity.VERBOSE) {
             console.err().println(errPalette.paint(TerminalEscaper.escapeMessage(line), TextStyle.FAINT));
         }
     }
 
-    /** @param totalBytes 0 when not known */
+    /** @param totalBytes the total size, or 0 if unknown */
     public ProgressBar progress(String label, long totalBytes) {
         return new ProgressBar(console, isQuiet(), label, totalBytes);
     }
 
-    /** For a step without a measure: shows the words, the time gone by, and the latest note. */
+    /** Starts an indeterminate progress display that shows the label, the elapsed time and the latest note. */
     public ProgressBar waiting(String label) {
         return new ProgressBar(console, isQuiet(), label, ProgressBar.INDETERMINATE);
     }

@@ -1,6 +1,6 @@
 package io.raftkv.ctl.base.output;
 
-/** How a result is printed. */
+/** The formats in which a result can be printed. */
 public enum OutputFormat {
     TABLE,
     WIDE,

@@ -2,7 +2,7 @@ package io.raftkv.ctl.base.output;
 
 import org.jline.jansi.Ansi;
 
-/** Turns meaning into colour, or into nothing. Jansi's escape builder is loaded only when colours are on. */
+/** Renders text styles as ANSI colors or as plain text. Jansi's escape builder is loaded only if colors are enabled. */
 public final class Palette {
     public static final Palette NONE = new Palette(false);
     public static final Palette COLORS = new Palette(true);

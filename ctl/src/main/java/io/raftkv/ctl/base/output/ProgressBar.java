@@ -5,20 +5,20 @@ import java.time.Duration;
 import java.util.function.IntSupplier;
 
 /**
- * How far a long step is: one moving line on a terminal, a plain line every few seconds elsewhere, nothing when quiet.
- * May be told from many threads.
+ * Displays the progress of a long-running step. It redraws one line on a terminal, prints a line every few seconds
+ * elsewhere, and prints nothing in quiet mode. This class is thread-safe.
  */
 public final class ProgressBar implements AutoCloseable {
     private static final long REDRAW_NANOS = Duration.ofMillis(100).toNanos();
     private static final long PLAIN_LINE_NANOS = Duration.ofSeconds(5).toNanos();
     private static final int BAR_CELLS = 12;
     private static final String ELLIPSIS = "…";
-    /** What is left of the words when the figures need the rest of a narrow terminal. */
+    /** The minimum label width when the statistics take up the rest of a narrow terminal. */
     private static final int MIN_LABEL_COLUMNS = 10;
 
     private static final String SPINNER = "|/-\\";
     private static final long SPINNER_MILLIS = 100;
-    /** In place of a total: there are no bytes to count. */
+    /** The total for a step that does not count bytes. */
     static final long INDETERMINATE = -1;
 
     private final PrintStream err;
@@ -34,7 +34,7 @@ public final class ProgressBar implements AutoCloseable {
     private long lastShownNanos = startNanos;
     private boolean lineOpen;
     private int shownColumns;
-    /** 0 until the first line moves. */
+    /** The usable terminal width, or 0 before the first redraw. */
     private int columnsMax;
 
     private boolean closed;
@@ -48,30 +48,30 @@ public final class ProgressBar implements AutoCloseable {
         this.totalBytes = totalBytes;
     }
 
-    /** Whether it is one line that moves, and not a new one now and then. */
+    /** Returns whether a single line is redrawn in place. */
     boolean isAnimated() {
         return animated;
     }
 
-    /** Counts {@code bytes} more as done. */
+    /** Adds {@code bytes} to the completed count. */
     public synchronized void advance(long bytes) {
         doneBytes += bytes;
         show();
     }
 
-    /** So many bytes are done by now. */
+    /** Sets the number of completed bytes. */
     public synchronized void advanceTo(long bytes) {
         doneBytes = bytes;
         show();
     }
 
-    /** @param note a few words behind the figures, e.g. {@code 3120 of 5000 files} */
+    /** @param note a short text to show after the statistics, such as {@code 3120 of 5000 files} */
     public synchronized void note(String note) {
         this.note = TerminalEscaper.escapeLine(note);
         show();
     }
 
-    /** Time went by: draws again, with the wheel a notch further. */
+    /** Refreshes the elapsed time and the spinner. */
     public synchronized void tick() {
         show();
     }
@@ -94,7 +94,10 @@ public final class ProgressBar implements AutoCloseable {
         return note.isEmpty() ? "" : "  " + note;
     }
 
-    /** A moving line that wraps would be left standing at every move. The note is cut first, then the words. */
+    /**
+     * Truncates the line to the terminal width, because a wrapped line cannot be overwritten. The note is shortened
+     * first, then the label.
+     */
     private String fitToWidth(String stats) {
         if (columnsMax == 0) {
             columnsMax = Math.max(1, columns.getAsInt() - 1);
@@ -113,7 +116,7 @@ public final class ProgressBar implements AutoCloseable {
         return SPINNER.charAt((int) (elapsedMillis / SPINNER_MILLIS % SPINNER.length())) + " ";
     }
 
-    /** With blanks over what stood there, which needs no escape sequence. */
+    /** Overwrites the current line, padding with spaces to avoid escape sequences. */
     private void redraw(String line) {
         int width = DisplayWidth.of(line);
         err.print("\r" + line + " ".repeat(Math.max(0, shownColumns - width)));
@@ -151,7 +154,7 @@ public final class ProgressBar implements AutoCloseable {
         return line.toString();
     }
 
-    /** Takes the moving line away; what comes next says how it ended. */
+    /** Clears the progress line. The caller reports the outcome. */
     @Override
     public synchronized void close() {
         closed = true;

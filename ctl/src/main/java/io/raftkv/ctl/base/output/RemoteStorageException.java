@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * A remote place did not do what it was asked. Unlike {@link CtlException}, callers who can do without a file can do
- * without this too.
+ * Thrown when an operation on a remote storage location fails. Unlike {@link CtlException}, it is an I/O exception, so
+ * callers that tolerate an unreadable file tolerate this failure too.
  */
 public final class RemoteStorageException extends IOException {
     private static final long serialVersionUID = 1L;
@@ -14,7 +14,7 @@ public final class RemoteStorageException extends IOException {
     private final ExitCode exitCode;
     private final String remedy;
 
-    /** @param remedy what to do about it; may be {@code null} */
+    /** @param remedy the suggested fix; may be {@code null} */
     public RemoteStorageException(ExitCode exitCode, String message, String remedy, Throwable cause) {
         super(message, cause);
         this.exitCode = exitCode;

@@ -14,7 +14,7 @@ import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.representer.Representer;
 import org.yaml.snakeyaml.resolver.Resolver;
 
-/** A result as a document for programs: {@code apiVersion} and {@code kind} first, then its fields. */
+/** Serializes a result as JSON or YAML, with {@code apiVersion} and {@code kind} before its fields. */
 final class ResultSerializer {
     static final String API_VERSION = "raftkvctl/v1";
 
@@ -26,7 +26,7 @@ final class ResultSerializer {
             String text = compact
                     ? Json.mapper().writeValueAsString(document)
                     : Json.mapper().writerWithDefaultPrettyPrinter().writeValueAsString(document);
-            return TerminalEscaper.escapeMessage(text); // Jackson escapes only those of ASCII
+            return TerminalEscaper.escapeMessage(text); // Jackson escapes only ASCII control characters
         } catch (JsonProcessingException e) {
             throw new UncheckedIOException(e);
         }
@@ -40,7 +40,7 @@ final class ResultSerializer {
         options.setSplitLines(false);
         Resolver resolver = new Resolver();
         resolver.addImplicitResolver(
-                new Tag("tag:yaml.org,2002:value"), VALUE, "="); // for YAML 1.1 no text, unless it is in quotes
+                new Tag("tag:yaml.org,2002:value"), VALUE, "="); // in YAML 1.1, "=" is a string only if quoted
         return new Yaml(new SafeConstructor(new LoaderOptions()), new Representer(options), options, resolver)
                 .dump(Json.mapper().convertValue(document(kind, data), Object.class));
     }

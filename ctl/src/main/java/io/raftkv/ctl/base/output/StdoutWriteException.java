@@ -2,7 +2,7 @@ package io.raftkv.ctl.base.output;
 
 import java.io.IOException;
 
-/** A result cannot be written to stdout, so there is no point in continuing. */
+/** Thrown to abort a command when its result cannot be written to stdout. */
 public final class StdoutWriteException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -13,7 +13,7 @@ public final class StdoutWriteException extends RuntimeException {
         this.brokenPipe = brokenPipe;
     }
 
-    /** Whether it was a pipe whose reader has read enough, such as {@code head}: that is not an error. */
+    /** Returns whether the reader, such as {@code head}, closed the pipe. This is not treated as an error. */
     public boolean isBrokenPipe() {
         return brokenPipe;
     }

@@ -8,8 +8,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Rows under headings, two spaces between columns, no lines: easy to read, and to cut with awk. Some columns appear
- * in the wide form only.
+ * A borderless text table with two spaces between columns, which is easy to read and to process with awk. Some columns
+ * appear only in wide output.
  */
 public final class Table {
     private static final String GAP = "  ";
@@ -27,7 +27,7 @@ public final class Table {
         return new Table(List.of(columns));
     }
 
-    /** All columns left aligned and always shown. */
+    /** Creates a table whose columns are all left-aligned and always shown. */
     public static Table withHeadings(String... headings) {
         List<Column> columns = new ArrayList<>();
         for (String heading : headings) {
@@ -47,13 +47,13 @@ public final class Table {
         return this;
     }
 
-    /** Adds a line that belongs to no column, for what is between two rows. */
+    /** Adds a line that spans all columns, for a note between two rows. */
     public Table spanningRow(Object text) {
         rows.add(List.of(text instanceof Cell existing ? existing : Cell.of(text)));
         return this;
     }
 
-    /** Columns that are left out, in this order, until the table fits into a terminal. The wide form has them. */
+    /** Sets the columns to drop, in order, until the table fits the terminal. Wide output always includes them. */
     public Table withOptionalColumns(String... headings) {
         optionalColumns = List.of(headings);
         return this;
@@ -67,7 +67,7 @@ public final class Table {
         return rows.isEmpty();
     }
 
-    /** The lines without trailing blanks; only the headings when there are no rows. */
+    /** Renders the table without trailing spaces. An empty table has only its header. */
     public List<String> lines(boolean wide, Palette palette) {
         return lines(new RenderOptions(wide, palette, Integer.MAX_VALUE));
     }
@@ -98,7 +98,7 @@ public final class Table {
         return lines;
     }
 
-    /** A remark is a row with one cell; Markdown leaves the others empty. */
+    /** Renders the table as Markdown. A spanning row fills only the first cell. */
     List<String> markdown() {
         List<Integer> visibleColumns =
                 visibleColumns(new int[columns.size()], new RenderOptions(false, Palette.NONE, Integer.MAX_VALUE));

@@ -1,27 +1,27 @@
 package io.raftkv.ctl.base.output;
 
 /**
- * Text as a person may see it. Keys, names, and what agents and hosts say may hold control characters: a terminal would obey
- * them, and move, hide or recolour what stands there. They are shown as JSON writes them, e.g. {@code \u001B}.
+ * Escapes control characters for safe display. Keys, names and output from agents and hosts may contain sequences that
+ * make a terminal move, hide or recolor text. These are shown as JSON escapes, such as {@code \u001B}.
  */
 public final class TerminalEscaper {
     private TerminalEscaper() {}
 
-    /** Text that must stay on its line: a key, a cell of a table. */
+    /** Escapes text that must stay on one line, such as a key or a table cell. */
     static String escapeLine(String text) {
         return escape(text, "");
     }
 
     /**
-     * Text that may have several lines: a message. A JSON document stays the same one, because only its strings can hold
-     * control characters.
+     * Escapes text that may span several lines. A JSON document keeps its meaning, because only its strings can contain
+     * the escaped characters.
      */
     public static String escapeMessage(String text) {
         return escape(text, "\n\t");
     }
 
     private static String escape(String text, String allowed) {
-        StringBuilder visible = null; // most text needs none
+        StringBuilder visible = null; // allocated lazily, because most text needs no escaping
         for (int i = 0; i < text.length(); i++) {
             char next = text.charAt(i);
             boolean escaped = isControl(next) && allowed.indexOf(next) < 0;
@@ -37,7 +37,7 @@ public final class TerminalEscaper {
 
     private static boolean isControl(char character) {
         boolean separatesLines = character == '\u2028' || character == '\u2029';
-        // The explicit formatting characters of UAX #9: they show text in another order than it has.
+        // The explicit formatting characters of UAX #9 change the display order of text.
         boolean reorders =
                 (character >= '\u202a' && character <= '\u202e') || (character >= '\u2066' && character <= '\u2069');
         return Character.isISOControl(character) || separatesLines || reorders;

@@ -1,6 +1,6 @@
 package io.raftkv.ctl.base.output;
 
-/** What a piece of text means; {@link Palette} decides what that looks like. */
+/** The semantic style of a piece of text, which {@link Palette} maps to a color. */
 public enum TextStyle {
     PLAIN,
     GOOD,

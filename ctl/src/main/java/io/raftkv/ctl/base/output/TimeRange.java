@@ -17,26 +17,27 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The time between {@code --since} and {@code --until}. Each is a {@link HumanTime}, {@code now}, or a whole day. A time
- * of day is read together with the other end, so that {@code --since 23:00 --until 01:00} is one night.
+ * The time range given by {@code --since} and {@code --until}. Each bound is a {@link HumanTime}, {@code now} or a
+ * whole day. A time of day is resolved relative to the other bound, so {@code --since 23:00 --until 01:00} spans one
+ * night.
  *
- * @param until exclusive
+ * @param until the exclusive end
  */
 public record TimeRange(Instant since, Instant until) {
-    /** For the help of both options. */
+    /** The accepted formats, for the help text of both options. */
     public static final String FORMATS_HELP =
             "an age such as 12h, or a time such as 02:00, \"yesterday 23:00\" or \"2026-01-02 03:04\"";
 
-    /** Two times of day that are further apart across midnight were more likely typed in the wrong order. */
+    /** Times of day that are further apart than this across midnight were probably given in the wrong order. */
     private static final Duration MAX_OVERNIGHT_LENGTH = Duration.ofHours(18);
 
     private static final Pattern DATE = Pattern.compile("\\d{4}-\\d\\d?-\\d\\d?|\\d\\d?\\.\\d\\d?\\.\\d{4}");
 
     /**
-     * @param since as typed; {@code null} for {@code defaultLength} before the end
-     * @param until as typed; {@code null} for now
-     * @return a stretch that ends now at the latest
-     * @throws CtlException for a text that is no time, and if the stretch is empty
+     * @param since the option's value, or {@code null} to start {@code defaultLength} before the end
+     * @param until the option's value, or {@code null} for the current time
+     * @return a range that ends no later than the current time
+     * @throws CtlException if a value is not a valid time or the range is empty
      */
     public static TimeRange parse(String since, String until, Duration defaultLength, Instant now, ZoneId zone) {
         TimeRange requested = until == null
@@ -54,7 +55,7 @@ public record TimeRange(Instant since, Instant until) {
         return requested.until.isAfter(now) ? new TimeRange(requested.since, now) : requested;
     }
 
-    /** {@code --since} of a stretch without an end. */
+    /** Parses {@code --since} for an open-ended range. */
     public static Instant start(String since, Instant now, ZoneId zone) {
         return parseOption(
                 "--since",
@@ -93,7 +94,7 @@ public record TimeRange(Instant since, Instant until) {
                 last.isEmpty() || age ? end : laterOffsetInstant(last.get().firstAfter(start)));
     }
 
-    /** The stretch that is under way, if it ends today; else the last one that is over. */
+    /** Returns the range in progress if it ends today, and otherwise the most recent completed range. */
     private static TimeRange between(TimeOfDay first, TimeOfDay last, Instant now) {
         ZonedDateTime start = first.latestAtOrBefore(now);
         ZonedDateTime end = last.firstAfter(start.toInstant());
@@ -110,7 +111,10 @@ public record TimeRange(Instant since, Instant until) {
         return new TimeRange(start.toInstant(), laterOffsetInstant(end));
     }
 
-    /** When the clocks go back, a stretch covers an hour that comes twice both times. */
+    /**
+     * Resolves an ambiguous end time to its later offset, so that the range covers both occurrences of an hour that DST
+     * repeats.
+     */
     private static Instant laterOffsetInstant(ZonedDateTime end) {
         return end.withLaterOffsetAtOverlap().toInstant();
     }
@@ -157,7 +161,7 @@ public record TimeRange(Instant since, Instant until) {
         return !time.isBefore(since) && time.isBefore(until);
     }
 
-    /** {@code 02:00}, {@code 2am} or {@code 02:00 UTC}. */
+    /** A time without a date, such as {@code 02:00}, {@code 2am} or {@code 02:00 UTC}. */
     private record TimeOfDay(LocalTime time, ZoneId zone) {
         private static final Pattern FORM = Pattern.compile(
                 "(?i)([01]?\\d|2[0-3])(?::([0-5]\\d)(?::([0-5]\\d))?)? *(?:([ap])\\.?m\\.?)? *(z|utc|gmt)?");
@@ -182,7 +186,7 @@ public record TimeRange(Instant since, Instant until) {
         ZonedDateTime on(LocalDate day) {
             ZonedDateTime moment = ZonedDateTime.of(day, time, zone);
             boolean skipped = !moment.toLocalTime().equals(time);
-            // In the hour that the clocks skip, every time is the moment of the change.
+            // A time in a DST gap resolves to the instant of the transition.
             return skipped
                     ? zone.getRules()
                             .getTransition(day.atTime(time))

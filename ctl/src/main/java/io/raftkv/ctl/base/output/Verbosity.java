@@ -1,5 +1,6 @@
 package io.raftkv.ctl.base.output;
 
+/** Controls how much diagnostic output a command prints. */
 public enum Verbosity {
     QUIET,
     NORMAL,

@@ -13,7 +13,7 @@ import io.raftkv.ctl.service.credentials.SecurityStage;
 import java.util.List;
 import picocli.CommandLine.Command;
 
-/** {@code raftkvctl access}. */
+/** Groups the {@code raftkvctl access} subcommands and builds their shared status report. */
 @Command(
         name = "access",
         description = "Enable or disable TLS and authentication, or rotate the JWT secret.",
@@ -26,7 +26,11 @@ import picocli.CommandLine.Command;
             AccessDisableCommand.LegacyAlias.class
         })
 public final class AccessCommand extends GroupCommand {
-    /** @param state {@code open}, {@code changing}, {@code closed}, or {@code partly closed} */
+    /**
+     * The structured output of the access commands.
+     *
+     * @param state {@code open}, {@code changing}, {@code closed}, or {@code partly closed}
+     */
     private record Access(
             String cluster,
             String state,
@@ -37,7 +41,7 @@ public final class AccessCommand extends GroupCommand {
 
     private record NodeAccess(String id, SecurityStage http, SecurityStage raft, SecurityStage tokens) {}
 
-    /** How all of these commands end, except {@code rotate}. */
+    /** Builds the final report of every subcommand except {@code rotate}. */
     static CommandReport report(Invocation invocation, ClusterSecurity cluster, InsecureClients insecureClients) {
         String name = invocation.context().name();
         List<SecurityMode> all = cluster.securityModes();
@@ -108,7 +112,7 @@ public final class AccessCommand extends GroupCommand {
         };
     }
 
-    /** {@code raftkvctl access show}. */
+    /** Implements {@code raftkvctl access show}, which shows each node's TLS and authentication settings. */
     @Command(
             name = "show",
             description = {

@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code raftkvctl access disable}. */
+/** Implements {@code raftkvctl access disable}, which disables TLS and authentication on a running cluster. */
 @Command(
         name = "disable",
         description = {

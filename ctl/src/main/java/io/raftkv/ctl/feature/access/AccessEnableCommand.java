@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code raftkvctl access enable}. */
+/** Implements {@code raftkvctl access enable}, which enables TLS and authentication on a running cluster. */
 @Command(
         name = "enable",
         description = {

@@ -49,7 +49,7 @@ final class AccessEnablePlanner {
         return new AccessMigration(cluster, rounds, hostCredentials, plain, waits, exposed);
     }
 
-    /** Where only the Raft port changes, no client has anything to do. */
+    /** Returns whether clients must migrate. They are unaffected if only the Raft port changes. */
     private boolean concernsClients(ClusterSecurity cluster) {
         return cluster.securityModes().stream()
                 .anyMatch(

@@ -43,10 +43,11 @@ record AccessMigration(
     }
 
     /**
-     * Gives the context what all nodes take by now, TLS first, and a token only once they use TLS among each other too.
+     * Updates the context to use what all nodes accept. TLS comes first; a token is added only once the nodes also use
+     * TLS with each other.
      *
-     * @param nodes what they run with now
-     * @return the cluster as that context sees it
+     * @param nodes the nodes' current security modes
+     * @return the cluster as seen through the updated context
      */
     private ClusterSecurity follow(Invocation invocation, ClusterSecurity cluster, List<SecurityMode> nodes)
             throws IOException {

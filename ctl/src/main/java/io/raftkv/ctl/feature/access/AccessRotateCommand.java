@@ -22,7 +22,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code raftkvctl access rotate}. */
+/** Implements {@code raftkvctl access rotate}, which rotates the JWT secret on a running cluster. */
 @Command(
         name = "rotate",
         description = {
@@ -114,7 +114,7 @@ final class AccessRotateCommand extends CtlCommand {
                 .isPresent();
     }
 
-    /** Of the secret that the files are on their way to, or else of the next one. */
+    /** Returns the new secret's sequence number: that of the rotation in progress, or else the next unused number. */
     static int nextNumber(List<String> files) {
         int highest = files.stream()
                 .flatMap(text -> Stream.of(SECRET, SECOND_SECRET).map(name -> ServiceEnvFile.valueIn(text, name)))

@@ -12,7 +12,7 @@ import java.io.IOException;
 final class AdminLogin {
     private AdminLogin() {}
 
-    /** Logs in through that host, unless this command has an administrator's token that is not about to end. */
+    /** Logs in through the node's host, unless this command already has an admin token that has not been superseded. */
     static void ensureAdministrator(Invocation invocation, String node) throws IOException {
         Login login = invocation.login();
         if (isAdministrator(invocation)) {

@@ -18,14 +18,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the members of a cluster run with, as far as they answer.
+ * The effective security configuration of a cluster's reachable members.
  *
- * @param silent ids of the others
+ * @param silent the IDs of the unreachable members
  */
 record ClusterSecurity(ClusterStatus status, List<MemberSecurity> members, List<String> silent) {
 
     static ClusterSecurity fetch(Invocation invocation) {
-        invocation.client().nodes(); // says why, if nobody answers
+        invocation.client().nodes(); // throws with the cause if no node responds
         ClusterStatus status = invocation.survey().collectWithRetry();
         List<MemberSecurity> members =
                 Parallel.map(status.members().stream().filter(NodeStatus::isUp).toList(), node -> {
@@ -48,9 +48,9 @@ record ClusterSecurity(ClusterStatus status, List<MemberSecurity> members, List<
     }
 
     /**
-     * Before rounds of restarts.
+     * Fetches the configuration and checks that the cluster is ready for rolling restarts.
      *
-     * @throws CtlException unless every member answers, is new enough, and has a host in the context
+     * @throws CtlException unless every member responds, runs a recent enough version and has a host in the context
      */
     static ClusterSecurity fetchForChange(Invocation invocation) throws IOException {
         OperationRunner.store(invocation.environment())
@@ -74,7 +74,10 @@ record ClusterSecurity(ClusterStatus status, List<MemberSecurity> members, List<
         return cluster.requireHosts(invocation);
     }
 
-    /** A single node on this machine needs no context yet: {@link #storeContext} gives it one. */
+    /**
+     * Checks that the context lists every member's host. A single local node needs no context yet, because
+     * {@link #storeContext} creates one.
+     */
     private ClusterSecurity requireHosts(Invocation invocation) {
         Context context = invocation.context();
         if (!context.name().equals(Context.LOCAL.name()) || isStored(invocation)) {
@@ -109,7 +112,7 @@ record ClusterSecurity(ClusterStatus status, List<MemberSecurity> members, List<
                 .anyMatch(each -> each.name().equals(invocation.context().name()));
     }
 
-    /** Writes down the host of a single node, so that an operation can be resumed, and a token be stored. */
+    /** Saves a single node's host in the context, so that an operation can be resumed and a token can be stored. */
     static void storeContext(Invocation invocation) {
         Context context = invocation.context();
         if (!isStored(invocation)

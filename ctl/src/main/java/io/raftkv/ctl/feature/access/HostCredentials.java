@@ -20,18 +20,22 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the hosts need before the first round of closing.
+ * The certificates and JWT secret to install on the hosts before the first phase of securing a cluster.
  *
- * @param certified ids of the nodes that get a certificate of the context's CA
- * @param moreNames for their certificates
- * @param peerName for {@code raft.tls.peer_name}
- * @param withSecret ids of the nodes that get the secret
+ * @param certified the IDs of the nodes that get a certificate from the context's CA
+ * @param moreNames additional names for those certificates
+ * @param peerName the value for {@code raft.tls.peer_name}
+ * @param withSecret the IDs of the nodes that get the secret
  */
 record HostCredentials(List<String> certified, List<String> moreNames, String peerName, List<String> withSecret) {
     static final HostCredentials NONE =
             new HostCredentials(List.of(), List.of(), ClusterCertificates.PEER_NAME, List.of());
 
-    /** @param peerName as the operator gave it */
+    /**
+     * Determines which credentials the hosts need.
+     *
+     * @param peerName the peer name that the operator specified, if any
+     */
     static HostCredentials of(
             Invocation invocation, ClusterSecurity cluster, boolean withTls, Optional<String> peerName) {
         List<String> withSecret = needsSecret(cluster) ? cluster.ids() : List.of();
@@ -66,7 +70,10 @@ record HostCredentials(List<String> certified, List<String> moreNames, String pe
         return new HostCredentials(List.of(), List.of(), peerName.orElse(NONE.peerName), withSecret);
     }
 
-    /** A secret that all nodes run with is kept, wherever they have it from. */
+    /**
+     * Returns whether a secret must be distributed. A secret that all nodes already share is kept, regardless of its
+     * source.
+     */
     private static boolean needsSecret(ClusterSecurity cluster) {
         List<Optional<String>> fingerprints = cluster.members().stream()
                 .map(member -> member.config().value(SecretRotationOperation.KEY))
@@ -75,7 +82,7 @@ record HostCredentials(List<String> certified, List<String> moreNames, String pe
         return fingerprints.contains(Optional.<String>empty()) || fingerprints.size() > 1;
     }
 
-    /** The hosts of endpoints that are no node's. */
+    /** Returns the hosts of the endpoints that do not belong to a node. */
     private static List<String> loadBalancerHosts(Invocation invocation) {
         List<String> nodeHosts = invocation.context().nodes().stream()
                 .map(node -> Endpoint.parse(node.http()).host())

@@ -19,19 +19,19 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The clients that closing would lock out, as all nodes have seen them.
+ * The clients that securing the cluster would lock out, merged from all nodes.
  *
- * @param clients the latest first; of each, the last kind of request
- * @param watchedMs by the node that started last
+ * @param clients the clients, most recent first, each with its last request type
+ * @param watchedMs how long the most recently started node has been tracking clients
  */
 record InsecureClients(List<InsecureRequestSummary> clients, long watchedMs) {
-    /** For how long a node remembers a client. */
+    /** The time for which a node retains a client's record. */
     static final Duration RETENTION = Duration.ofHours(48);
 
-    /** A round goes on for a moment after its last restart, and only then does the context get a token. */
+    /** A phase continues briefly after its last restart, and the context gets a token only after that. */
     private static final Duration PHASE_GRACE_PERIOD = Duration.ofSeconds(30);
 
-    /** What the command asks before it logs in, when it is run again after a resumed round. */
+    /** The requests that the command sends before logging in, when it is rerun after a resumed phase. */
     private static final Set<String> PRE_LOGIN_ROUTES = Set.of("GET /admin/config", "GET /admin/access", "GET /whoami");
 
     static InsecureClients of(ClusterSecurity cluster) {
@@ -72,7 +72,7 @@ record InsecureClients(List<InsecureRequestSummary> clients, long watchedMs) {
                 || !seen.route().contains("/keys") && seen.agoMs() > watchedMillis - PHASE_GRACE_PERIOD.toMillis();
     }
 
-    /** For how long it is known that none came. */
+    /** Returns how long the cluster is known to have had no insecure client. */
     Duration quietPeriod() {
         return Duration.ofMillis(
                 clients.isEmpty()
@@ -80,7 +80,7 @@ record InsecureClients(List<InsecureRequestSummary> clients, long watchedMs) {
                         : Math.min(watchedMs, clients.get(0).agoMs()));
     }
 
-    /** Names of the tokens and JWTs that anybody on the network could read. */
+    /** Returns the names of the tokens and JWTs that were sent in plaintext. */
     List<String> exposedTokens() {
         return clients.stream()
                 .map(InsecureRequestSummary::token)

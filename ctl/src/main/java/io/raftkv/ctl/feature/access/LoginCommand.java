@@ -17,7 +17,7 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code raftkvctl login}. */
+/** Implements {@code raftkvctl login}, which stores a token in the current context. */
 @Command(
         name = "login",
         description = {

@@ -18,11 +18,18 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What the commands that restart all nodes several times have in common: they ask once, before the first round. */
+/**
+ * Validates and confirms the plan of a command that restarts all nodes several times. The operator confirms once,
+ * before the first rolling restart.
+ */
 final class RestartPlan {
     private RestartPlan() {}
 
-    /** @throws io.raftkv.ctl.base.output.CtlException if a setting could not be changed in one of the rounds */
+    /**
+     * Checks that every phase's configuration edits can be applied.
+     *
+     * @throws io.raftkv.ctl.base.output.CtlException if a setting could not be changed in some phase
+     */
     static void requireEditable(
             Invocation invocation,
             ClusterSecurity cluster,
@@ -49,13 +56,17 @@ final class RestartPlan {
         }
     }
 
-    /** A line of a plan. */
+    /** Returns the plan line for one rolling restart. */
     static String describeStep(ClusterSecurity cluster, String description) {
         return "restart " + String.join(", ", cluster.ids()) + (cluster.ids().size() > 1 ? " one at a time: " : ": ")
                 + description;
     }
 
-    /** @return false after a dry run */
+    /**
+     * Asks for confirmation and then saves the context.
+     *
+     * @return false after a dry run
+     */
     static boolean isPermitted(Invocation invocation, ChangeOptions change, ClusterSecurity cluster, Plan plan)
             throws IOException {
         RollingUpdate rolling = RollingUpdate.plan(

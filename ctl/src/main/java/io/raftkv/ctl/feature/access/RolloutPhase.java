@@ -12,16 +12,16 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * One move of all nodes to the next stage.
+ * One rolling restart of an access migration, which moves all nodes to the next stage.
  *
- * @param closing or else opening
- * @param withTls whether closing includes TLS
+ * @param closing true when enabling security, false when disabling it
+ * @param withTls whether enabling security includes TLS
  */
 record RolloutPhase(boolean closing, boolean withTls, SecurityStage stage) {
-    /** The keys that hold URLs of members. */
+    /** The configuration keys that contain member URLs. */
     private static final List<String> URL_KEYS = List.of("server.advertise_http", "raft.join_addr");
 
-    /** Those that have something to do, in their order. */
+    /** Returns the phases still needed to secure these nodes, in order. */
     static List<RolloutPhase> toEnable(List<SecurityMode> nodes, boolean withTls) {
         return needed(
                 nodes,
@@ -36,7 +36,10 @@ record RolloutPhase(boolean closing, boolean withTls, SecurityStage stage) {
                         .map(stage -> new RolloutPhase(false, true, stage)));
     }
 
-    /** A single node calls no members, so it leaves out the stage that is there for them. */
+    /**
+     * Returns the phases that change at least one node. A single node has no peers, so it skips
+     * {@link SecurityStage#ABLE}.
+     */
     private static List<RolloutPhase> needed(List<SecurityMode> nodes, Stream<RolloutPhase> all) {
         List<RolloutPhase> phases = new ArrayList<>();
         List<SecurityMode> current = nodes;
@@ -56,7 +59,7 @@ record RolloutPhase(boolean closing, boolean withTls, SecurityStage stage) {
         return closing ? current.tightenedTo(stage, withTls) : current.relaxedTo(stage);
     }
 
-    /** What a node does afterwards that it did not do before. */
+    /** Describes how this phase changes a node's behavior. */
     String description() {
         return switch (stage) {
             case OPEN -> "switch TLS and tokens off";
@@ -73,8 +76,10 @@ record RolloutPhase(boolean closing, boolean withTls, SecurityStage stage) {
     }
 
     /**
-     * @param current of the member, perhaps after rounds that are still to come
-     * @throws CtlException if one of the settings does not come from the member's file
+     * Returns the configuration edits that this phase makes on a member.
+     *
+     * @param current the member's mode before this phase, which may assume phases that have not run yet
+     * @throws CtlException if one of the settings is overridden outside the member's configuration file
      */
     List<ConfigEdit> edits(MemberSecurity member, SecurityMode current, NodeTlsSettings files) {
         SecurityMode next = applyTo(current);

@@ -25,12 +25,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * One round of {@code access rotate} as an operation. The journal has only the number of the new secret: the file of the first
- * node holds it, and the others get it from there.
+ * Runs one phase of {@code access rotate} as an operation. The journal records only the new secret's sequence number.
+ * The secret itself is written to the first node's file and copied from there to the other nodes.
  */
 public final class SecretRotationOperation extends FileRollout<SecretRotationOperation.Parameters> {
     static final String KEY = "auth.jwt_secret";
-    /** A second secret without a number could otherwise be a new one that somebody has put there by hand. */
+    /**
+     * Marks the second secret as the old one. Without the marker, an unnumbered second secret could be a new one that
+     * was added manually.
+     */
     static final String OLD_SECRET_MARKER =
             "# " + SECOND_SECRET + " is the old secret, until: raftkvctl access rotate --finish\n";
 
@@ -41,7 +44,11 @@ public final class SecretRotationOperation extends FileRollout<SecretRotationOpe
         this.invocation = invocation;
     }
 
-    /** As stored in the journal. @param members also those that are past this turn */
+    /**
+     * The parameters stored in the operation journal.
+     *
+     * @param members all members, including those that have already completed this phase
+     */
     record Parameters(
             SecretRotationPhase turn, int number, List<String> members, RollingUpdate rolling, List<NodeFile> files)
             implements RolloutParameters {}
@@ -52,7 +59,7 @@ public final class SecretRotationOperation extends FileRollout<SecretRotationOpe
         return new ServiceEnvFile(invocation.hosts(), NodeArgument.entry(invocation.context(), node));
     }
 
-    /** Returns when all nodes are past that turn. */
+    /** Runs the phase and returns once all nodes have completed it. */
     void execute(ClusterSecurity cluster, SecretRotationPhase secretRotationPhase, int number) throws IOException {
         List<String> pending = cluster.ids().stream()
                 .filter(node -> !secretRotationPhase.isAppliedIn(fileOf(node).text(), number))
@@ -85,7 +92,7 @@ public final class SecretRotationOperation extends FileRollout<SecretRotationOpe
         return new SecretFileEdits(parameters);
     }
 
-    /** No copy of a secret is left lying around. */
+    /** Deletes the saved copies of the files, because they contain secrets. */
     @Override
     public void cleanUp(Operation ended) {
         new SecretFileEdits(ended.parameters(Parameters.class)).deleteOriginals();
@@ -147,7 +154,7 @@ public final class SecretRotationOperation extends FileRollout<SecretRotationOpe
             };
         }
 
-        /** The new secret, from whichever host has it. */
+        /** Returns the new secret from any host that has it, or generates it. */
         private String newSecret() {
             if (newSecret == null) {
                 newSecret = parameters.members().stream()

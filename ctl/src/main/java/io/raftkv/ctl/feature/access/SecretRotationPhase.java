@@ -7,7 +7,7 @@ import io.raftkv.ctl.base.host.ServiceEnvFile;
 import io.raftkv.ctl.service.credentials.JwtSecret;
 import java.util.Optional;
 
-/** Nodes that are one of these apart take each other's secret. */
+/** A phase of a JWT secret rotation. Nodes in adjacent phases accept each other's secret. */
 enum SecretRotationPhase {
     ACCEPT("accept the new secret too"),
     USE("use the new secret, and still accept the old one"),
@@ -23,7 +23,7 @@ enum SecretRotationPhase {
         return description;
     }
 
-    /** Whether a file is past this, on the way to the secret with that number. */
+    /** Returns whether a secrets file has completed this phase of the rotation to the secret with the given number. */
     boolean isAppliedIn(String text, int number) {
         boolean used = has(text, SECRET, number);
         return switch (this) {

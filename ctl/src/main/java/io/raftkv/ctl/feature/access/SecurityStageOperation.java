@@ -30,9 +30,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** One {@link RolloutPhase} of {@code access close} or {@code access open} as an operation: one node after another, while all serve. */
+/**
+ * Runs one {@link RolloutPhase} of {@code access enable} or {@code access disable} as an operation. Nodes restart one
+ * at a time, so the cluster stays available.
+ */
 public final class SecurityStageOperation extends FileRollout<SecurityStageOperation.Parameters> {
-    /** A node that the others do not understand is noticed at once, and there are up to three rounds. */
+    /** Kept short, because an incompatible node is detected immediately and there are up to three rolling restarts. */
     static final Duration OBSERVATION_PERIOD = Duration.ofSeconds(3);
 
     private final Invocation invocation;
@@ -42,7 +45,7 @@ public final class SecurityStageOperation extends FileRollout<SecurityStageOpera
         this.invocation = invocation;
     }
 
-    /** As stored in the journal. */
+    /** The parameters stored in the operation journal. */
     record Parameters(
             RolloutPhase round,
             HostCredentials outfit,
@@ -55,7 +58,7 @@ public final class SecurityStageOperation extends FileRollout<SecurityStageOpera
 
     private record Done(String cluster, boolean closing, SecurityStage stage, List<String> nodes) {}
 
-    /** Returns when all nodes that were not there yet have moved. */
+    /** Runs the phase and returns once all nodes have reached its stage. */
     void execute(ClusterSecurity cluster, RolloutPhase rolloutPhase, HostCredentials hostCredentials)
             throws IOException {
         awaitUrls(cluster);
@@ -87,7 +90,10 @@ public final class SecurityStageOperation extends FileRollout<SecurityStageOpera
                 invocation, this, procedure(new Parameters(rolloutPhase, hostCredentials, rolling, files, moves)));
     }
 
-    /** The next stage may no longer take the scheme that a member had before the last round. */
+    /**
+     * Waits until all members know each other's current URLs, because the next stage may reject the scheme used before
+     * the previous phase.
+     */
     private void awaitUrls(ClusterSecurity cluster) {
         Timeouts timeouts = invocation.cluster().timeouts();
         timeouts.awaitCondition(
@@ -189,7 +195,10 @@ public final class SecurityStageOperation extends FileRollout<SecurityStageOpera
         }
     }
 
-    /** Only now can the agents tell, because they look at the certificates and the secret too. */
+    /**
+     * Has each agent validate its new configuration. This cannot run earlier, because validation also reads the
+     * certificates and the secret.
+     */
     private static final class ValidateConfig implements WaitStep {
         private final ConfigFileEdits edit;
         private final List<String> nodes;

@@ -38,7 +38,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkvctl token}. */
+/** Groups the {@code raftkvctl token} subcommands, which manage client tokens. */
 @Command(
         name = "token",
         description = "Create, list, rotate and revoke client tokens.",
@@ -49,12 +49,12 @@ import picocli.CommandLine.Parameters;
             TokenRevokeCommand.class
         })
 public final class TokenCommand extends GroupCommand {
-    /** For people: {@code write billing/, read shared/}. */
+    /** Formats grants for display, for example {@code write billing/, read shared/}. */
     static String describeGrants(List<Grant> grants) {
         return grants.stream().map(Grant::describe).collect(Collectors.joining(", "));
     }
 
-    /** A secret given in its place would be sent and written down as a name. */
+    /** Rejects a secret that was passed as a token name, because names are sent to the cluster and recorded. */
     private static String requireNotSecret(String name) {
         if (TokenSecret.hasValidChecksum(name) || name.matches("eyJ[^.]*\\.[^.]+\\..*")) {
             throw new CtlException(
@@ -65,7 +65,7 @@ public final class TokenCommand extends GroupCommand {
         return name;
     }
 
-    /** A new secret, and where it goes. */
+    /** Generates a token secret, registers its hash, and prints the secret or writes it to a file. */
     static final class SecretIssuer {
         @Option(
                 names = "--out",
@@ -80,14 +80,20 @@ public final class TokenCommand extends GroupCommand {
         @Mixin
         private ChangeOptions change;
 
-        /** @param secret {@code null} if it is in {@code file} */
+        /**
+         * The structured output for a new secret.
+         *
+         * @param secret {@code null} if the secret was written to {@code file}
+         */
         private record Issued(
                 String name, String secret, Path file, Long expiresMs, List<String> inForce, List<String> behind) {}
 
         /**
-         * @param summary what is true afterwards
-         * @param invalidatesOldSecret whether a secret ends by it at once
-         * @param request for the hash of the secret
+         * Confirms the plan and issues a new secret.
+         *
+         * @param summary the message to print on success
+         * @param invalidatesOldSecret whether the change immediately invalidates another secret
+         * @param request sends the change, given the secret's hash
          */
         ExitCode issue(
                 Invocation invocation,
@@ -121,7 +127,7 @@ public final class TokenCommand extends GroupCommand {
         }
     }
 
-    /** {@code raftkvctl token create}. */
+    /** Implements {@code raftkvctl token create}. */
     @Command(
             name = "create",
             description = {
@@ -204,7 +210,10 @@ public final class TokenCommand extends GroupCommand {
                             "monitor, read, write, backup or admin"));
         }
 
-        /** An empty prefix is most often a variable that is not set, and would give away all keys. */
+        /**
+         * Creates a grant for a key prefix. An empty prefix is rejected, because it usually comes from an unset
+         * variable and would grant access to all keys.
+         */
         private static Grant prefixGrant(Role role, String prefix) {
             String option = "--" + role.label();
             if (prefix.isBlank() || prefix.equals("*")) {
@@ -221,7 +230,7 @@ public final class TokenCommand extends GroupCommand {
         }
     }
 
-    /** {@code raftkvctl token rotate}. */
+    /** Implements {@code raftkvctl token rotate}. */
     @Command(
             name = "rotate",
             description = {
@@ -269,7 +278,7 @@ public final class TokenCommand extends GroupCommand {
         }
     }
 
-    /** {@code raftkvctl token revoke}. */
+    /** Implements {@code raftkvctl token revoke}. */
     @Command(
             name = "revoke",
             description = {

@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
 
-/** For how long a token is valid. */
+/** Parses the {@code --expires} option and formats token expiry times. */
 final class TokenExpiryOption {
     private static final Pattern YEARS = Pattern.compile("(\\d{1,3})\\s*(?:y|years?)");
     private static final Duration MAX = Duration.ofDays(365_000);
@@ -24,7 +24,7 @@ final class TokenExpiryOption {
             description = "Time until the token expires, such as 12h, 90d, 2y or 'never' (default: 1y).")
     private String text = "1y";
 
-    /** @return {@code null} for never */
+    /** Returns the expiry time in epoch milliseconds, or {@code null} if the token never expires. */
     Long expiryMillis() {
         String word = text.strip().toLowerCase(Locale.ROOT);
         if (word.equals("never")) {
@@ -38,7 +38,7 @@ final class TokenExpiryOption {
                 return Instant.now().plus(ttl).toEpochMilli();
             }
         } catch (IllegalArgumentException ignored) {
-            // Its message does not know years and never.
+            // Reported below, because the parser's message does not mention years or "never".
         }
         throw new CtlException(
                 ExitCode.USAGE,
@@ -46,7 +46,11 @@ final class TokenExpiryOption {
                 "use a value such as 12h, 90d, 2y or never");
     }
 
-    /** The day, and the time too where it is near. @param millis {@code null} for never */
+    /**
+     * Formats the date, and includes the time of day if it is close to the present.
+     *
+     * @param millis the expiry time, or {@code null} for never
+     */
     static String formatExpiry(Long millis) {
         if (millis == null) {
             return "never";
@@ -57,7 +61,7 @@ final class TokenExpiryOption {
                 .format(time.atZone(ZoneId.systemDefault()));
     }
 
-    /** {@code until 2027-12-22}, or {@code for ever}. */
+    /** Returns text such as {@code until 2027-12-22} or {@code with no expiration}. */
     static String describeValidity(Long millis) {
         return millis == null ? "with no expiration" : "until " + formatExpiry(millis);
     }

@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 
-/** {@code raftkvctl token list}. */
+/** Implements {@code raftkvctl token list}, which shows each token's permissions, expiry and last use. */
 @Command(
         name = "list",
         description = {
@@ -34,7 +34,11 @@ import picocli.CommandLine.Command;
 final class TokenListCommand extends CtlCommand {
     private static final Duration EXPIRY_WARNING = Duration.ofDays(14);
 
-    /** @param usesKnownSinceMs a token without a last use was not used since then */
+    /**
+     * The merged token list.
+     *
+     * @param usesKnownSinceMs the start of usage tracking; a token with no last use has not been used since this time
+     */
     private record Tokens(List<StoredToken> tokens, List<JwtRevocation> revokedJwts, long usesKnownSinceMs) {}
 
     @Override
@@ -77,7 +81,7 @@ final class TokenListCommand extends CtlCommand {
         }
     }
 
-    /** The tokens of the node that is furthest ahead, with the last use on any node. */
+    /** Merges the responses, taking the tokens from the most up-to-date node and the latest use from any node. */
     private static Tokens merge(List<TokensResponse> responses) {
         Map<String, Long> lastUsed = new HashMap<>();
         responses.stream()

@@ -7,7 +7,7 @@ import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import picocli.CommandLine.Command;
 
-/** {@code raftkvctl whoami}. */
+/** Implements {@code raftkvctl whoami}, which verifies the caller's token and shows its permissions. */
 @Command(
         name = "whoami",
         description = {

@@ -29,7 +29,7 @@ import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code raftkvctl audit}. */
+/** Groups the {@code raftkvctl audit} subcommands. */
 @Command(
         name = "audit",
         description = {
@@ -39,7 +39,7 @@ import picocli.CommandLine.Option;
         },
         subcommands = AuditListCommand.class)
 public final class AuditCommand extends GroupCommand {
-    /** {@code raftkvctl audit list}. */
+    /** Implements {@code raftkvctl audit list}, which merges the local audit log with the nodes' audit logs. */
     @Command(
             name = "list",
             description = {
@@ -116,7 +116,10 @@ public final class AuditCommand extends GroupCommand {
             return missing.isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
         }
 
-        /** Without --until it has no end, so that nothing is lost of a node whose clock is ahead. */
+        /**
+         * Returns the time range. It is open-ended without --until, so that no events are missed from a node whose
+         * clock is ahead.
+         */
         private TimeRange timeRange() {
             Instant now = Instant.now();
             ZoneId zone = ZoneId.systemDefault();
@@ -152,7 +155,7 @@ public final class AuditCommand extends GroupCommand {
         }
 
         private static Table table(List<AuditRow> rows) {
-            // The target may be long, so it is the last column: if it runs over the edge, it takes nothing else along.
+            // The target may be long, so it is the last column, where overflow does not displace other columns.
             Table table = Table.of(
                     Column.left("TIME"),
                     Column.left("WHERE"),

@@ -3,7 +3,7 @@ package io.raftkv.ctl.feature.backup;
 import io.raftkv.ctl.cli.GroupCommand;
 import picocli.CommandLine.Command;
 
-/** {@code raftkvctl backup}. */
+/** Groups the {@code raftkvctl backup} subcommands. */
 @Command(
         name = "backup",
         description = "Create, verify, test and prune backups.",

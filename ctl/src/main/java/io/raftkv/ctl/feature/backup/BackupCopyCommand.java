@@ -49,7 +49,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkvctl backup copy}. */
+/** Implements {@code raftkvctl backup copy}, which copies backup chains to another repository. */
 @Command(
         name = "copy",
         description = {
@@ -111,7 +111,7 @@ final class BackupCopyCommand extends CtlCommand {
         return ExitCode.OK;
     }
 
-    /** @return the clusters whose backups are there now */
+    /** Copies the selected backups and returns the IDs of their clusters. */
     private Set<String> copy(Invocation invocation, NamedRepository destinationLocation, Repository destination)
             throws IOException {
         NamedRepository sourceLocation = repository.location(invocation);
@@ -145,8 +145,8 @@ final class BackupCopyCommand extends CtlCommand {
     }
 
     /**
-     * Keeps deletions out until the archive is open; what is open can be read to its end. So a copy that takes hours does
-     * not keep the next run of a schedule from pruning.
+     * Opens an archive, blocking deletions only until it is open. An open file stays readable, so a copy that takes
+     * hours does not block a scheduled prune.
      */
     private static InputStream open(Repository source, CatalogEntry entry, Output output) throws IOException {
         try (RepositoryLock ignored = source.lockShared("backup copy", output::warnUnlessQuiet)) {
@@ -154,7 +154,10 @@ final class BackupCopyCommand extends CtlCommand {
         }
     }
 
-    /** As for a backup that is made there: monitoring asks for the last run, and a failed one counts. */
+    /**
+     * Records the outcome for the destination as a backup run would, because monitoring checks the last run, including
+     * a failed one.
+     */
     private void recordRun(
             Invocation invocation,
             NamedRepository destinationLocation,
@@ -191,7 +194,10 @@ final class BackupCopyCommand extends CtlCommand {
         });
     }
 
-    /** An archive is copied as it is, and a repository has one key for all that is in it. */
+    /**
+     * Checks that the repositories are distinct and use the same key. Archives are copied unchanged, and each
+     * repository has a single key.
+     */
     static void requireSameKey(
             NamedRepository sourceLocation,
             Repository source,
@@ -214,7 +220,9 @@ final class BackupCopyCommand extends CtlCommand {
         }
     }
 
-    /** Oldest first, so that each finds there what it continues. */
+    /**
+     * Returns the backups to copy, oldest first, so that each parent is copied before the backups that depend on it.
+     */
     private List<CatalogEntry> backupsToCopy(Repository source, Optional<String> cluster) throws IOException {
         Map<String, List<CatalogEntry>> clusters = source.availableEntries().stream()
                 .filter(entry -> cluster.isEmpty() || cluster.get().equals(entry.clusterId()))

@@ -42,7 +42,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkvctl backup create}. */
+/** Implements {@code raftkvctl backup create}, which backs up a cluster or a stopped node to a verified archive. */
 @Command(
         name = "create",
         description = {
@@ -65,7 +65,9 @@ import picocli.CommandLine.Parameters;
             "raftkvctl backup create node1.tar.gz --offline /var/lib/raftkv"
         })
 public final class BackupCreateCommand extends CtlCommand {
-    /** An election, or a machine that is busy for a moment, must not cost the backup of a night. */
+    /**
+     * The time to wait for a usable node, so that an election or a briefly busy machine does not fail a nightly backup.
+     */
     private static final Duration SOURCE_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
@@ -143,7 +145,7 @@ public final class BackupCreateCommand extends CtlCommand {
         return code;
     }
 
-    /** The result of the run counts, whether it can be recorded or not. */
+    /** Records the run's outcome in the repository and the metrics. A failure to record does not change the outcome. */
     private void recordRun(
             Invocation invocation,
             BackupDestination destination,
@@ -153,7 +155,7 @@ public final class BackupCreateCommand extends CtlCommand {
         try {
             destination.recordOutcome(code, failure.map(ErrorMessages::of));
         } catch (IOException | RuntimeException e) {
-            // What prevents the backup often prevents this record too: that should be one message, not two.
+            // The same cause often breaks both the backup and this record, so report it only once.
             failure.ifPresentOrElse(
                     problem -> problem.addSuppressed(e),
                     () -> invocation.warn(
@@ -190,7 +192,7 @@ public final class BackupCreateCommand extends CtlCommand {
         return confirmAndCreate(invocation, destination, plan, continuing, () -> origin(invocation, sources, terms));
     }
 
-    /** The cluster as soon as it has a usable node; when time runs out, the cluster as it is. */
+    /** Waits for a usable source node and returns the cluster status. On timeout, returns the latest status. */
     private ClusterStatus awaitSource(Invocation invocation) {
         ClusterProbe survey = invocation.survey();
         Deadline deadline = Deadline.in(SOURCE_TIMEOUT);
@@ -262,7 +264,11 @@ public final class BackupCreateCommand extends CtlCommand {
                 invocation.output());
     }
 
-    /** @throws CtlException if it means something else than a file, or than a directory that exists */
+    /**
+     * Resolves the target path.
+     *
+     * @throws CtlException if the argument denotes neither a file nor an existing directory
+     */
     private static Path resolveTarget(Invocation invocation, String given) {
         Path path = TildeExpander.of(given);
         boolean repository = RepositoryOption.isRemote(given) && !Files.exists(Path.of(given.replaceFirst("/.*", "")))
@@ -287,7 +293,10 @@ public final class BackupCreateCommand extends CtlCommand {
         return path;
     }
 
-    /** A repository on a disk that is not mounted cannot record a failed run; the metrics can. */
+    /**
+     * Opens the repository. A failure is recorded in the metrics, because an unavailable repository, such as an
+     * unmounted one, cannot record it.
+     */
     private Repository open(Invocation invocation, NamedRepository location) throws IOException {
         try {
             return RepositoryOption.open(invocation, location);
@@ -310,7 +319,7 @@ public final class BackupCreateCommand extends CtlCommand {
         }
     }
 
-    /** The node to use first, followed by those that can replace it. */
+    /** Returns the preferred source node, followed by the fallbacks. */
     private List<SourceNode> sources(ClusterStatus status) {
         if (node != null) {
             return List.of(SourceNode.named(status, node));
@@ -334,7 +343,7 @@ public final class BackupCreateCommand extends CtlCommand {
         invocation.info("Source " + sourceName + " (" + source.why() + ")");
     }
 
-    /** A node that does not say which cluster it belongs to cannot continue a backup. */
+    /** Returns the incremental backup request, if any. If the cluster ID is unknown, no parent backup will match. */
     private Optional<IncrementalRequest> continuing(ClusterStatus status) {
         return incremental
                 .limit()
@@ -374,7 +383,7 @@ public final class BackupCreateCommand extends CtlCommand {
                 consequences);
     }
 
-    /** A backup of a node that does not run. */
+    /** The options for backing up a stopped node. */
     static final class OfflineOptions {
         @Option(
                 names = "--offline",
@@ -407,12 +416,16 @@ public final class BackupCreateCommand extends CtlCommand {
             return offline != null;
         }
 
-        /** For people, and in the report: the node, or its directory. */
+        /** Returns the node ID, or else the data directory, for messages and the report. */
         String words(String node) {
             return node != null ? node : offline;
         }
 
-        /** @param node of the inventory; {@code null} for a directory of this machine */
+        /**
+         * Returns the source of the offline backup.
+         *
+         * @param node a node in the inventory, or {@code null} for a local directory
+         */
         OfflineBackupOrigin origin(Invocation invocation, String node) {
             if (offline.isEmpty() == (node == null)) {
                 throw new CtlException(
@@ -430,7 +443,11 @@ public final class BackupCreateCommand extends CtlCommand {
                     Optional.ofNullable(workDirectory).map(Path::toString));
         }
 
-        /** @param extent up to where, and what is left out */
+        /**
+         * Builds the plan for an offline backup.
+         *
+         * @param extent describes where the backup ends and what it omits
+         */
         Plan plan(String source, String extent, BackupDestination destination) {
             return new Plan(
                     "Back up the stopped " + source + " to " + destination.description(),

@@ -11,28 +11,31 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Where a backup goes. */
+/** The file or repository to which a backup is written. */
 interface BackupDestination {
-    /** For the plan: its path or repository. */
+    /** Returns the path or repository as shown in the plan. */
     String description();
 
-    /** Whether this replaces something that exists. */
+    /** Returns whether the backup would replace an existing file. */
     boolean replacesExisting();
 
-    /** Called before any node is asked for data. */
+    /** Checks that a backup can be written. Called before any data is requested from a node. */
     void requireReady() throws IOException;
 
     /**
-     * Writes a backup, reads it back, gives it its name.
+     * Writes a backup, verifies it and renames it to its final name.
      *
-     * @param continuing when it may be an incremental one
-     * @param node that it came from, known once it has come
+     * @param continuing present if the backup may be incremental
+     * @param node supplies the source node, which is known only after the transfer
      */
     CommandReport create(
             BackupOrigin origin, Optional<IncrementalRequest> continuing, Supplier<String> node, StepProgress progress)
             throws IOException;
 
-    /** The backup that it would continue if it were made now; none for a plain path, which knows no other backups. */
+    /**
+     * Selects the parent that an incremental backup would currently use. A plain path has no catalog, so it rejects the
+     * request.
+     */
     default ParentBackupSelection parent(IncrementalRequest incrementalRequest) throws IOException {
         throw new CtlException(
                 ExitCode.USAGE,
@@ -40,17 +43,17 @@ interface BackupDestination {
                 "--repo DIR or NAME; see raftkvctl repo init");
     }
 
-    /** How the run ended, also before {@link #create}. */
+    /** Records the run's outcome, even if it failed before {@link #create}. */
     default void recordOutcome(ExitCode code, Optional<String> problem) throws IOException {}
 
     /**
-     * Leaves the figures for node_exporter; a plain path has none.
+     * Writes the metrics for node_exporter. A plain path has none.
      *
-     * @param incremental whether that was asked for
+     * @param incremental whether an incremental backup was requested
      */
     default void writeMetrics(Path directory, String cluster, boolean incremental, ExitCode code, long elapsedMillis)
             throws IOException {}
 
-    /** A backup that was made by hand counts in the figures that a schedule of this machine leaves. */
+    /** Adds a manual backup to the metrics that this machine's schedules publish. */
     default void updateScheduleMetrics(Map<String, String> environment, String cluster) throws IOException {}
 }

@@ -27,9 +27,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Brings a verified backup back and proves it, in this order: every key of the restored files is read, counted and
- * hashed, and both compared with what the archive says; an agent starts on them; it has as many keys; sampled ones have
- * the bytes that the living cluster has.
+ * Checks that an unpacked backup restores correctly. The drill counts and hashes every restored key and compares the
+ * results with the archive's metadata. It then starts an agent on the data, checks the agent's key count, and compares
+ * sampled values with the live cluster.
  */
 public final class BackupDrill {
     private final Path agentBinary;
@@ -39,10 +39,12 @@ public final class BackupDrill {
     private final Optional<AgentClient> live;
 
     /**
-     * @param agentBinary raftkv-agent
-     * @param offlineAgent the same program, for the data directory of a stopped node
-     * @param readyTimeout until the restored agent must be ready
-     * @param live the cluster that the backup is of, as far as there is one to compare with
+     * Creates a drill.
+     *
+     * @param agentBinary the raftkv-agent binary
+     * @param offlineAgent runs that binary's offline commands on a data directory
+     * @param readyTimeout how long to wait for the restored agent to become ready
+     * @param live the backup's source cluster, if it is available for comparison
      */
     public BackupDrill(
             Path agentBinary,
@@ -58,9 +60,11 @@ public final class BackupDrill {
     }
 
     /**
-     * @param point that was unpacked there
-     * @param readMillis how long it took to verify and to unpack it
-     * @throws UnrestorableException if what came back is not what the backup should hold
+     * Checks the unpacked data.
+     *
+     * @param point the restore point that was unpacked
+     * @param readMillis the time taken to verify and unpack it
+     * @throws UnrestorableException if the restored data does not match the backup's expected contents
      */
     public DrillResult verifyRestore(RestorePoint point, long readMillis, TemporaryRestoreDirectory place)
             throws IOException, UnrestorableException {
@@ -92,7 +96,7 @@ public final class BackupDrill {
     private RestoredState verifyState(RestorePoint point, TemporaryRestoreDirectory place)
             throws UnrestorableException {
         RestoredState restored = hashState(place, point.last().index(), sampling.size());
-        // Archives of format 1 and of plain tar only know the state at their snapshot.
+        // Format 1 and plain tar archives record only the state at their snapshot.
         ArchivedState expected = point.state().orElse(ArchivedState.of(point.snapshot()));
         RestoredState same = expected.index() == restored.index() ? restored : hashState(place, expected.index(), 0);
         requireSame("keys at index " + expected.index(), expected.keyCount(), same.keyCount());
@@ -106,7 +110,7 @@ public final class BackupDrill {
         }
     }
 
-    /** By a full scan of every key. */
+    /** Computes the state hash at an index by scanning every key. */
     private RestoredState hashState(TemporaryRestoreDirectory place, long index, int sampleSize)
             throws UnrestorableException {
         StringBuilder stdout = new StringBuilder();
@@ -133,7 +137,9 @@ public final class BackupDrill {
         }
     }
 
-    /** What {@code raftkv-agent offline hash} says: counted from every key, never from what a header claims. */
+    /**
+     * The output of {@code raftkv-agent offline hash}, which is computed from the keys and never taken from a header.
+     */
     record RestoredState(long index, long keyCount, String stateHash, List<SampledKey> sample) {
         RestoredState {
             sample = sample == null ? List.of() : List.copyOf(sample);
@@ -141,24 +147,23 @@ public final class BackupDrill {
     }
 
     /**
-     * A key that {@code raftkv-agent offline hash --sample} chose.
+     * A key selected by {@code raftkv-agent offline hash --sample}.
      *
-     * @param encoding {@code utf8}, or {@code base64} for other bytes
+     * @param encoding {@code utf8}, or {@code base64} for a binary key
      */
     record SampledKey(String key, String encoding, long revision) {
         byte[] bytes() {
             return encoding.equals("base64") ? Base64.getDecoder().decode(key) : key.getBytes(StandardCharsets.UTF_8);
         }
 
-        /** For people. */
         String displayName() {
             return encoding.equals("base64") ? "base64:" + key : key;
         }
     }
 
     /**
-     * Reads sampled keys from a restored agent, and from the living cluster where that can be reached: a key that has
-     * the same revision there must have the same bytes. One that was changed or deleted since proves nothing.
+     * Compares sampled keys between a restored agent and the live cluster, if it is reachable. A key with the same
+     * revision must have the same value. Keys changed or deleted since the backup are inconclusive.
      */
     static final class ValueComparison {
         private final AgentClient restored;
@@ -168,7 +173,11 @@ public final class BackupDrill {
         private int changedSince;
         private String notCompared;
 
-        /** @param live any agent of the cluster that the backup is of */
+        /**
+         * Creates a comparison.
+         *
+         * @param live any agent of the backup's source cluster
+         */
         ValueComparison(AgentClient restored, Optional<AgentClient> live, String clusterId) {
             this.restored = restored;
             this.live = live;
@@ -191,8 +200,11 @@ public final class BackupDrill {
         }
 
         /**
-         * @param keys of the restored state, as a scan of its files found them
-         * @throws UnrestorableException if the restored agent gives another revision than the files, or none
+         * Reads and compares the sampled keys.
+         *
+         * @param keys the keys found by scanning the restored files
+         * @throws UnrestorableException if the restored agent lacks a key or returns a different revision than the
+         *     files contain
          */
         ValueComparisonResult compareAll(List<SampledKey> keys, long seed) throws UnrestorableException {
             for (SampledKey key : keys) {

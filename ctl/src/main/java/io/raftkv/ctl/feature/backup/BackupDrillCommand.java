@@ -42,7 +42,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkvctl backup drill}. */
+/** Implements {@code raftkvctl backup drill}, which tests a backup by restoring it to a temporary agent. */
 @Command(
         name = "drill",
         description = {
@@ -127,7 +127,10 @@ final class BackupDrillCommand extends CtlCommand {
         }
     }
 
-    /** The only place that records whether this backup can be restored: other failures say nothing about that. */
+    /**
+     * Runs the drill and records whether the backup is restorable. Only this method records that, because other
+     * failures say nothing about the backup.
+     */
     private DrillResult result(Invocation invocation, DrillTarget subject, Path agentBinary, Path directory)
             throws IOException {
         Output output = invocation.output();
@@ -159,7 +162,7 @@ final class BackupDrillCommand extends CtlCommand {
         void write() throws IOException;
     }
 
-    /** The user must hear that the backup is bad, even if that cannot be recorded. */
+    /** Records a failed drill and only warns if that fails, so that the bad backup is still reported to the user. */
     private static void recordFailure(CatalogUpdate failure, Output output) {
         try {
             failure.write();
@@ -203,7 +206,10 @@ final class BackupDrillCommand extends CtlCommand {
         }
     }
 
-    /** No cluster is needed: a drill runs where the backups are. */
+    /**
+     * Returns a client for the live cluster, which need not be reachable, because a drill runs where the backups are
+     * stored.
+     */
     private static Optional<AgentClient> liveClient(Invocation invocation) {
         return Optional.of(invocation.client().withTimeout(LIVE_REQUEST_TIMEOUT));
     }
@@ -242,13 +248,17 @@ final class BackupDrillCommand extends CtlCommand {
                 List.of());
     }
 
-    /** How a good drill is shown. */
+    /** Formats the report of a successful drill. */
     static final class DrillReport {
         private DrillReport() {}
 
         private record Drilled(String backup, DrillResult result) {}
 
-        /** @param backup its id, or its path */
+        /**
+         * Builds the report.
+         *
+         * @param backup the backup's ID or path
+         */
         static CommandReport of(String backup, DrillResult result) {
             DrillTimings drillTimings = result.times();
             return CommandReport.of("BackupDrilled", new Drilled(backup, result))

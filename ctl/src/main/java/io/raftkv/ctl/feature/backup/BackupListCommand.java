@@ -17,7 +17,7 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code raftkvctl backup list}. */
+/** Implements {@code raftkvctl backup list}, which lists a repository's backups. */
 @Command(
         name = "list",
         description = "List a repository's backups, newest first. No running cluster is required.",

@@ -15,16 +15,20 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
-/** How backups of a repository are shown. */
+/** Formats a repository's catalog entries for {@code backup list} and {@code backup show}. */
 final class BackupListReport {
     private static final long MAX_CLOCK_SKEW_MILLIS = BackupStatusCommand.MAX_CLOCK_SKEW_SECONDS * 1000;
 
     private BackupListReport() {}
 
-    /** @param broken why a backup cannot be restored, by its id */
+    /**
+     * The structured backup list.
+     *
+     * @param broken the reason why each broken backup cannot be restored, by backup ID
+     */
     private record Backups(String repository, List<CatalogEntry> backups, Map<String, String> broken) {}
 
-    /** Newest first: that is the one people look for. */
+    /** Builds the list, newest first, because users usually want the newest backup. */
     static CommandReport of(String repository, List<CatalogEntry> newestFirst, Map<String, String> flaws, Instant now) {
         BackupChains chains = BackupChains.of(newestFirst);
         Table table = Table.of(
@@ -44,7 +48,7 @@ final class BackupListReport {
             table.row(
                     entry.id(),
                     kind(entry, chains, flaws.containsKey(entry.id())),
-                    // Without a right clock, nobody knows how old it is.
+                    // A clock is wrong, so the age is unknown.
                     entry.createdMillis() - now.toEpochMilli() > MAX_CLOCK_SKEW_MILLIS
                             ? Cell.of("future", TextStyle.BAD)
                             : Cell.of(age(entry.createdMillis(), now), TextStyle.PLAIN),
@@ -65,7 +69,7 @@ final class BackupListReport {
                 .names(newestFirst.stream().map(CatalogEntry::id).toList());
     }
 
-    /** Whether it is a full backup, or its number in the chain after one. */
+    /** Returns the backup's kind and, for an incremental backup, its position in the chain. */
     private static Cell kind(CatalogEntry entry, BackupChains chains, boolean broken) {
         String kind = entry.parent() == null ? "full" : "incr";
         if (broken) {

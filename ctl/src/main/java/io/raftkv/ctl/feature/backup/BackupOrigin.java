@@ -4,28 +4,31 @@ import io.raftkv.backup.BackupContent;
 import io.raftkv.backup.BackupStart.Continuation;
 import java.io.IOException;
 
-/** Where a backup's bytes come from. */
+/** Supplies the content of a backup from a running or stopped node. */
 interface BackupOrigin {
     /**
-     * Makes a point to back up: a fresh snapshot, and the log after it. Asked again, after a failure, it makes another
-     * one.
+     * Prepares a full backup: a fresh snapshot and the log after it. A retry after a failure prepares a new one.
      *
-     * @throws io.raftkv.ctl.base.output.CtlException if the node refuses, or its files are out of reach
+     * @throws io.raftkv.ctl.base.output.CtlException if the node rejects the request or its files are inaccessible
      */
     BackupContent prepare() throws IOException;
 
     /**
-     * The log after the end of another backup.
+     * Prepares an incremental backup of the log after the parent's last entry.
      *
-     * @throws ContinuationRefusedException if that log is not there any more, or is that of another history
+     * @throws ContinuationRefusedException if that log is no longer available or belongs to a different history
      */
     BackupContent prepareIncremental(Continuation parent) throws IOException;
 
-    /** A node cannot continue a backup; one that stands alone is possible all the same. */
+    /** Signals that a node cannot supply an incremental backup. A full backup is still possible. */
     public final class ContinuationRefusedException extends IOException {
         private static final long serialVersionUID = 1L;
 
-        /** @param message why, in words that can follow "a full backup instead: " */
+        /**
+         * Creates the exception.
+         *
+         * @param message the reason, phrased to follow "Creating a full backup: "
+         */
         ContinuationRefusedException(String message, Throwable cause) {
             super(message, cause);
         }

@@ -17,16 +17,26 @@ import java.time.Clock;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Writes an archive and reads every byte back. Only then may it get its name. */
+/**
+ * Writes an archive and verifies it by reading back every byte. Only then may the caller give the archive its final
+ * name.
+ */
 final class BackupProcedure {
-    /** A node may fail on the way, or delete the snapshot being read; another node, or the next snapshot, may work. */
+    /**
+     * A node may fail mid-transfer or delete the snapshot being read, so a retry with another node or snapshot may
+     * succeed.
+     */
     private static final int ATTEMPTS_MAX = 2;
 
     private final Disk disk;
     private final Clock clock;
     private final Optional<BackupKey> key;
 
-    /** @param key encrypts the archive, when given */
+    /**
+     * Creates the procedure.
+     *
+     * @param key the archive's encryption key, if any
+     */
     public BackupProcedure(Disk disk, Clock clock, Optional<BackupKey> key) {
         this.disk = disk;
         this.clock = clock;
@@ -34,9 +44,11 @@ final class BackupProcedure {
     }
 
     /**
-     * @param file that does not exist yet; whoever asks gives it its name
-     * @param progress gives one for each of the two passes, named {@code archive} and {@code verify}
-     * @throws BackupInvalidException if what was written does not verify
+     * Writes and verifies an archive.
+     *
+     * @param file a path that does not exist yet; the caller renames the file afterward
+     * @param progress supplies a listener for each of the two passes, {@code archive} and {@code verify}
+     * @throws BackupInvalidException if verification fails
      */
     public BackupResult run(BackupOrigin origin, Path file, Function<String, BackupProgress> progress)
             throws IOException {

@@ -25,7 +25,7 @@ import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code raftkvctl backup prune}. */
+/** Implements {@code raftkvctl backup prune}, which deletes old backups according to a retention policy. */
 @Command(
         name = "prune",
         description = {

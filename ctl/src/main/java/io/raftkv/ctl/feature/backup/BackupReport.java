@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 
-/** How a backup is shown. */
+/** Formats the reports for created and verified backups. */
 final class BackupReport {
     private BackupReport() {}
 
@@ -19,10 +19,12 @@ final class BackupReport {
             String file, String node, Contents contents, long archiveBytes, String sha256, boolean verified) {}
 
     /**
-     * @param parent the backup that it continues; {@code null} when it stands alone
-     * @param snapshotIndex of the data in the archive, or, where it continues another one, the end of that
-     * @param lastIndex up to which a restore goes
-     * @param keyCount after the entry {@code stateIndex}, like {@code stateHash}
+     * The structured summary of an archive.
+     *
+     * @param parent the parent backup, or {@code null} for a full backup
+     * @param snapshotIndex the snapshot's index or, for an incremental backup, the parent's last index
+     * @param lastIndex the last index that a restore reaches
+     * @param keyCount the key count at {@code stateIndex}, to which {@code stateHash} also refers
      */
     private record Contents(
             String clusterId,
@@ -40,7 +42,11 @@ final class BackupReport {
             String madeBy,
             List<String> warnings) {}
 
-    /** @param archive the name that it got */
+    /**
+     * Builds the report for a backup written to a file.
+     *
+     * @param archive the archive's final path
+     */
     static CommandReport created(Path archive, BackupResult result, String node) {
         VerifiedBackup verified = result.verified();
         String file = archive.toString();

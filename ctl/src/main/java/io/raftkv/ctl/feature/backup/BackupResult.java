@@ -3,5 +3,5 @@ package io.raftkv.ctl.feature.backup;
 import io.raftkv.backup.VerifiedBackup;
 import io.raftkv.backup.WrittenArchive;
 
-/** A verified archive. */
+/** A newly written archive and the result of its verification. */
 record BackupResult(WrittenArchive created, VerifiedBackup verified) {}

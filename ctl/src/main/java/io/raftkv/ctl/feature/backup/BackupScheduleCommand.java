@@ -29,7 +29,7 @@ import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code raftkvctl backup schedule}. */
+/** Groups the {@code raftkvctl backup schedule} subcommands. */
 @Command(
         name = "schedule",
         description = "Schedule backups on this machine, with a systemd timer or with cron.",
@@ -39,7 +39,7 @@ import picocli.CommandLine.Mixin;
             BackupScheduleShowCommand.class
         })
 final class BackupScheduleCommand extends GroupCommand {
-    /** {@code raftkvctl backup schedule show}. */
+    /** Implements {@code raftkvctl backup schedule show}. */
     @Command(
             name = "show",
             description = {"Show a repository's backup schedule.", "Exits with code 4 if no schedule is installed."},
@@ -78,10 +78,10 @@ final class BackupScheduleCommand extends GroupCommand {
         }
     }
 
-    /** Where systemd remembers when a timer last ran. */
+    /** The directory in which systemd records when each timer last ran. */
     private static final Path TIMER_STAMP_DIRECTORY = Path.of("/var/lib/systemd/timers");
 
-    /** {@code raftkvctl backup schedule remove}. */
+    /** Implements {@code raftkvctl backup schedule remove}. */
     @Command(
             name = "remove",
             description = {
@@ -134,16 +134,16 @@ final class BackupScheduleCommand extends GroupCommand {
                 }
             }
             List<String> removed = new ArrayList<>();
-            // Without runs, the figures that they left would grow old, and an alarm would ring for ever.
+            // Leftover metrics would go stale and keep an alert firing forever.
             for (Path metrics : schedule.installed().metricsDirectoriesOf(owner)) {
                 removed.addAll(BackupMetricsFile.remove(new LocalDisk(), metrics, owner));
             }
-            // While the files still name it: a removal that is interrupted can be repeated.
+            // Revoke the token while the files still reference it, so that an interrupted removal can be retried.
             boolean tokenRevoked = token.isEmpty() || token.get().revoke(invocation, cluster.orElseThrow());
             removed.addAll(ScheduleFiles.remove(new LocalDisk(), directory, names));
             if (schedule.notifiesSystemd()) {
                 BackupScheduleInstallCommand.systemctl(invocation, "daemon-reload");
-                for (BackupSchedule each : installed) { // or the next schedule would catch up at once
+                for (BackupSchedule each : installed) { // otherwise, a new schedule would immediately run to catch up
                     Files.deleteIfExists(TIMER_STAMP_DIRECTORY.resolve("stamp-" + each.timer()));
                 }
             }

@@ -33,7 +33,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code raftkvctl backup schedule install}. */
+/** Implements {@code raftkvctl backup schedule install}, which schedules backups with systemd or cron. */
 @Command(
         name = "install",
         description = {
@@ -111,7 +111,7 @@ final class BackupScheduleInstallCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
-        if (!schedule.isForThisMachine()) { // a package holds no secret, and its cluster may be out of reach
+        if (!schedule.isForThisMachine()) { // a package must contain no secret, and its cluster may be unreachable
             return install(invocation, ScheduleCredentials.CALLER_TOKEN);
         }
         RepositoryIdentity owner = schedule.owner(invocation);
@@ -207,7 +207,10 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         return new SchedulePreflight(invocation.hosts().thisMachine(), schedule.cron() ? user : "root");
     }
 
-    /** Changes nothing, so a token of its own is not there yet, or not for its user. */
+    /**
+     * Tests the schedule without changing anything. A dedicated token is not used, because it may not exist yet or may
+     * belong to another user.
+     */
     private void runPreflight(Invocation invocation, BackupSchedule backups, ScheduleCredentials access) {
         requireDirectory("--metrics-dir", metricsDirectory, "no metrics would be written");
         requireDirectory("--drill-dir", drill.directory, "every drill would fail");
@@ -227,7 +230,10 @@ final class BackupScheduleInstallCommand extends CtlCommand {
                         copyTarget.address().text()));
     }
 
-    /** Gives the token to the user of the schedule, and tries it. If that fails, no token is left without a schedule. */
+    /**
+     * Gives the token file to the schedule's user and tests it. On failure, restores the previous owner, or revokes the
+     * token if no schedule uses it.
+     */
     private void assignToken(Invocation invocation, ScheduleToken token, BackupSchedule backups, String cluster)
             throws IOException {
         SchedulePreflight preflight = preflight(invocation);
@@ -246,7 +252,7 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         }
     }
 
-    /** What made copies until now, if none are wanted any more. */
+    /** Returns the files of the installed copy job, if the new schedule has none. */
     private List<String> obsoleteFiles(Invocation invocation, List<BackupSchedule> planned) throws IOException {
         if (planned.stream().anyMatch(each -> each.purpose() == ScheduledJobKind.COPY)) {
             return List.of();
@@ -258,7 +264,10 @@ final class BackupScheduleInstallCommand extends CtlCommand {
                 .toList();
     }
 
-    /** Without its metrics, an alarm never exists, and nobody reads the warning of a run at night. */
+    /**
+     * Checks the directory at install time, because no alert fires without metrics, and warnings from nightly runs go
+     * unread.
+     */
     private static void requireDirectory(String option, Path directory, String consequence) {
         if (directory != null && !Files.isDirectory(directory)) {
             throw new CtlException(
@@ -268,7 +277,10 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         }
     }
 
-    /** A repository has one schedule per machine: overwriting it would silently end the backups of another cluster. */
+    /**
+     * Rejects overwriting another cluster's schedule, which would silently stop its backups. A repository has one
+     * schedule per machine.
+     */
     private static void requireSameCluster(Path file, String planned) throws IOException {
         String own = BackupSchedule.parseCluster(planned).orElseThrow();
         Optional<String> other = Files.exists(file)
@@ -292,7 +304,10 @@ final class BackupScheduleInstallCommand extends CtlCommand {
                 .toList();
     }
 
-    /** Without a repository, or without the key that it needs, every run would fail. */
+    /**
+     * Returns the key file after checking that the repository exists and any required key is specified. Otherwise,
+     * every run would fail.
+     */
     private Optional<Path> keyFile(Invocation invocation, NamedRepository location) throws IOException {
         if (RepositoryOption.open(invocation, location).marker().keyId() == null) {
             return location.keyFile();
@@ -344,7 +359,7 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         if (schedule.cron()) {
             commands.addAll(copyCommands);
         }
-        // Where clocks go forward at night, the times before four do not exist on that day.
+        // Default to 04:00, because a daylight saving change can skip earlier times.
         String when = at != null ? at : schedule.cron() ? "0 4 * * *" : "*-*-* 04:00";
         RepositoryIdentity owner = RepositoryOption.owner(invocation, location);
         String name = schedule.installed().nameFor(owner);
@@ -406,7 +421,7 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         }
     }
 
-    /** When backups are restored to try them. */
+    /** The options for scheduling drills. */
     static final class DrillScheduleOptions {
         @Option(
                 names = "--drill",
@@ -422,7 +437,7 @@ final class BackupScheduleInstallCommand extends CtlCommand {
                         + " (default: /var/tmp).")
         private Path directory;
 
-        /** In the syntax of systemd or cron; empty if no drills are wanted. */
+        /** Returns the drill's schedule in systemd or cron syntax, or empty if no drills were requested. */
         Optional<String> when(boolean cron) {
             return Optional.ofNullable(when).map(given -> switch (given) {
                 case "monthly" -> cron ? "30 4 1 * *" : "*-*-01 04:30";
@@ -431,7 +446,7 @@ final class BackupScheduleInstallCommand extends CtlCommand {
             });
         }
 
-        /** For {@code raftkvctl backup drill}. */
+        /** Returns the additional arguments for {@code raftkvctl backup drill}. */
         List<String> arguments() {
             return directory == null
                     ? List.of()

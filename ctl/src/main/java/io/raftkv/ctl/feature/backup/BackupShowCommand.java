@@ -22,7 +22,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkvctl backup show}. */
+/** Implements {@code raftkvctl backup show}, which shows a backup's catalog entry and chain. */
 @Command(
         name = "show",
         description = {
@@ -44,8 +44,10 @@ final class BackupShowCommand extends CtlCommand {
     private RepositoryOption repository;
 
     /**
-     * @param chain ids of what a restore reads, oldest first; none when it cannot be restored
-     * @param flaw why it cannot; {@code null} when it can
+     * The structured output for one backup.
+     *
+     * @param chain the IDs of the backups that a restore reads, oldest first; empty if the backup is not restorable
+     * @param flaw why the backup cannot be restored, or {@code null} if it can
      */
     private record BackupDetails(
             @JsonUnwrapped CatalogEntry entry, List<String> chain, RecoveryPoint from, RecoveryPoint to, String flaw) {}

@@ -2,5 +2,9 @@ package io.raftkv.ctl.feature.backup;
 
 import io.raftkv.ctl.base.client.AgentClient;
 
-/** @param why in words, for the person who reads along */
+/**
+ * An agent from which a backup can be streamed.
+ *
+ * @param why a human-readable reason for selecting the agent
+ */
 record BackupSourceAgent(String nodeId, String why, AgentClient agent) {}

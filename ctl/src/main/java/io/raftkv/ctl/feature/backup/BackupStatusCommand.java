@@ -33,7 +33,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code raftkvctl backup status}. */
+/** Implements {@code raftkvctl backup status}, which reports and checks the age of the latest backups and drills. */
 @Command(
         name = "status",
         description = {
@@ -54,7 +54,7 @@ import picocli.CommandLine.Option;
             "raftkvctl backup status --repo main --max-age 26h --max-drill-age 35d"
         })
 final class BackupStatusCommand extends CtlCommand {
-    /** The clocks of two machines are never quite the same. */
+    /** The tolerated clock skew between machines. */
     static final long MAX_CLOCK_SKEW_SECONDS = 60;
 
     @Option(
@@ -72,24 +72,32 @@ final class BackupStatusCommand extends CtlCommand {
     @Mixin
     private RepositoryOption repository;
 
-    /** @param ageSeconds negative for a date in the future: then nobody knows how old it is */
+    /**
+     * The time and age of a backup or drill.
+     *
+     * @param ageSeconds negative if the timestamp is in the future, in which case the real age is unknown
+     */
     private record BackupAge(String id, long atMillis, long ageSeconds) {
         boolean isWithin(Duration limit) {
             return ageSeconds >= 0 && ageSeconds <= limit.toSeconds();
         }
     }
 
-    /** A failed drill that no successful one followed. */
+    /** A failed drill with no successful drill after it. */
     private record FailedDrill(String id, long atMillis, long ageSeconds, String problem) {}
 
-    /** @param lastVerified {@code null} when there is none */
+    /**
+     * A cluster without a recent verified backup.
+     *
+     * @param lastVerified the newest verified backup, or {@code null} if there is none
+     */
     private record StaleCluster(String clusterId, BackupAge lastVerified) {}
 
     /**
-     * Another repository that gets each backup.
+     * The status of a repository that receives a copy of each backup.
      *
-     * @param lastVerified {@code null} when there is none, or when nobody knows
-     * @param problem why nobody knows; {@code null} when it answers
+     * @param lastVerified the newest verified backup, or {@code null} if there is none or it is unknown
+     * @param problem why the repository could not be read, or {@code null} if it was read
      */
     private record CopyTargetStatus(String repository, BackupAge lastVerified, String problem, boolean fresh) {
         Cell words() {
@@ -101,7 +109,11 @@ final class BackupStatusCommand extends CtlCommand {
         }
     }
 
-    /** @param pid {@code null} while the lock is being written */
+    /**
+     * A process that is using the repository.
+     *
+     * @param pid {@code null} while the lock file is still being written
+     */
     private record Running(String operation, String user, String host, Long pid, long sinceMillis) {
         static Running of(RepositoryLockHolder holder) {
             Long pid = holder.process() == null ? null : holder.process().pid();
@@ -109,7 +121,11 @@ final class BackupStatusCommand extends CtlCommand {
         }
     }
 
-    /** @param lost why the newest backup of a cluster cannot be restored, by its id */
+    /**
+     * The command's structured output.
+     *
+     * @param lost the reason why a cluster's newest backup cannot be restored, by backup ID
+     */
     private record Status(
             String repository,
             BackupAge last,
@@ -216,7 +232,10 @@ final class BackupStatusCommand extends CtlCommand {
                 : ExitCode.UNHEALTHY;
     }
 
-    /** The next backup begins anew by itself, but until then an emergency finds less than the catalogue promises. */
+    /**
+     * Returns each cluster's newest backup if it is unrestorable, with the reason. The next backup starts a new chain
+     * automatically, but until then less can be restored than the catalog suggests.
+     */
     private static Map<String, String> lost(Repository repository, List<String> clusters) throws IOException {
         Map<String, String> flaws = repository.problems();
         Map<String, String> lost = new TreeMap<>();
@@ -229,7 +248,10 @@ final class BackupStatusCommand extends CtlCommand {
         return lost;
     }
 
-    /** What goes wrong there says nothing about the first repository. */
+    /**
+     * Returns the copy target's status. Errors are captured in the result, because they do not affect the primary
+     * repository.
+     */
     private static CopyTargetStatus copies(
             Invocation invocation,
             NamedRepository copyTarget,
@@ -249,7 +271,7 @@ final class BackupStatusCommand extends CtlCommand {
         }
     }
 
-    /** Each cluster in the repository is judged: the backups of one say nothing about those of another. */
+    /** Returns the clusters without a recent verified backup. Each cluster in the repository is checked separately. */
     private static List<StaleCluster> stale(
             List<String> clusters, List<CatalogEntry> verifiedEntries, Duration limit, Instant now) {
         return clusters.stream()
@@ -265,7 +287,10 @@ final class BackupStatusCommand extends CtlCommand {
                 .toList();
     }
 
-    /** Names a cluster only if its verdict is not about the newest backup of all. */
+    /**
+     * Returns the "TOO OLD" suffix. It names a stale cluster only if that cluster's last verified backup is not the
+     * newest overall.
+     */
     private static String tooOldSuffix(List<StaleCluster> stale, BackupAge newest) {
         return (newest != null && newest.ageSeconds() < 0 ? "" : "  TOO OLD")
                 + stale.stream()
@@ -282,7 +307,7 @@ final class BackupStatusCommand extends CtlCommand {
         }
     }
 
-    /** The age is that of the data: a verification does not make it younger. */
+    /** Returns the newest entry's age, measured from its creation rather than its verification. */
     private static BackupAge newest(List<CatalogEntry> entries, Instant now) {
         return CatalogEntry.newest(entries)
                 .map(entry -> point(entry.id(), entry.createdMillis(), now))

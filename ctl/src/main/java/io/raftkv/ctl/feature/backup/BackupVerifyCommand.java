@@ -30,7 +30,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkvctl backup verify}. */
+/** Implements {@code raftkvctl backup verify}, which verifies a backup in a repository or a file. */
 @Command(
         name = "verify",
         description = {
@@ -111,7 +111,8 @@ final class BackupVerifyCommand extends CtlCommand {
     }
 
     /**
-     * Oldest first, so that the last one is the backup that was asked for. Known damage is checked again, not assumed.
+     * Returns the backups to verify, oldest first and ending with the requested one. Backups marked as corrupt are
+     * checked again.
      */
     private List<CatalogEntry> backupsToVerify(Repository opened, CatalogEntry entry) throws IOException {
         List<CatalogEntry> backupsToVerify = new ArrayList<>(List.of(entry));

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** The second repository of a schedule, which gets each backup after the first one has it. */
+/** The {@code --copy-to} option, which makes a schedule copy each new backup to a second repository. */
 public final class CopyToOption {
     @Option(
             names = "--copy-to",
@@ -22,7 +22,7 @@ public final class CopyToOption {
                     + " options apply to both repositories.")
     private String second;
 
-    /** Where the copies go, as the operator named it; empty if none are wanted. */
+    /** Returns the destination repository, or empty if no copies were requested. */
     Optional<NamedRepository> target(Invocation invocation) {
         return Optional.ofNullable(second)
                 .map(given ->
@@ -30,9 +30,10 @@ public final class CopyToOption {
     }
 
     /**
-     * Its owner in the files of a schedule: found without the environment of this command.
+     * Returns the destination as recorded in the schedule's files, with an address that does not depend on this
+     * command's environment.
      *
-     * @throws io.raftkv.ctl.base.output.CtlException if the two repositories cannot have the same archives
+     * @throws io.raftkv.ctl.base.output.CtlException if the two repositories cannot hold the same archives
      */
     Optional<RepositoryIdentity> owner(Invocation invocation, NamedRepository primary) throws IOException {
         Optional<NamedRepository> target = target(invocation);
@@ -48,11 +49,11 @@ public final class CopyToOption {
     }
 
     /**
-     * What runs after each backup: the copy, and then the pruning there.
+     * Returns the commands that run after each backup: the copy, then a prune of the destination.
      *
-     * @param cluster options that name it
-     * @param from the first repository, for later runs
-     * @param extraOptions options of the copy
+     * @param cluster the options that select the cluster
+     * @param from the primary repository's address for scheduled runs
+     * @param extraOptions additional options for the copy
      */
     List<List<String>> commands(
             Invocation invocation,

@@ -1,11 +1,11 @@
 package io.raftkv.ctl.feature.backup;
 
 /**
- * A restore that was proven.
+ * The result of a completed test restore.
  *
- * @param index of the last entry that came back
- * @param keyCount at that entry
- * @param stateHash at that entry, of every key
+ * @param index the index of the last restored entry
+ * @param keyCount the key count at that index
+ * @param stateHash the hash of all keys at that index
  */
 public record DrillResult(
         String clusterId,

@@ -1,8 +1,8 @@
 package io.raftkv.ctl.feature.backup;
 
 /**
- * How many values to look at.
+ * The size and seed of the key sample that a drill compares.
  *
- * @param seed of the choice among all keys
+ * @param seed the random seed for selecting keys
  */
 public record DrillSampling(int size, long seed) {}

@@ -33,9 +33,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** What a drill restores, and where its result is recorded. */
+/** The archive or backup chain that a drill restores. Records the drill's result if the backup is in a repository. */
 final class DrillTarget {
-    /** A prune locks the repository for a few seconds; the result of a long drill is worth that wait. */
+    /**
+     * The time to wait for the repository lock, so that a prune that holds it for a few seconds does not lose a long
+     * drill's result.
+     */
     private static final Duration LOCK_WAIT = Duration.ofMinutes(2);
 
     private static final long LOCK_POLL_MILLIS = 500;
@@ -52,7 +55,7 @@ final class DrillTarget {
         this.cataloged = cataloged;
     }
 
-    /** An archive outside any repository: its result is only shown, not recorded. */
+    /** Returns a target for an archive outside any repository. Its result is printed but not recorded. */
     static DrillTarget file(Path archive, Optional<BackupKey> key) throws IOException {
         if (!Files.exists(archive)) {
             throw new NoSuchFileException(archive.toString());
@@ -61,11 +64,11 @@ final class DrillTarget {
     }
 
     /**
-     * A backup with all that it continues.
+     * Returns a target for a cataloged backup and the backups it depends on.
      *
-     * @param owner of the metrics
-     * @param id {@code latest} is the newest that can be restored, as far as the catalogue knows
-     * @param cluster whose backups {@code latest} is about; empty for all
+     * @param owner the owner of the metrics files
+     * @param id a backup ID, or {@code latest} for the newest backup that the catalog considers restorable
+     * @param cluster restricts {@code latest} to one cluster; empty for all clusters
      */
     static DrillTarget cataloged(
             Repository repository,
@@ -98,17 +101,17 @@ final class DrillTarget {
         return new DrillTarget(archives, key, Optional.of(new Cataloged(repository, owner, selected)));
     }
 
-    /** The id of a backup, or a path. */
+    /** Returns the backup's ID or path. */
     String name() {
         return cataloged.map(known -> known.chain().end().id()).orElse(archive().toString());
     }
 
-    /** What the catalogue says of the archives, oldest first. */
+    /** Returns the archives' catalog entries, oldest first. */
     List<CatalogEntry> entries() {
         return cataloged.map(known -> known.chain().archives()).orElse(List.of());
     }
 
-    /** Its own, where it continues others. */
+    /** Returns the backup's own archive, which is the last in its chain. */
     Path archive() {
         return archives.get(archives.size() - 1);
     }
@@ -117,7 +120,7 @@ final class DrillTarget {
         return key;
     }
 
-    /** Bytes that a restore writes; 0 where that is only known once the archive was read. */
+    /** Returns the number of bytes that a restore writes, or 0 if that is unknown until the archive is read. */
     long contentBytes() {
         return cataloged.stream()
                 .flatMap(known -> known.chain().archives().stream())
@@ -125,7 +128,7 @@ final class DrillTarget {
                 .sum();
     }
 
-    /** While this is open, nobody deletes the archive. */
+    /** Prevents deletion of the archives until the returned handle is closed. */
     Closeable lockAgainstDeletion(Output output) throws IOException {
         if (cataloged.isEmpty()) {
             return () -> {};
@@ -134,7 +137,7 @@ final class DrillTarget {
         return lock::close;
     }
 
-    /** Every byte of what a restore needs is read. */
+    /** Reads and verifies every byte that a restore needs. */
     RestorePoint verify(BackupProgress progress) throws IOException {
         try {
             for (CatalogEntry entry : entries()) {
@@ -146,7 +149,7 @@ final class DrillTarget {
         } catch (NoSuchFileException e) {
             Path missing = Path.of(e.getFile());
             if (!archives.contains(missing)) {
-                throw e; // a directory for temporary files, perhaps: that says nothing of the backup
+                throw e; // another path, such as a temporary directory, is missing; the backup may be intact
             }
             throw new BackupInvalidException(missing, "the file no longer exists");
         }
@@ -156,12 +159,12 @@ final class DrillTarget {
         record(name(), BackupCheckResult.good(System.currentTimeMillis(), VerificationLevel.RESTORED), output);
     }
 
-    /** What came back is not what it should be. */
+    /** Records that the restored data did not match the expected contents. */
     void recordFailure(String problem, Output output) throws IOException {
         record(name(), BackupCheckResult.bad(System.currentTimeMillis(), VerificationLevel.RESTORED, problem), output);
     }
 
-    /** One of the archives is damaged: it is marked as such, so that no further backup continues it. */
+    /** Marks the corrupt archive in the catalog, so that no later incremental backup depends on it. */
     void recordFailure(BackupInvalidException damage, Output output) throws IOException {
         if (!(damage instanceof BackupUnreadableException)) {
             recordFailure(damage.reason(), output);
@@ -201,7 +204,11 @@ final class DrillTarget {
         }
     }
 
-    /** @param cluster name of the cluster, as its dashboards know it */
+    /**
+     * Writes the drill's metrics.
+     *
+     * @param cluster the cluster's name as used in dashboards
+     */
     void writeMetrics(Path directory, String cluster, ExitCode code, long elapsedMillis) throws IOException {
         if (cataloged.isEmpty()) {
             return;

@@ -1,11 +1,11 @@
 package io.raftkv.ctl.feature.backup;
 
 /**
- * How long it took.
+ * The durations of a drill's phases.
  *
- * @param readMillis to verify the archive and to unpack it
- * @param startMillis until an agent served it
- * @param restoreMillis both: what a restore takes on a machine like this one
- * @param proofMillis what only a drill does
+ * @param readMillis the time to verify and unpack the archive
+ * @param startMillis the time until an agent was ready
+ * @param restoreMillis their sum, which estimates a restore on a similar machine
+ * @param proofMillis the time for the checks that only a drill performs
  */
 public record DrillTimings(long readMillis, long startMillis, long restoreMillis, long proofMillis) {}

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Running agents, over HTTP: only their ports have to be reachable. Every attempt goes to the next agent. */
+/**
+ * Streams a backup from running agents over HTTP, so only their ports must be reachable. Each attempt uses the next
+ * agent.
+ */
 final class HttpBackupOrigin implements BackupOrigin {
 
     private final List<BackupSourceAgent> sources;
@@ -23,8 +26,10 @@ final class HttpBackupOrigin implements BackupOrigin {
     private int attempts;
 
     /**
-     * @param sources in the order in which to try them
-     * @param onSourceSelected hears which one is used, before anything is asked of it
+     * Creates an origin.
+     *
+     * @param sources the agents in order of preference
+     * @param onSourceSelected notified of each selected agent before any request is sent to it
      */
     public HttpBackupOrigin(
             List<BackupSourceAgent> sources,
@@ -46,7 +51,7 @@ final class HttpBackupOrigin implements BackupOrigin {
         try {
             return content(open(Optional.of(parent)));
         } catch (CtlException e) {
-            // Whatever it was: if it also prevents a full backup, it will be reported again.
+            // Any failure falls back to a full backup. If it prevents that too, it is reported again.
             throw new ContinuationRefusedException(e.getMessage(), e);
         }
     }
@@ -73,7 +78,7 @@ final class HttpBackupOrigin implements BackupOrigin {
         };
     }
 
-    /** The next one that begins to answer; when none does, what the last one said. */
+    /** Opens a stream from the next agent that responds. If none does, throws the last agent's error. */
     private BackupStream open(Optional<Continuation> parent) {
         for (int tried = 1; ; tried++) {
             BackupSourceAgent source = sources.get(attempts % sources.size());

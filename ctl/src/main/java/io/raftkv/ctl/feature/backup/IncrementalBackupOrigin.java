@@ -5,14 +5,18 @@ import io.raftkv.backup.BackupStart.Continuation;
 import java.io.IOException;
 import java.util.function.Consumer;
 
-/** Gives what came after another backup or, if that is not possible, everything: there is a backup either way. */
+/** Supplies an incremental backup, and falls back to a full backup if that is not possible. */
 final class IncrementalBackupOrigin implements BackupOrigin {
     private final BackupOrigin origin;
     private final Continuation parent;
     private final Consumer<String> onFullFallback;
     private boolean refused;
 
-    /** @param onFullFallback hears why it is everything */
+    /**
+     * Creates an origin.
+     *
+     * @param onFullFallback receives the reason for a fallback to a full backup
+     */
     public IncrementalBackupOrigin(BackupOrigin origin, Continuation parent, Consumer<String> onFullFallback) {
         this.origin = origin;
         this.parent = parent;

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** Whether backups continue each other, and for how long. */
+/** The options that enable incremental backups and set how often a full backup is created. */
 final class IncrementalOptions {
     @Option(
             names = "--incremental",
@@ -39,7 +39,7 @@ final class IncrementalOptions {
         return incremental;
     }
 
-    /** Empty for full backups only. */
+    /** Returns the backup chain's limit, or empty if every backup is full. */
     Optional<BackupChainLimit> limit() {
         if (fullEvery != null && fullAt != null) {
             throw new CtlException(ExitCode.USAGE, "specify only one of --full-every and --full-at");
@@ -69,7 +69,7 @@ final class IncrementalOptions {
         }
     }
 
-    /** As they would be given again. */
+    /** Returns the command-line arguments that reproduce these options. */
     List<String> arguments() {
         if (limit().isEmpty()) {
             return List.of();

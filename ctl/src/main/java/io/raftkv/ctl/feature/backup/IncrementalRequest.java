@@ -2,5 +2,5 @@ package io.raftkv.ctl.feature.backup;
 
 import io.raftkv.ctl.service.repository.BackupChainLimit;
 
-/** A request for an incremental backup: which backups of this cluster it may continue. */
+/** A request for an incremental backup, with the criteria that its parent must meet. */
 record IncrementalRequest(String clusterId, long epoch, BackupChainLimit limit) {}

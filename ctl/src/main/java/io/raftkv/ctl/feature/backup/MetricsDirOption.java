@@ -6,7 +6,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;
 
-/** Where a command writes its metrics when it ends. The result counts, whether they can be written or not. */
+/**
+ * The {@code --metrics-dir} option, which sets where a command writes its metrics on exit. A failure to write them does
+ * not change the command's result.
+ */
 final class MetricsDirOption {
     @Option(
             names = "--metrics-dir",

@@ -14,23 +14,29 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The data directory of a stopped node, here or on its host: the agent's program there writes the archive. */
+/**
+ * Reads a backup from a stopped node's data directory, locally or on the node's host. The agent binary on that machine
+ * writes the archive.
+ */
 final class OfflineBackupOrigin implements BackupOrigin {
     private final OfflineAgentRunner agent;
     private final String directory;
     private final List<String> options;
 
     /**
-     * What there is to back up.
+     * The data that an offline backup would contain.
      *
-     * @param sizeBytes before compression, at most
-     * @param words up to where, and what is left out
+     * @param sizeBytes an upper bound on the uncompressed size
+     * @param words describes where the backup ends and what it omits
      */
     public record Preview(long lastIndex, long leftOut, long sizeBytes, String words) {}
 
     /**
-     * @param wholeLog take also what is not known to be committed
-     * @param workDirectory where the state is rebuilt there, if not in the system's temporary directory
+     * Creates an origin.
+     *
+     * @param wholeLog whether to include entries that are not known to be committed
+     * @param workDirectory the directory on that host in which to rebuild the state, or empty for the system's
+     *     temporary directory
      */
     public OfflineBackupOrigin(
             OfflineAgentRunner agent, String directory, boolean wholeLog, Optional<String> workDirectory) {
@@ -41,9 +47,9 @@ final class OfflineBackupOrigin implements BackupOrigin {
     }
 
     /**
-     * Reads what is there and writes nothing.
+     * Inspects the data directory without writing anything.
      *
-     * @throws CtlException {@link ExitCode#LOCKED} while an agent uses the directory
+     * @throws CtlException with {@link ExitCode#LOCKED} if an agent is using the directory
      */
     public Preview preview() {
         StringBuilder stdout = new StringBuilder();
@@ -78,7 +84,7 @@ final class OfflineBackupOrigin implements BackupOrigin {
                 return sizeBytes;
             }
 
-            /** An end without success is an exception: what arrived until then is no archive. */
+            /** Throws if the agent exits with an error, because partial output is not a valid archive. */
             @Override
             public void writeTo(OutputStream target, BackupProgress progress) throws IOException {
                 agent.pipe(arguments(), target);
@@ -86,7 +92,7 @@ final class OfflineBackupOrigin implements BackupOrigin {
         };
     }
 
-    /** A stopped node always gets a full backup: perhaps no other node is left that could continue a chain. */
+    /** Always throws. A stopped node gets a full backup, because no other node may remain that could extend a chain. */
     @Override
     public BackupContent prepareIncremental(Continuation parent) throws ContinuationRefusedException {
         throw new ContinuationRefusedException("a backup of a stopped node is always a full backup", null);

@@ -20,10 +20,14 @@ import java.time.Clock;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** One file, outside any repository. */
+/** Writes a backup to a single file outside any repository. */
 record PathDestination(Path archive, Optional<BackupKey> key, Output output) implements BackupDestination {
 
-    /** @param given a file, or a directory to put one into */
+    /**
+     * Creates a destination for a path.
+     *
+     * @param given the archive file, or a directory in which to create it
+     */
     static PathDestination of(Path given, Optional<BackupKey> key, Output output) {
         Path path = given.toAbsolutePath().normalize();
         if (Files.isDirectory(path)) {

@@ -7,10 +7,10 @@ import io.raftkv.util.Check;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** How fast data may be read from a node, to spare networks and disks that others need. */
+/** The {@code --rate} option, which limits how fast data is read from a node to protect shared networks and disks. */
 final class RateLimitOption {
     private static final long KIBIBYTE = 1024;
-    /** What an agent takes. */
+    /** The highest rate that an agent accepts. */
     private static final long KIBIBYTES_MAX = 99_999_999;
 
     @Option(
@@ -24,7 +24,7 @@ final class RateLimitOption {
         return rate != null;
     }
 
-    /** 0 for no limit. */
+    /** Returns the rate limit, or 0 for no limit. */
     int kibibytesPerSecond() {
         if (rate == null) {
             return 0;
@@ -42,7 +42,7 @@ final class RateLimitOption {
         return (int) kibibytes;
     }
 
-    /** As it would be given again. */
+    /** Returns the command-line arguments that reproduce this option. */
     List<String> arguments() {
         kibibytesPerSecond();
         return rate == null ? List.of() : List.of("--rate", rate);

@@ -36,7 +36,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code raftkvctl repo check}. */
+/**
+ * Implements {@code raftkvctl repo check}, which compares a repository's catalog with its archives and can rebuild the
+ * catalog.
+ */
 @Command(
         name = "check",
         description = {
@@ -73,12 +76,14 @@ final class RepoCheckCommand extends CtlCommand {
     private record Checked(String repository, int backups, List<CheckFinding> differences, ObjectLockStatus locks) {}
 
     /**
-     * @param lockForMillis how long each backup is
-     * @param latest the newest backup; {@code null} when there is none
-     * @param latestUntil {@code null} when it can be deleted
+     * The repository's Object Lock status.
+     *
+     * @param lockForMillis how long each backup is locked
+     * @param latest the newest backup, or {@code null} if there is none
+     * @param latestUntil when that backup's lock expires, or {@code null} if it can be deleted
      */
     private record ObjectLockStatus(long lockForMillis, String latest, String latestUntil) {
-        /** @return {@code null} where backups are not locked */
+        /** Returns the status, or {@code null} if the repository does not lock backups. */
         static ObjectLockStatus of(Repository opened) throws IOException {
             Optional<Duration> lockFor = opened.lockFor();
             if (lockFor.isEmpty()) {
@@ -132,7 +137,7 @@ final class RepoCheckCommand extends CtlCommand {
         return unresolved ? ExitCode.DAMAGED : ExitCode.OK;
     }
 
-    /** What is damaged is in the catalogue afterwards, and so among the differences. */
+    /** Verifies every archive. Corruption is recorded in the catalog, so the subsequent check reports it. */
     private void verifyAll(
             Invocation invocation,
             Repository opened,

@@ -33,13 +33,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkvctl repo}. */
+/** Groups the {@code raftkvctl repo} subcommands, which create and maintain backup repositories. */
 @Command(
         name = "repo",
         description = "Create and maintain backup repositories.",
         subcommands = {RepoInitCommand.class, RepoCheckCommand.class, RepoKeyCommand.class, RepoUnlockCommand.class})
 public final class RepoCommand extends GroupCommand {
-    /** {@code raftkvctl repo init}. */
+    /** Implements {@code raftkvctl repo init}. */
     @Command(
             name = "init",
             description = {
@@ -177,7 +177,7 @@ public final class RepoCommand extends GroupCommand {
         }
     }
 
-    /** {@code raftkvctl repo unlock}. */
+    /** Implements {@code raftkvctl repo unlock}. */
     @Command(
             name = "unlock",
             description = {

@@ -20,13 +20,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkvctl repo key}. */
+/** Groups the {@code raftkvctl repo key} subcommands, which export and verify a repository's encryption key. */
 @Command(
         name = "key",
         description = "Export a repository's encryption key, or verify a copy of it.",
         subcommands = {RepoKeyShowCommand.class, RepoKeyCheckCommand.class})
 final class RepoKeyCommand extends GroupCommand {
-    /** The id of the key that a repository needs. */
+    /** Returns the ID of the repository's encryption key. */
     private static String requiredKeyId(Invocation invocation, NamedRepository location) throws IOException {
         String expectedKeyId =
                 RepositoryOption.open(invocation, location).marker().keyId();
@@ -45,7 +45,7 @@ final class RepoKeyCommand extends GroupCommand {
         }
     }
 
-    /** {@code raftkvctl repo key show}. */
+    /** Implements {@code raftkvctl repo key show}. */
     @Command(
             name = "show",
             description = {
@@ -86,7 +86,7 @@ final class RepoKeyCommand extends GroupCommand {
         }
     }
 
-    /** {@code raftkvctl repo key check}. */
+    /** Implements {@code raftkvctl repo key check}. */
     @Command(
             name = "check",
             description = {

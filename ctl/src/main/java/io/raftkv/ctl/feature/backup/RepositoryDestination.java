@@ -27,7 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** A repository: the backup gets an id, and an entry in the catalogue once it was read back. */
+/** Writes a backup to a repository. The backup gets an ID and is added to the catalog after verification. */
 final class RepositoryDestination implements BackupDestination {
     private final Repository repository;
     private final NamedRepository location;
@@ -38,15 +38,19 @@ final class RepositoryDestination implements BackupDestination {
     private Optional<BackupKey> key = Optional.empty();
     private Optional<CatalogEntry> createdEntry = Optional.empty();
 
-    /** The key, as far as one is configured; its file may be gone, or open to others. */
+    /**
+     * Reads the encryption key, if one is configured. Fails if the key file is missing or accessible to other users.
+     */
     interface KeySource {
         Optional<BackupKey> read() throws IOException;
     }
 
     /**
-     * @param owner of its metrics
-     * @param keySource is asked once the run has begun, so that a bad key file counts as a run that failed
-     * @param schedule that this is a run of, if it is one
+     * Creates a destination for a repository.
+     *
+     * @param owner the owner of the metrics file
+     * @param keySource read after the run has started, so that a bad key file counts as a failed run
+     * @param schedule the schedule that started this run, if any
      */
     RepositoryDestination(
             Repository repository,
@@ -84,7 +88,11 @@ final class RepositoryDestination implements BackupDestination {
         return repository.marker().keyId() != null;
     }
 
-    /** @throws BackupKeyException if it needs one that is not at hand */
+    /**
+     * Returns the repository's key, or empty if it is not encrypted.
+     *
+     * @throws BackupKeyException if the required key is not available
+     */
     private Optional<BackupKey> encryptionKey() throws BackupKeyException {
         if (!isEncrypted() && location.isEncrypted()) {
             throw new BackupKeyException("the context file names a key for " + repository.location()
@@ -107,7 +115,7 @@ final class RepositoryDestination implements BackupDestination {
         return key;
     }
 
-    /** Also a failure is recorded, where that is possible at all: what monitoring asks for is the last run. */
+    /** Records failures too, where possible, because monitoring checks the last run. */
     @Override
     public void recordOutcome(ExitCode code, Optional<String> problem) throws IOException {
         LastBackupRun run = new LastBackupRun(
@@ -155,7 +163,10 @@ final class RepositoryDestination implements BackupDestination {
                 Instant.now());
     }
 
-    /** Chosen under the lock, so that it stays until the mark of the new backup names it. */
+    /**
+     * Selects the parent backup. The caller holds the lock, so the parent cannot be deleted before the new backup's
+     * marker references it.
+     */
     private Optional<CatalogEntry> selectParent(Optional<IncrementalRequest> continuing) throws IOException {
         if (continuing.isEmpty()) {
             return Optional.empty();

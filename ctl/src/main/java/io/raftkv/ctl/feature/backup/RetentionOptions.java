@@ -16,7 +16,7 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 
-/** How many backups to keep, and whose. */
+/** The options that set how many backups to keep and which clusters to prune. */
 final class RetentionOptions {
     @Option(names = "--keep-last", paramLabel = "N", description = "Keep the newest N backups.")
     private int last;
@@ -67,11 +67,10 @@ final class RetentionOptions {
     }
 
     /**
-     * The clusters whose backups may go; empty for all of them.
+     * Returns the IDs of the clusters to prune, or an empty set for all clusters.
      *
-     * @param unattended whether the plan is carried out without being confirmed
-     * @throws CtlException if several clusters share the repository then, and nothing says which of them these
-     *     rules are for
+     * @param unattended whether pruning runs without confirmation
+     * @throws CtlException if it does, several clusters share the repository, and none is selected
      */
     Set<String> clusters(Invocation invocation, Repository repository, boolean unattended) throws IOException {
         Set<String> selected = new TreeSet<>();
@@ -94,9 +93,9 @@ final class RetentionOptions {
     }
 
     /**
-     * The same pruning for a schedule.
+     * Returns the command line with which a schedule applies this retention policy.
      *
-     * @throws CtlException if it would be refused each time
+     * @throws CtlException if that command would be rejected on every run
      */
     List<String> pruneCommand(Invocation invocation, String program, List<String> cluster, NamedRepository repository)
             throws IOException {
@@ -112,7 +111,7 @@ final class RetentionOptions {
         return commandLine;
     }
 
-    /** As they would be given again. */
+    /** Returns the command-line arguments that reproduce these options. */
     List<String> arguments() {
         List<String> arguments = new ArrayList<>();
         add(arguments, "--keep-last", last);

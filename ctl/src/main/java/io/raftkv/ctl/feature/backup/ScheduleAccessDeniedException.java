@@ -3,7 +3,10 @@ package io.raftkv.ctl.feature.backup;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 
-/** A scheduled run was not let in. The usual remedies are for a person, and would not help the next run. */
+/**
+ * Signals that a scheduled run was denied access. It replaces the usual interactive remedy, which would not fix the
+ * next run.
+ */
 final class ScheduleAccessDeniedException extends CtlException {
     private static final long serialVersionUID = 1L;
 

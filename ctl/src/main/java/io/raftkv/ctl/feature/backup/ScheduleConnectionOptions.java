@@ -16,11 +16,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The options with which a later run finds the same cluster as this one, even if another user starts it, in another
- * directory and without this environment.
+ * The options with which a scheduled run reaches the same cluster as the current command, even as another user, in
+ * another directory and without this environment.
  *
- * @param cluster which one it is
- * @param access what opens it: names of files, never a secret
+ * @param cluster the options that select the cluster
+ * @param access the credential options, which contain file names but never secrets
  */
 record ScheduleConnectionOptions(List<String> cluster, List<String> access) {
     private static final String TOKEN_VARIABLE = "RAFTKVCTL_TOKEN";
@@ -31,9 +31,10 @@ record ScheduleConnectionOptions(List<String> cluster, List<String> access) {
     }
 
     /**
-     * @param dedicatedToken token of the schedule, in place of that of this command
-     * @throws CtlException if a file that it takes cannot be read, or if only a secret in the environment opens the
-     *     cluster
+     * Derives the options from the current invocation.
+     *
+     * @param dedicatedToken the schedule's dedicated token, which replaces this command's token
+     * @throws CtlException if a required file is unreadable, or if the only credential is a secret in the environment
      */
     static ScheduleConnectionOptions of(Invocation invocation, Optional<ScheduleToken> dedicatedToken) {
         Context effective = invocation.context();
@@ -49,7 +50,11 @@ record ScheduleConnectionOptions(List<String> cluster, List<String> access) {
         return new ScheduleConnectionOptions(cluster(invocation), access);
     }
 
-    /** @param cluster of a schedule, as {@link BackupSchedule#parseCluster} says it */
+    /**
+     * Returns whether the invocation targets a schedule's cluster.
+     *
+     * @param cluster the value returned by {@link BackupSchedule#parseCluster}
+     */
     static boolean targetsCluster(Invocation invocation, String cluster) {
         return BackupSchedule.parseCluster(" " + String.join(" ", cluster(invocation)))
                 .equals(Optional.of(cluster));
@@ -60,7 +65,7 @@ record ScheduleConnectionOptions(List<String> cluster, List<String> access) {
         Optional<Context> stored = stored(invocation, effective);
         List<String> cluster = new ArrayList<>();
         stored.ifPresent(context -> {
-            // A service of systemd has no home directory to find the user's file in.
+            // A systemd service has no home directory in which to find the user's context file.
             invocation
                     .contextStore()
                     .explicitConfigFile(context.name())
@@ -78,7 +83,10 @@ record ScheduleConnectionOptions(List<String> cluster, List<String> access) {
         return cluster;
     }
 
-    /** The stored context that this one is based on; empty if options or environment alone define it. */
+    /**
+     * Returns the stored context on which the effective one is based, or empty if only options or the environment
+     * define it.
+     */
     private static Optional<Context> stored(Invocation invocation, Context effective) {
         return invocation.contextStore().contexts().stream()
                 .filter(context -> context.withEndpoints(effective.endpoints())
@@ -104,7 +112,8 @@ record ScheduleConnectionOptions(List<String> cluster, List<String> access) {
     }
 
     /**
-     * Adds nothing that the context already says, so that later changes there apply. Makes relative paths absolute.
+     * Adds a file option with an absolute path. Omits it if the context already specifies that path, so that later
+     * changes to the context apply.
      */
     private static void add(List<String> options, String name, Optional<Path> effective, Optional<Path> configured) {
         if (effective.isEmpty()) {

@@ -9,12 +9,12 @@ import io.raftkv.ctl.cli.Invocation;
 import java.util.Optional;
 
 /**
- * With which token a schedule reaches its cluster. An administrator's can do far more than a backup needs, and that of a login
- * ends within a month.
+ * Selects the token with which a schedule authenticates. A dedicated token is preferred, because an admin token grants
+ * far more than a backup needs and a login token expires within a month.
  *
- * @param own empty if it uses the token of this command, or none
- * @param isNew whether {@code own} has yet to be made
- * @param warning about the token of this command
+ * @param own the dedicated token, or empty if the schedule uses this command's token or none
+ * @param isNew whether the dedicated token must still be created
+ * @param warning a warning about using this command's token
  */
 record ScheduleCredentials(Optional<ScheduleToken> own, boolean isNew, Optional<String> warning) {
     static final ScheduleCredentials CALLER_TOKEN = new ScheduleCredentials(Optional.empty(), false, Optional.empty());
@@ -22,7 +22,11 @@ record ScheduleCredentials(Optional<ScheduleToken> own, boolean isNew, Optional<
             "run raftkvctl backup schedule install again, with the same options, as an administrator"
                     + " (raftkvctl login --host NODE): the schedule then gets a dedicated token";
 
-    /** @param token that it has, or would get */
+    /**
+     * Selects the credentials for a schedule.
+     *
+     * @param token the schedule's existing or prospective dedicated token
+     */
     static ScheduleCredentials choose(Invocation invocation, ScheduleToken token) {
         boolean tokenFileGiven = invocation.globalOptions().explicitTokenFile().isPresent();
         if (!tokenFileGiven && !token.isUnusable(invocation)) {
@@ -52,8 +56,10 @@ record ScheduleCredentials(Optional<ScheduleToken> own, boolean isNew, Optional<
     }
 
     /**
-     * @param reason why it gets none of its own
-     * @param tokenFileGiven whether the operator named a file
+     * Falls back to the caller's token, with a warning.
+     *
+     * @param reason why the schedule gets no dedicated token
+     * @param tokenFileGiven whether the operator specified a token file
      */
     static ScheduleCredentials withoutDedicatedToken(String reason, boolean tokenFileGiven) {
         return withWarning("the schedule uses your token and will fail when that token expires. To give the schedule a"
@@ -65,7 +71,10 @@ record ScheduleCredentials(Optional<ScheduleToken> own, boolean isNew, Optional<
         return new ScheduleCredentials(Optional.empty(), false, Optional.of(warning));
     }
 
-    /** For a scheduled run: a schedule of an open cluster takes the token that its context gets when that is closed. */
+    /**
+     * Warns if a scheduled run uses an admin token. A schedule installed on an unsecured cluster inherits the context's
+     * login token when the cluster is secured.
+     */
     static void warnIfAdminToken(Invocation invocation) {
         try {
             if (invocation.globalOptions().explicitTokenFile().isEmpty() && invocation.hasToken()) {
@@ -76,11 +85,11 @@ record ScheduleCredentials(Optional<ScheduleToken> own, boolean isNew, Optional<
                 }
             }
         } catch (CtlException ignored) {
-            // Agents of version 1.1 do not say, and have no tokens for backups either.
+            // Version 1.1 agents report no identity, and do not support backup tokens either.
         }
     }
 
-    /** Whether the cluster is who denied access, and not the repository. */
+    /** Returns whether access was denied by the cluster rather than by the repository. */
     static boolean isDeniedByCluster(Invocation invocation, CtlException failure) {
         if (failure.exitCode() != ExitCode.ACCESS_DENIED) {
             return false;

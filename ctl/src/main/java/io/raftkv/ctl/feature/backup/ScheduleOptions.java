@@ -15,7 +15,7 @@ import java.util.Optional;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Which schedule, and where it lies. */
+/** The options that select a backup schedule and the location of its files. */
 final class ScheduleOptions {
     @Mixin
     private RepositoryOption repository;
@@ -38,12 +38,12 @@ final class ScheduleOptions {
         return cron;
     }
 
-    /** Whether the files are for this machine, not for a package. */
+    /** Returns whether the files are for this machine rather than for a package. */
     boolean isForThisMachine() {
         return directory == null;
     }
 
-    /** Whether systemd has to be informed. */
+    /** Returns whether systemd must be notified of changes. */
     boolean notifiesSystemd() {
         return !cron && directory == null;
     }
@@ -67,8 +67,8 @@ final class ScheduleOptions {
     }
 
     /**
-     * How to name the schedule that the repository has in cron where systemd's was asked for, or the other way
-     * round.
+     * Returns the command for the repository's schedule under the other scheduler (cron or systemd), if it has one
+     * there.
      */
     Optional<String> otherSchedulerCommand(String verb, RepositoryIdentity owner) throws IOException {
         return new InstalledSchedules(directory(!cron), !cron).of(owner).isEmpty()
@@ -76,7 +76,7 @@ final class ScheduleOptions {
                 : Optional.of(command(verb, owner.repoArgument(), !cron));
     }
 
-    /** To be typed. */
+    /** Returns a command line to suggest to the user. */
     String command(String verb, String repo, boolean forCron) {
         return "raftkvctl backup schedule " + verb + " --repo " + repo + (forCron ? " --cron" : "")
                 + (directory == null ? "" : " --dir " + directory);
@@ -93,7 +93,11 @@ final class ScheduleOptions {
                         .orElse(install));
     }
 
-    /** @param option that it was given with */
+    /**
+     * Validates and returns a schedule expression.
+     *
+     * @param option the option that supplied it, for the error message
+     */
     String requireTime(Invocation invocation, String option, String when) {
         Optional<String> problem = cron
                 ? ScheduleExpressions.validateCron(when)

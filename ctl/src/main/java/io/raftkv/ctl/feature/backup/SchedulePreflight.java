@@ -18,17 +18,17 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Tries on this machine what a schedule will do at night, when nobody watches.
+ * Tests a schedule's commands on this machine before they run unattended.
  *
- * @param user that will run it
+ * @param user the user that will run the schedule
  */
 record SchedulePreflight(Host machine, String user) {
     private static final String ROOT = "root";
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     /**
-     * With these, every later run would fail too. A cluster that does not answer now may do so at night, and has codes of
-     * its own; a repository that the user may not read has none.
+     * The exit codes with which every later run would also fail. An unreachable cluster may recover and has its own
+     * codes. The generic failure is included, because an unreadable repository has no specific code.
      */
     private static final Set<Integer> PERMANENT_FAILURES = Set.of(
             ExitCode.FAILURE.value(),
@@ -41,12 +41,16 @@ record SchedulePreflight(Host machine, String user) {
             ExitCode.HOST_NOT_TRUSTED.value(),
             ExitCode.NOT_WRITABLE.value());
 
-    /** @throws CtlException if there is no such program, or if the user cannot run the command */
+    /**
+     * Performs a dry run of the command.
+     *
+     * @throws CtlException if the executable does not exist or the user cannot run the command
+     */
     void run(List<String> command) {
         run(command, PERMANENT_FAILURES);
     }
 
-    /** The same, while its token is still to come: it need not be let in. */
+    /** Performs a dry run that tolerates denied access, because the schedule's token is not available yet. */
     void runWithoutToken(List<String> command) {
         Set<Integer> permanentFailures = new HashSet<>(PERMANENT_FAILURES);
         permanentFailures.remove(ExitCode.ACCESS_DENIED.value());
@@ -60,7 +64,7 @@ record SchedulePreflight(Host machine, String user) {
             throw new CtlException(ExitCode.NOT_FOUND, "there is no user " + user + " on this machine", "--user USER");
         }
         if (!currentUser.equals(user) && !currentUser.equals(ROOT)) {
-            return; // only root can act as somebody else, and only root can install
+            return; // only root can switch users, and only root can install a schedule
         }
         List<String> commandLine = new ArrayList<>(command);
         commandLine.add("--dry-run");
@@ -68,9 +72,8 @@ record SchedulePreflight(Host machine, String user) {
     }
 
     /**
-     * Only reads, and so needs no dry run.
-     *
-     * @param command after {@link #run}, which found out whether there is such a program and such a user
+     * Runs a read-only command, which needs no dry run. Call {@link #run} first, which checks that the executable and
+     * the user exist.
      */
     void runReadOnly(String... command) {
         String currentUser = System.getProperty("user.name");
@@ -80,9 +83,8 @@ record SchedulePreflight(Host machine, String user) {
     }
 
     /**
-     * To a dry run, a file for TLS that its user may not read looks like a cluster that does not answer now.
-     *
-     * @param files after {@link #run}
+     * Checks that the user can read the TLS files, because a dry run cannot distinguish an unreadable file from an
+     * unreachable cluster. Call {@link #run} first.
      */
     void requireReadable(ClientTlsFiles files) {
         if (user.equals(ROOT) || !System.getProperty("user.name").equals(ROOT)) {
@@ -116,7 +118,7 @@ record SchedulePreflight(Host machine, String user) {
             outcome = machine.run(
                     HostCommand.of(commandLine.toArray(String[]::new)).withTimeout(TIMEOUT));
         } catch (HostException timedOut) {
-            return; // it was started, and waits for a cluster that does not answer now
+            return; // the command started and is waiting for an unreachable cluster
         }
         if (permanentFailures.contains(outcome.exitStatus())) {
             throw new CtlException(
@@ -129,7 +131,7 @@ record SchedulePreflight(Host machine, String user) {
 
     private static void requireProgram(String program) {
         if (!program.contains("/")) {
-            return; // systemd and cron search for it, and so does the dry run
+            return; // systemd, cron and the dry run all search the path for it
         }
         Path file = Path.of(program);
         if (!file.isAbsolute()) {

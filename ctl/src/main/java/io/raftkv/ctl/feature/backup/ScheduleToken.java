@@ -28,10 +28,10 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * The token that one schedule has for itself, with the role {@code backup}. It never expires, because nobody would notice
- * before the backups stop; it ends with its schedule.
+ * A schedule's dedicated token, which has the {@code backup} role. It never expires, because expiry would go unnoticed
+ * until backups stopped. It is revoked when the schedule is removed.
  *
- * @param name in the cluster, and of the file that has its secret
+ * @param name the token's name, which is also the name of the file with its secret
  */
 record ScheduleToken(String name) {
     private static final Path DIRECTORY = Path.of("/etc/raftkvctl/schedules");
@@ -39,16 +39,20 @@ record ScheduleToken(String name) {
     private static final Pattern TOKEN_FILE_OPTION =
             Pattern.compile(" --token-file " + DIRECTORY + "/(backup-[A-Za-z0-9._@-]+) ");
     private static final List<Grant> GRANTS = List.of(Grant.of(Role.BACKUP));
-    /** The second is the answer of agents that were rolled back to a version without tokens. */
+    /**
+     * The errors that mean that the token does not exist. Agents rolled back to a version without tokens return the
+     * second one.
+     */
     private static final Set<ErrorCode> NOT_FOUND_CODES = Set.of(ErrorCode.TOKEN_NOT_FOUND, ErrorCode.UNKNOWN_PATH);
 
     private static final int NAME_PART_CHARS_MAX = 24;
     private static final int SUFFIX_CHARS = 6;
 
     /**
-     * {@code backup-main@ops1-3f9a0c}. The mark at its end tells apart machines of one name, and a timer from a crontab.
+     * Returns a token with a name such as {@code backup-main@ops1-3f9a0c}. The suffix distinguishes machines with the
+     * same host name, and a timer from a crontab.
      *
-     * @param schedule its name
+     * @param schedule the schedule's name
      */
     static ScheduleToken of(Invocation invocation, String schedule, boolean cron) throws IOException {
         String host = OperatorIdentity.of(invocation.environment()).host();
@@ -62,7 +66,10 @@ record ScheduleToken(String name) {
         return text.substring(0, Math.min(text.length(), NAME_PART_CHARS_MAX)).replaceAll("[^A-Za-z0-9._-]", "_");
     }
 
-    /** The one that a unit or a crontab uses; empty if that has none, or one that the operator gave. */
+    /**
+     * Returns the dedicated token in a unit or crontab, or empty if the file uses no token or one supplied by the
+     * operator.
+     */
     static Optional<ScheduleToken> findIn(String file) {
         return TOKEN_FILE_OPTION
                 .matcher(file)
@@ -96,7 +103,10 @@ record ScheduleToken(String name) {
         return DIRECTORY.resolve(name);
     }
 
-    /** Whether its secret is gone, or the cluster says that it is not valid. What cannot be found out counts as valid. */
+    /**
+     * Returns whether the secret is missing or the cluster reports it as invalid. A token that cannot be checked counts
+     * as valid.
+     */
     boolean isUnusable(Invocation invocation) {
         if (!Files.isReadable(file())) {
             return Files.notExists(file());
@@ -109,7 +119,7 @@ record ScheduleToken(String name) {
         }
         try (AgentClient agents = AgentClient.of(invocation.context(), Optional.of(secret), invocation.timeout())) {
             WhoAmIResponse identity = agents.whoAmI();
-            return identity.superseded() || identity.expiresMs() != null; // somebody has rotated it
+            return identity.superseded() || identity.expiresMs() != null; // the token was rotated externally
         } catch (AgentException refused) {
             return refused.errorCode() == ErrorCode.UNAUTHENTICATED || refused.errorCode() == ErrorCode.UNKNOWN_PATH;
         } catch (CtlException unreachable) {
@@ -118,13 +128,14 @@ record ScheduleToken(String name) {
     }
 
     /**
-     * An earlier secret of this name ends.
+     * Creates the token, invalidating any earlier secret with the same name.
      *
-     * @return why the cluster has not taken it; empty if it has
+     * @return the reason why the cluster rejected it, or empty on success
      */
     Optional<String> create(AgentClient administrator) throws IOException {
         for (Path directory : List.of(DIRECTORY.getParent(), DIRECTORY)) {
-            if (Files.notExists(directory)) { // whatever root's umask is, the user of a crontab has to get through
+            // The crontab's user must be able to traverse it, regardless of root's umask.
+            if (Files.notExists(directory)) {
                 new LocalDisk().createDirectories(directory);
                 Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
             }
@@ -147,17 +158,17 @@ record ScheduleToken(String name) {
         return Optional.empty();
     }
 
-    /** @param user who alone may read its secret from now on */
+    /** Makes the given user the owner and sole reader of the secret file. */
     void changeOwner(String user) throws IOException {
         Files.setOwner(
                 file(), file().getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName(user));
     }
 
     /**
-     * Deletes its secret, and revokes it. Warns if the cluster does not take that.
+     * Deletes the secret file and revokes the token. Warns if the revocation fails.
      *
-     * @param cluster of its schedule, as {@link BackupSchedule#parseCluster} says it
-     * @return whether it has ended
+     * @param cluster the schedule's cluster, as returned by {@link BackupSchedule#parseCluster}
+     * @return whether the token was revoked
      */
     boolean revoke(Invocation invocation, String cluster) throws IOException {
         Files.deleteIfExists(file());

@@ -1,10 +1,10 @@
 package io.raftkv.ctl.feature.backup;
 
-/** Times of steps that follow each other. */
+/** Measures the durations of consecutive steps. */
 public final class StopWatch {
     private long lastNanos = System.nanoTime();
 
-    /** Since the last lap, or since the beginning. */
+    /** Returns the time since the previous lap, or since creation. */
     public long lapMillis() {
         long now = System.nanoTime();
         long millis = (now - lastNanos) / 1_000_000;

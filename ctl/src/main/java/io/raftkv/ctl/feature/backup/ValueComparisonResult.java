@@ -3,14 +3,14 @@ package io.raftkv.ctl.feature.backup;
 import java.util.List;
 
 /**
- * What sampled values said.
+ * The result of comparing sampled values with the live cluster.
  *
- * @param sampled keys that were read from the restored agent
- * @param seed of their choice: the same one chooses them again
- * @param same with the revision and the bytes that the living cluster has
- * @param changedSince changed or deleted there since the backup
- * @param different keys with the same revision and other bytes: one of the two sides is damaged
- * @param notCompared why there was no comparison, or no further one; {@code null} when all were compared
+ * @param sampled the number of keys read from the restored agent
+ * @param seed the random seed, which reproduces the sample
+ * @param same the number of keys with the same revision and value in the live cluster
+ * @param changedSince the number of keys changed or deleted since the backup
+ * @param different the keys with the same revision but a different value, which means that one side is corrupt
+ * @param notCompared why the comparison was skipped or stopped early, or {@code null} if all keys were compared
  */
 public record ValueComparisonResult(
         int sampled, long seed, int same, int changedSince, List<String> different, String notCompared) {

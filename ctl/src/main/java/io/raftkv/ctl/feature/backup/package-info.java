@@ -1,17 +1,18 @@
 /**
- * Backups: made, copied, listed, verified, pruned, scheduled, and restored on trial.
+ * Contains the commands that create, copy, list, verify, prune, schedule and test backups.
  *
- * <p>A backup comes from a {@link io.raftkv.ctl.feature.backup.BackupOrigin} (an agent over HTTP, or the data of a stopped
- * node) and goes to a {@link io.raftkv.ctl.feature.backup.BackupDestination}; it is read back before it gets its name. The
- * archive itself is written and read by the agent's {@code io.raftkv.backup}, the catalogue by {@code repository}.
+ * <p>A backup is read from a {@link io.raftkv.ctl.feature.backup.BackupOrigin} (an agent over HTTP, or a stopped node's
+ * data) and written to a {@link io.raftkv.ctl.feature.backup.BackupDestination}. It is verified before it gets its
+ * final name. The agent's {@code io.raftkv.backup} implements the archive format, and {@code repository} implements the
+ * catalog.
  *
- * <p>{@link io.raftkv.ctl.feature.backup.BackupDrill} restores a backup into an agent that nobody else hears of, and proves
- * what came back. Everything lies in one {@link io.raftkv.ctl.service.backup.TemporaryRestoreDirectory}, which is gone afterwards however the
- * drill ends; what a killed one leaves, the next one clears away. {@code restore keys} uses one, too. That agent listens on loopback, lets only its maker
- * read, asks no other agent anything, takes nothing from this machine's configuration or environment, and ends with
- * this process. No value is printed.
+ * <p>{@link io.raftkv.ctl.feature.backup.BackupDrill} restores a backup to an isolated agent and verifies the result.
+ * All files are kept in one {@link io.raftkv.ctl.service.backup.TemporaryRestoreDirectory}, which is deleted afterward,
+ * or by the next drill if the process is killed. {@code restore keys} uses one too. The agent listens on loopback,
+ * allows reads only by its creator, contacts no other agent, ignores this machine's configuration and environment, and
+ * exits with this process. Values are never printed.
  *
- * <p>{@link io.raftkv.ctl.service.schedule.BackupSchedule} is what systemd or cron is told, as text. Nothing here runs a
- * schedule.
+ * <p>{@link io.raftkv.ctl.service.schedule.BackupSchedule} generates the files for systemd or cron. This package does
+ * not run schedules itself.
  */
 package io.raftkv.ctl.feature.backup;

@@ -30,7 +30,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkvctl bench}. */
+/** Groups the {@code raftkvctl bench} subcommands, which benchmark a cluster and compare results. */
 @Command(
         name = "bench",
         description = "Benchmark the cluster and compare results.",
@@ -40,7 +40,7 @@ public final class BenchCommand extends GroupCommand {
     private static final int VALUE_BYTES_MAX = 1 << 20;
     private static final Duration DURATION_MIN = Duration.ofMillis(100);
 
-    /** Load makes everybody else's requests slower, so a protected context asks. */
+    /** Runs the benchmark. A protected context requires confirmation, because the load slows down other clients. */
     private static Optional<BenchResult> measure(Invocation invocation, ChangeOptions change, BenchSettings settings)
             throws IOException {
         long seconds =
@@ -58,7 +58,7 @@ public final class BenchCommand extends GroupCommand {
                 : Optional.empty();
     }
 
-    /** {@code raftkvctl bench run}. */
+    /** Implements {@code raftkvctl bench run}. */
     @Command(
             name = "run",
             description = {
@@ -125,7 +125,7 @@ public final class BenchCommand extends GroupCommand {
         }
     }
 
-    /** {@code raftkvctl bench compare}. */
+    /** Implements {@code raftkvctl bench compare}. */
     @Command(
             name = "compare",
             description = {
@@ -135,7 +135,7 @@ public final class BenchCommand extends GroupCommand {
             },
             footer = {"raftkvctl bench compare before.json", "raftkvctl bench compare before.json after.json"})
     static final class BenchCompareCommand extends CtlCommand {
-        /** Less than this share of the earlier rate is no chance any more, on most machines. */
+        /** On most machines, throughput below this fraction of the baseline is a regression rather than noise. */
         private static final double REGRESSION_RATIO = 0.75;
 
         @Parameters(index = "0", paramLabel = "BEFORE", description = "File with the earlier result.")
@@ -151,7 +151,11 @@ public final class BenchCommand extends GroupCommand {
         @Mixin
         private ChangeOptions change;
 
-        /** @param ratio of operations per second */
+        /**
+         * A pair of matching measurements.
+         *
+         * @param ratio the later throughput divided by the earlier throughput
+         */
         private record Difference(
                 String operation, int clients, BenchMeasurement before, BenchMeasurement after, double ratio) {}
 

@@ -2,7 +2,7 @@ package io.raftkv.ctl.feature.bench;
 
 import java.time.Duration;
 
-/** How long requests took, to within 2 %, in the same little memory for any number of them. */
+/** A fixed-size histogram of request latencies, accurate to within 2%. */
 final class BenchLatencyHistogram {
     private static final int SUB_BUCKET_BITS = 6;
     private static final int SUB_BUCKETS = 1 << SUB_BUCKET_BITS;
@@ -29,7 +29,7 @@ final class BenchLatencyHistogram {
         return count;
     }
 
-    /** The time within which {@code quantile} of the requests were answered; zero if there were none. */
+    /** Returns the latency at a quantile from 0 to 1, or zero if nothing was recorded. */
     Duration percentile(double quantile) {
         long rank = (long) Math.ceil(quantile * count);
         long seen = 0;
@@ -42,7 +42,10 @@ final class BenchLatencyHistogram {
         return Duration.ZERO;
     }
 
-    /** Below {@code STEPS} each value has a step of its own; above, each doubling is divided into {@code STEPS}. */
+    /**
+     * Returns a value's bucket. Each value below {@link #SUB_BUCKETS} has its own; above that, each power of two is
+     * split into that many buckets.
+     */
     private static int bucket(long nanos) {
         int shift = Math.max(0, Long.SIZE - Long.numberOfLeadingZeros(nanos) - 1 - SUB_BUCKET_BITS);
         return (shift << SUB_BUCKET_BITS) + (int) (nanos >>> shift);

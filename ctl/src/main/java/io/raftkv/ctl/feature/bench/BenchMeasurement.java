@@ -1,6 +1,10 @@
 package io.raftkv.ctl.feature.bench;
 
-/** @param operation {@code put} or {@code get} */
+/**
+ * The throughput and latency for one request type and client count.
+ *
+ * @param operation {@code put} or {@code get}
+ */
 record BenchMeasurement(
         String operation,
         int clients,

@@ -1,7 +1,9 @@
 package io.raftkv.ctl.feature.bench;
 
 /**
- * @param forceMicros to force one write to its disk, on average; {@code null} if it forced none
- * @param roundTripMicros of a request from here, the median
+ * A node's disk and network latency during a benchmark.
+ *
+ * @param forceMicros the mean fsync latency, or {@code null} if there was no fsync
+ * @param roundTripMicros the median round-trip time from this machine
  */
 record BenchNodeLatency(String id, Long forceMicros, Long roundTripMicros) {}

@@ -17,10 +17,10 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * What one benchmark measured. Times are in microseconds.
+ * The results of one benchmark run. Latencies are in microseconds.
  *
- * @param leader that had the load
- * @param parts in the order in which they ran
+ * @param leader the node that received the load
+ * @param parts the measurements in execution order
  */
 record BenchResult(
         String context,
@@ -37,7 +37,11 @@ record BenchResult(
         nodes = List.copyOf(nodes);
     }
 
-    /** @throws CtlException if the file is not what {@code raftkvctl bench run -o json} prints */
+    /**
+     * Reads a saved result.
+     *
+     * @throws CtlException if the file is not the output of {@code raftkvctl bench run -o json}
+     */
     static BenchResult read(Path file) throws IOException {
         String remedy = "raftkvctl bench run -o json > " + file;
         try {

@@ -32,12 +32,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.StreamSupport;
 
 /**
- * Puts load on the leader, part by part, and measures disks and network meanwhile. Holds the lease on the cluster, so
- * that no change and no second benchmark disturbs it. Its keys are deleted at the end, also after Ctrl-C; what a killed
- * one left, the next one deletes.
+ * Runs a series of load tests against the leader and measures disk and network latency. It holds the operation lease,
+ * so that no operation or other benchmark interferes. Its keys are deleted at the end, even after Ctrl-C, or by the
+ * next run if the process is killed.
  */
 final class Benchmark {
-    /** Few enough to delete them within seconds. */
+    /** Small enough for all keys to be deleted within seconds. */
     private static final int KEYS = 10_000;
 
     private static final String PREFIX = "raftkvctl-bench/";
@@ -55,7 +55,11 @@ final class Benchmark {
         this.output = invocation.output();
     }
 
-    /** @throws CtlException also if it was stopped: half of the parts would say nothing */
+    /**
+     * Runs all measurements.
+     *
+     * @throws CtlException on failure or interruption, because partial results are not meaningful
+     */
     BenchResult run() throws IOException {
         ClusterStatus status = invocation.survey().collect();
         NodeStatus leader = status.node(status.leader())
@@ -159,7 +163,7 @@ final class Benchmark {
         }
     }
 
-    /** What each node has counted so far; empty for one that does not tell. */
+    /** Returns each node's current metrics. The sample is empty if they are unavailable. */
     private Map<String, MetricsSample> samples(ClusterStatus status) {
         Map<String, MetricsSample> samples = new TreeMap<>();
         for (NodeStatus node : status.nodes()) {

@@ -8,9 +8,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** A number of clients that work at the same time, each with one request after the other. */
+/** Generates load from concurrent clients, each of which sends one request at a time. */
 final class LoadGenerator {
-    /** The part of the time that passes before anything is counted: connections are made, and caches fill. */
+    /** Divides the duration to give the unmeasured warm-up period, in which connections open and caches fill. */
     private static final int WARM_UP_FRACTION = 10;
 
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(20);
@@ -19,7 +19,11 @@ final class LoadGenerator {
     private final Duration duration;
     private final BooleanSupplier stopped;
 
-    /** @param stopped asked after each request; the load then ends early */
+    /**
+     * Creates a load generator.
+     *
+     * @param stopped polled after each request; returns true to stop early
+     */
     LoadGenerator(int clients, Duration duration, BooleanSupplier stopped) {
         this.clients = clients;
         this.duration = duration;
@@ -99,7 +103,7 @@ final class LoadGenerator {
                 try {
                     join();
                 } catch (InterruptedException e) {
-                    interrupted = true; // it ends by itself, and what it counted is only readable then
+                    interrupted = true; // the thread stops on its own, and its counters are safe to read only afterward
                 }
             }
             if (interrupted) {

@@ -1,6 +1,6 @@
 package io.raftkv.ctl.feature.bench;
 
-/** One request of one client. @throws CtlException if it failed */
+/** Sends one benchmark request, and throws {@code CtlException} on failure. */
 @FunctionalInterface
 interface LoadRequest {
     void send();

@@ -1,8 +1,8 @@
 /**
- * {@code raftkvctl bench}: how fast a living cluster answers, from where the operator sits.
+ * Implements {@code raftkvctl bench}, which measures a running cluster's performance from the operator's machine.
  *
- * <p>{@link io.raftkv.ctl.feature.bench.Benchmark} puts one {@link io.raftkv.ctl.feature.bench.LoadGenerator} after the other on the leader and
- * deletes its keys again. {@link io.raftkv.ctl.feature.bench.BenchResult} is what it found, and what a later one is compared
- * with.
+ * <p>{@link io.raftkv.ctl.feature.bench.Benchmark} runs one {@link io.raftkv.ctl.feature.bench.LoadGenerator} at a time
+ * against the leader and then deletes its keys. {@link io.raftkv.ctl.feature.bench.BenchResult} holds the results and
+ * serves as the baseline for later comparisons.
  */
 package io.raftkv.ctl.feature.bench;

@@ -30,7 +30,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkvctl config apply}. */
+/** Implements {@code raftkvctl config apply}. */
 @Command(
         name = "apply",
         description = {
@@ -43,7 +43,7 @@ import picocli.CommandLine.Parameters;
         },
         footer = {"raftkvctl config apply --set cache.max_size=100000", "raftkvctl config apply config.yaml --dry-run"})
 final class ConfigApplyCommand extends CtlCommand {
-    /** Nodes that differ in these may not understand each other. */
+    /** Settings that require a staged migration, because nodes with different values may be unable to communicate. */
     private static final Set<String> MIGRATION_SETTINGS =
             Set.of("tls.enabled", "tls.plain", "raft.tls.enabled", "raft.tls.plain", "auth.anonymous");
 
@@ -163,7 +163,7 @@ final class ConfigApplyCommand extends CtlCommand {
         }
     }
 
-    /** What the file sets, and some node has differently. */
+    /** Returns an edit for each setting in the file that differs on at least one node. */
     private List<ConfigEdit> editsFromFile(Invocation invocation, ClusterStatus status, List<String> ids)
             throws IOException {
         ConfigFile parsed = ConfigFile.read(file.toString(), TextFile.bytes(file));

@@ -19,7 +19,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** {@code config apply}: the same keys changed in the files of many nodes, one node after another. */
+/**
+ * The {@code config apply} operation, which changes the same settings in several nodes' configuration files, one node
+ * at a time.
+ */
 public final class ConfigApplyOperation extends FileRollout<ConfigApplyOperation.Parameters> {
     private final Invocation invocation;
 
@@ -28,7 +31,7 @@ public final class ConfigApplyOperation extends FileRollout<ConfigApplyOperation
         this.invocation = invocation;
     }
 
-    /** As stored in the journal. */
+    /** The operation's parameters, as stored in the journal. */
     record Parameters(JsonNode nodes, List<ConfigEdit> edits, List<NodeFile> files) implements RolloutParameters {
         Parameters {
             edits = List.copyOf(edits);
@@ -48,9 +51,9 @@ public final class ConfigApplyOperation extends FileRollout<ConfigApplyOperation
     private record Applied(String cluster, List<String> nodes, List<ConfigEdit> changes) {}
 
     /**
-     * Looks at the file of every node, and lets the node's own agent check what it would become.
+     * Builds the procedure after each node's own agent has validated the edited file.
      *
-     * @throws CtlException when one of them would not start with it; nothing was changed then
+     * @throws CtlException if any agent would not start with its edited file, in which case nothing is changed
      */
     Procedure procedure(RollingUpdate rolling, List<ConfigEdit> edits) {
         List<NodeFile> files = rolling.ids().stream()
@@ -98,7 +101,7 @@ public final class ConfigApplyOperation extends FileRollout<ConfigApplyOperation
         return NodeArgument.entry(invocation.context(), node);
     }
 
-    /** The configuration files of all nodes, changed in the same way. */
+    /** Applies the same edits to every node's configuration file. */
     private final class ConfigFiles extends NodeFileEdit {
         private final Parameters parameters;
 

@@ -26,13 +26,13 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkvctl config}. */
+/** Groups the {@code raftkvctl config} subcommands. */
 @Command(
         name = "config",
         description = "Validate, compare and change the nodes' configuration.",
         subcommands = {ConfigValidateCommand.class, ConfigDiffCommand.class, ConfigApplyCommand.class})
 public final class ConfigCommand extends GroupCommand {
-    /** {@code raftkvctl config validate}. */
+    /** Implements {@code raftkvctl config validate}. */
     @Command(
             name = "validate",
             description = {

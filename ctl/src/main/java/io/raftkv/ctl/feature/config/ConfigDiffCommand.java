@@ -31,7 +31,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkvctl config diff}. */
+/** Implements {@code raftkvctl config diff}. */
 @Command(
         name = "diff",
         description = {
@@ -104,7 +104,7 @@ public final class ConfigDiffCommand extends CtlCommand {
         } catch (NoSuchFileException e) {
             throw new CtlException(ExitCode.NOT_FOUND, "there is no file " + file);
         } catch (IOException e) {
-            // Not 1, which says that something differs.
+            // Exit code 1 is reserved for differences.
             throw new CtlException(ExitCode.USAGE, file + " cannot be read: " + ErrorMessages.reason(e));
         }
     }
@@ -141,7 +141,10 @@ public final class ConfigDiffCommand extends CtlCommand {
         return Optional.empty();
     }
 
-    /** Not every user can reach the hosts: what cannot be read there is reported, but is not a failure. */
+    /**
+     * Compares the file on the node's host with the active settings. An unreadable file is only a warning, because not
+     * every user has access to the hosts.
+     */
     private String compareHostFile(Invocation invocation, NodeEntry entry, ConfigResponse running) {
         String problem;
         try {
@@ -164,11 +167,11 @@ public final class ConfigDiffCommand extends CtlCommand {
     }
 
     /**
-     * What {@code config diff} found.
+     * The result of {@code config diff}.
      *
-     * @param file that was compared, {@code null} for the nodes among each other
-     * @param differs whether something differs that should not
-     * @param pending per node, what its host's file would change at the next restart
+     * @param file the compared file, or {@code null} if the nodes were compared with each other
+     * @param differs whether there are unexpected differences
+     * @param pending the changes that each node's file would make at the next restart
      */
     record ConfigDiffReport(
             String file,
@@ -178,9 +181,11 @@ public final class ConfigDiffCommand extends CtlCommand {
             List<PendingChanges> pending) {
 
         /**
-         * @param problem why it was not compared, else {@code null}
-         * @param file that it was started with
-         * @param fileProblem why that one was not looked at on its host, else {@code null}
+         * One node's comparison status.
+         *
+         * @param problem the reason that the node was not compared, or {@code null}
+         * @param file the file that the node was started with
+         * @param fileProblem the reason that the file on the host was not compared, or {@code null}
          */
         record NodeView(String id, String http, boolean compared, String problem, String file, String fileProblem) {}
 
@@ -241,7 +246,10 @@ public final class ConfigDiffCommand extends CtlCommand {
             return table;
         }
 
-        /** Shows the source of a value that is not from the file, because nobody would find it there. */
+        /**
+         * Formats a value, adding its source if it comes from the environment or a flag and so cannot be found in the
+         * file.
+         */
         private static String displayed(ComparedSettingValue value) {
             if (value == null || value.value() == null) {
                 return null;

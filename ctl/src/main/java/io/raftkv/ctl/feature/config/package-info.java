@@ -1,5 +1,5 @@
 /**
- * Which clusters this machine knows, and how their nodes are configured: what is in force on each, what a file says,
- * and what a restart would change.
+ * Manages this machine's cluster contexts and the nodes' configuration, including comparing active settings with files
+ * and showing what a restart would change.
  */
 package io.raftkv.ctl.feature.config;

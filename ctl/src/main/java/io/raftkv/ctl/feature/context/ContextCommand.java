@@ -32,7 +32,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkvctl context}. */
+/** Groups the {@code raftkvctl context} subcommands. */
 @Command(
         name = "context",
         description = "Manage contexts, which store each cluster's endpoints and credentials.",
@@ -44,7 +44,7 @@ import picocli.CommandLine.Parameters;
             ContextRemoveCommand.class
         })
 public final class ContextCommand extends GroupCommand {
-    /** {@code raftkvctl context add}. */
+    /** Implements {@code raftkvctl context add}. */
     @Command(
             name = "add",
             description = {
@@ -187,7 +187,7 @@ public final class ContextCommand extends GroupCommand {
         }
     }
 
-    /** {@code raftkvctl context list}. */
+    /** Implements {@code raftkvctl context list}. */
     @Command(
             name = "list",
             description = "List the contexts.",
@@ -235,7 +235,7 @@ public final class ContextCommand extends GroupCommand {
         }
     }
 
-    /** {@code raftkvctl context show}. */
+    /** Implements {@code raftkvctl context show}. */
     @Command(
             name = "show",
             description = "Show the current context or a named context.",
@@ -299,7 +299,7 @@ public final class ContextCommand extends GroupCommand {
             return ExitCode.OK;
         }
 
-        /** With defaults filled in; a node that needs no ssh may be no service at all. */
+        /** Fills in defaults for remote nodes only, because a local node may not run as a service. */
         private static Node node(NodeEntry entry) {
             boolean remote = entry.ssh().isPresent();
             return new Node(
@@ -314,7 +314,7 @@ public final class ContextCommand extends GroupCommand {
         }
     }
 
-    /** {@code raftkvctl context use}. */
+    /** Implements {@code raftkvctl context use}. */
     @Command(
             name = "use",
             description = "Set the current context.",
@@ -345,7 +345,7 @@ public final class ContextCommand extends GroupCommand {
         }
     }
 
-    /** {@code raftkvctl context remove}. */
+    /** Implements {@code raftkvctl context remove}. */
     @Command(
             name = "remove",
             description = "Remove a context without changing its cluster.",

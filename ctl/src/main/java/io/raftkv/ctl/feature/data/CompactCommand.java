@@ -26,7 +26,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code raftkvctl compact}. */
+/** Implements {@code raftkvctl compact}, which reclaims disk space one node at a time. */
 @Command(
         name = "compact",
         description = {

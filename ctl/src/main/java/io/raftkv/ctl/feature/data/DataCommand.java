@@ -11,14 +11,14 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code raftkvctl data}. */
+/** Groups the {@code raftkvctl data} commands, which inspect or salvage a stopped node's data. */
 @Command(
         name = "data",
         description = "Inspect a stopped node's data, or salvage corrupt data.",
         subcommands = {DataVerifyCommand.class, DataHashCommand.class, DataWalDumpCommand.class, DataRepairCommand.class
         })
 public final class DataCommand extends GroupCommand {
-    /** {@code raftkvctl data hash}. */
+    /** Implements {@code raftkvctl data hash}, which computes a stopped node's state hash. */
     @Command(
             name = "hash",
             description = {
@@ -44,7 +44,7 @@ public final class DataCommand extends GroupCommand {
         }
     }
 
-    /** {@code raftkvctl data repair}. */
+    /** Implements {@code raftkvctl data repair}, which salvages intact data from a corrupt data directory. */
     @Command(
             name = "repair",
             description = {
@@ -80,7 +80,7 @@ public final class DataCommand extends GroupCommand {
         }
     }
 
-    /** {@code raftkvctl data verify}. */
+    /** Implements {@code raftkvctl data verify}, which checks a stopped node's data for corruption. */
     @Command(
             name = "verify",
             description = {
@@ -99,7 +99,7 @@ public final class DataCommand extends GroupCommand {
         }
     }
 
-    /** {@code raftkvctl data wal-dump}. */
+    /** Implements {@code raftkvctl data wal-dump}, which prints a stopped node's WAL entries. */
     @Command(
             name = "wal-dump",
             description = {

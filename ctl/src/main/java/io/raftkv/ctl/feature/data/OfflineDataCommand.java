@@ -19,15 +19,15 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Mixin;
 
-/** A command that the agent's program carries out on a stopped node's data. */
+/** Base class for commands that run the agent binary on a stopped node's data. */
 abstract class OfflineDataCommand extends CtlCommand {
     @Mixin
     private DataDirectoryOptions stopped;
 
-    /** Of {@code raftkv-agent offline}, without format and directory. */
+    /** Returns the arguments for {@code raftkv-agent offline}, excluding the format and directory. */
     abstract List<String> arguments();
 
-    /** Whether the result is many objects, one a line. */
+    /** Returns whether the result is a stream of objects, one per line. */
     boolean isStream() {
         return false;
     }
@@ -40,9 +40,9 @@ abstract class OfflineDataCommand extends CtlCommand {
     }
 
     /**
-     * Has the agent's program do it, and hands its result on in the format that was asked for.
+     * Runs the agent binary and prints its result in the requested format.
      *
-     * @param stream whether the result is many objects, one a line
+     * @param stream whether the result is a stream of objects, one per line
      */
     static ExitCode runAndPrint(
             Output output, OfflineAgentRunner agent, List<String> options, List<String> paths, boolean stream) {

@@ -53,7 +53,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkvctl snapshot}. */
+/** Groups the {@code raftkvctl snapshot} commands. */
 @Command(
         name = "snapshot",
         description = "Take, list, inspect and compare snapshots.",
@@ -64,7 +64,7 @@ import picocli.CommandLine.Parameters;
             SnapshotDiffCommand.class
         })
 public final class SnapshotCommand extends GroupCommand {
-    /** {@code raftkvctl snapshot create}. */
+    /** Implements {@code raftkvctl snapshot create}, which takes a snapshot and waits until it is durable. */
     @Command(
             name = "create",
             description = {
@@ -115,7 +115,10 @@ public final class SnapshotCommand extends GroupCommand {
             return ExitCode.OK;
         }
 
-        /** Without a leader nobody knows who has every acknowledged write. The answer says so, and the snapshot helps. */
+        /**
+         * Chooses the node. Without a leader, it is unknown which node has every acknowledged write. The response warns
+         * about this, and the snapshot is still useful.
+         */
         private SourceNode source(ClusterStatus status) {
             if (node != null) {
                 return SourceNode.named(status, node);
@@ -126,7 +129,7 @@ public final class SnapshotCommand extends GroupCommand {
         }
     }
 
-    /** {@code raftkvctl snapshot diff}. */
+    /** Implements {@code raftkvctl snapshot diff}, which compares two local snapshots. */
     @Command(
             name = "diff",
             description = {
@@ -169,7 +172,7 @@ public final class SnapshotCommand extends GroupCommand {
         }
     }
 
-    /** {@code raftkvctl snapshot inspect}. */
+    /** Implements {@code raftkvctl snapshot inspect}, which verifies a local snapshot and shows its manifest. */
     @Command(
             name = "inspect",
             description = {
@@ -223,7 +226,7 @@ public final class SnapshotCommand extends GroupCommand {
         }
     }
 
-    /** {@code raftkvctl snapshot list}. */
+    /** Implements {@code raftkvctl snapshot list}, which lists each node's snapshots. */
     @Command(
             name = "list",
             description = {
@@ -234,7 +237,7 @@ public final class SnapshotCommand extends GroupCommand {
             },
             footer = {"raftkvctl snapshot list", "raftkvctl snapshot list --data-dir /var/lib/raftkv"})
     static final class SnapshotListCommand extends CtlCommand {
-        /** Of each snapshot: its path, its files with their sizes, and its manifest, each ended by a NUL. */
+        /** Prints each snapshot's path, file list with sizes, and manifest, each terminated by NUL. */
         private static final String LIST_SCRIPT = """
                 [ ! -e "$1" ] || ls -- "$1" >/dev/null || exit
                 for snapshot in "$1"/snapshots/snapshot-*; do
@@ -323,7 +326,7 @@ public final class SnapshotCommand extends GroupCommand {
                     : ExitCode.OK;
         }
 
-        /** With the tools of the host, so that the version of its agent does not matter. */
+        /** Lists the snapshots with the host's shell tools, so that the agent's version does not matter. */
         static List<Item> listOnHost(Host host, Path data) {
             String[] parts = host.require(HostCommand.of(
                                     "sh",

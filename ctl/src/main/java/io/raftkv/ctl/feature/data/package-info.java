@@ -1,2 +1,2 @@
-/** The data of single nodes: their snapshots, and the files of a stopped node checked, compared and repaired. */
+/** Commands that manage individual nodes' snapshots and that verify, compare and repair a stopped node's files. */
 package io.raftkv.ctl.feature.data;

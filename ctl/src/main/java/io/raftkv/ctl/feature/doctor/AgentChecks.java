@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What one agent's own figures say about it. The thresholds are those of the alerts. */
+/** Checks one agent's metrics, using the same thresholds as the alerts. */
 final class AgentChecks {
     private static final int WRITES_MIN = 50;
     private static final int READS_MIN = 200;
@@ -95,7 +95,10 @@ final class AgentChecks {
         }
     }
 
-    /** Lately, or since its start if it has written too little since the first look. */
+    /**
+     * Checks the recent fsync latency, or the latency since startup if there were too few fsyncs since the first
+     * sample.
+     */
     private void checkFsyncLatency(MetricsSample metrics) {
         String metric = "raftkv_wal_fsync_duration_seconds";
         MetricsSample sample = node.recent()
@@ -118,7 +121,10 @@ final class AgentChecks {
                 "WalFsyncSlow"));
     }
 
-    /** Only a leader sends heartbeats. If all of them come back late, its own network is the likely reason. */
+    /**
+     * Checks heartbeat round-trip times, which only the leader has. If all peers are slow, the leader's own network is
+     * the likely cause.
+     */
     private void checkNetwork(MetricsSample recent) {
         Map<String, Double> seconds = recent.byLabel("raftkv_raft_peer_heartbeat_seconds_total", "peer");
         Map<String, Double> roundTrips = new TreeMap<>();

@@ -1,4 +1,4 @@
 package io.raftkv.ctl.feature.doctor;
 
-/** A change that takes nothing from anybody, and can be repeated. */
+/** A nondestructive, idempotent change that resolves a finding. */
 record AutomaticFix(String words, Runnable action) {}

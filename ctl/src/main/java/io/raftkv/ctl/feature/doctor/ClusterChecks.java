@@ -34,7 +34,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** What only shows when the nodes are compared, and what an operator's machine knows of the cluster. */
+/** Runs the checks that compare nodes with each other or use cluster information from the operator's machine. */
 final class ClusterChecks {
     private static final Duration BACKUP_AGE_MAX = Duration.ofHours(26);
     private static final Duration DRILL_AGE_MAX = Duration.ofDays(35);
@@ -42,10 +42,10 @@ final class ClusterChecks {
     private static final int LEADER_CHANGES_MAX = 3;
     private static final String COMPACTION = "wal.compaction_enabled";
     private static final String DEFAULT_RUNBOOK = "health";
-    /** In the words of TLS (RFC 8446, section 6.2), as the JDK gives them. */
+    /** The TLS alert name (RFC 8446, section 6.2) as it appears in JDK messages. */
     private static final String EXPIRED = "(certificate_expired)";
 
-    /** For what {@code raftkvctl status} finds, by its code. */
+    /** Maps the finding codes of {@code raftkvctl status} to runbooks. */
     private static final Map<String, String> RUNBOOKS = Map.ofEntries(
             Map.entry("NO_LEADER", "RaftNoLeader"),
             Map.entry("NODE_DOWN", "ServiceDown"),
@@ -61,13 +61,13 @@ final class ClusterChecks {
             Map.entry("MIXED_VERSIONS", "upgrade"),
             Map.entry("NODE_DRAINED", "restart"),
             Map.entry("ALL_DRAINED", "restart"));
-    /** These have one right value for each machine, or are reported on their own. */
+    /** Settings that are machine-specific or are reported separately. */
     private static final Set<String> MAY_DIFFER = Set.of("limits.memory", COMPACTION);
 
-    /** Whoever can log in to the machines can look closer than {@code raftkvctl status} advises. */
+    /** Findings for which shell access allows a more specific remedy than {@code raftkvctl status} gives. */
     private static final Set<String> CODES_WITH_HOST_REMEDY = Set.of("DISK", "DISK_RESERVE", "NO_VOTE");
 
-    /** The settings of a change-over, with the value that they have before and after it. */
+    /** The settings that an access migration changes temporarily, with their values before and after the migration. */
     private static final Map<String, String> SECURED_SETTINGS =
             Map.of("tls.plain", "refused", "raft.tls.plain", "refused", "auth.anonymous", "none");
 
@@ -92,7 +92,7 @@ final class ClusterChecks {
         return findings;
     }
 
-    /** @param id of the node that something is about, {@code null} for the whole cluster */
+    /** @param id the ID of the node that a finding concerns, or {@code null} for the whole cluster */
     private static boolean isInScope(String id, ClusterFacts facts) {
         return id == null || facts.nodes().stream().anyMatch(node -> node.id().equals(id));
     }
@@ -128,7 +128,10 @@ final class ClusterChecks {
                 : doctorFinding;
     }
 
-    /** Its agent runs, but no member and no raftkvctl can talk to it, so none can say whether a restart is safe. */
+    /**
+     * Reports an expired certificate. The agent is running, but neither members nor raftkvctl can connect to check
+     * whether a restart is safe.
+     */
     private static DoctorFinding expired(String node) {
         return DoctorFinding.failure(
                 "CERTIFICATE",
@@ -139,7 +142,7 @@ final class ClusterChecks {
                 "CertificateExpiresSoon");
     }
 
-    /** Whether it hangs together with all others, so that no restart can be proven safe. */
+    /** Returns whether the node is hung while no other node responds, so that a restart cannot be verified as safe. */
     private static boolean isHung(String node, ClusterFacts facts) {
         return facts.status().verdict() == ClusterVerdict.UNREACHABLE
                 && facts.status().node(node).filter(NodeStatus::isHung).isPresent()
@@ -161,7 +164,7 @@ final class ClusterChecks {
         return facts.nodes().stream().anyMatch(each -> each.id().equals(node) && each.isStarting());
     }
 
-    /** Where the evidence is enough for {@code raftkvctl status}, and not for who looks for help. */
+    /** Returns a remedy for findings for which {@code raftkvctl status} shows only the evidence. */
     private static String remedy(ClusterFinding finding, ClusterFacts facts) {
         return switch (finding.code()) {
             case "NODE_DOWN" -> "raftkvctl wait --for=healthy --timeout 15m";
@@ -175,7 +178,7 @@ final class ClusterChecks {
         };
     }
 
-    /** A command that tries the way that the leader's messages take. */
+    /** Returns a command that tests the network path from the leader to the node. */
     private static String connectivityTestCommand(ClusterFinding finding, ClusterFacts facts) {
         ClusterStatus status = facts.status();
         String address = status.node(finding.node()).orElseThrow().address();
@@ -190,7 +193,10 @@ final class ClusterChecks {
                 .orElse(finding.remedy());
     }
 
-    /** Each node counts those that it has seen. A leader on an overloaded machine is late, and others take its place. */
+    /**
+     * Checks for frequent leader changes, which each node counts separately. Skipped if a host is overloaded, because
+     * overload delays the leader and causes elections.
+     */
     private static List<DoctorFinding> checkElections(List<NodeFacts> nodes) {
         long changes = nodes.stream()
                 .flatMap(node -> node.figures().stream())
@@ -260,12 +266,12 @@ final class ClusterChecks {
         return findings;
     }
 
-    /** As an option: a node that needs no change need not be restarted for it. */
+    /** Returns a {@code --node} option if only one node needs the change, so that the others are not restarted. */
     private static String nodeOption(List<String> nodes) {
         return nodes.size() == 1 ? " --node " + nodes.get(0) : "";
     }
 
-    /** What most nodes have; "" for none. */
+    /** Returns the most common value, where "" means unset. */
     private static String mostCommonValue(SettingDifference difference) {
         Map<String, Long> counts = new TreeMap<>();
         difference.values().values().forEach(value -> counts.merge(text(value), 1L, Long::sum));
@@ -283,12 +289,15 @@ final class ClusterChecks {
         return value == null || value.value() == null ? "" : value.value();
     }
 
-    /** A secret is not known here, and other values may need quotes. */
+    /**
+     * Returns whether the value can be pasted into a command. Secrets are not available here, and other values may need
+     * quoting.
+     */
     private static boolean isShellSafe(String value) {
         return value.matches("[A-Za-z0-9_.:/-]+");
     }
 
-    /** Until it is over, no other change of the cluster is allowed from here. */
+    /** Reports an unfinished access migration, which blocks other cluster changes from this machine. */
     static Optional<DoctorFinding> checkPartlySecured(List<NodeFacts> nodes) {
         Set<String> ids = new TreeSet<>();
         Set<String> settings = new TreeSet<>();
@@ -336,7 +345,7 @@ final class ClusterChecks {
         }
     }
 
-    /** The one that this command was allowed in with (RFC 7519, section 4.1.4). */
+    /** Checks the expiry of the token that this command authenticates with (RFC 7519, section 4.1.4). */
     private static Optional<DoctorFinding> token(Invocation invocation) {
         return invocation
                 .globalOptions()
@@ -372,7 +381,10 @@ final class ClusterChecks {
         }
     }
 
-    /** In the repositories that this machine knows, or copies backups to; others may be elsewhere. */
+    /**
+     * Checks the backups in the repositories that this machine has configured or copies to. Other backups may exist
+     * elsewhere.
+     */
     private static List<DoctorFinding> checkBackups(Invocation invocation, ClusterStatus status) {
         List<DoctorFinding> findings = new ArrayList<>();
         if (status.clusterId() == null) {
@@ -398,8 +410,8 @@ final class ClusterChecks {
     }
 
     /**
-     * @param expected whether it should have backups of this cluster
-     * @return whether it has some, or should have
+     * @param expected whether the repository is expected to contain backups of this cluster
+     * @return whether the repository contains such backups or is expected to
      */
     private static boolean checkRepository(
             Invocation invocation,
@@ -420,7 +432,7 @@ final class ClusterChecks {
                     null,
                     "the repository " + location.name() + " cannot be read: " + ErrorMessages.of(e),
                     "the backups in this repository cannot be checked",
-                    // What cannot be opened cannot be checked either.
+                    // Prefer the exception's remedy, because a repository that cannot be opened cannot be checked.
                     (e instanceof CtlException known ? known.remedy() : Optional.<String>empty())
                             .orElse("raftkvctl repo check --repo " + location.name()),
                     "repository"));

@@ -22,20 +22,19 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Everything that the checks look at, asked once and of all nodes at the same time.
+ * The input to all checks, collected once from all nodes in parallel.
  *
- * @param work who is changing the cluster, and how
- * @param silences why a host was not looked at, in words
+ * @param work the lease of the operation that is changing the cluster
+ * @param silences the reasons that hosts were not checked
  */
 record ClusterFacts(ClusterStatus status, List<NodeFacts> nodes, Optional<LeaseResponse> work, List<String> silences) {
-    /** An agent that does not answer by then is not waited for. */
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
 
     Optional<NodeFacts> node(String id) {
         return nodes.stream().filter(node -> node.id().equals(id)).findFirst();
     }
 
-    /** What is no fault, and explains what else is seen. */
+    /** Returns observations that are not problems but help to explain the findings. */
     List<String> remarks() {
         List<String> remarks = new ArrayList<>();
         work.ifPresent(lease -> remarks.add(lease.holder() + " is changing the cluster: " + lease.operation()));
@@ -52,8 +51,8 @@ record ClusterFacts(ClusterStatus status, List<NodeFacts> nodes, Optional<LeaseR
     }
 
     /**
-     * @param interval between the two moments
-     * @param hosts whether to look at the machines as well
+     * @param interval the time between the two metrics samples
+     * @param hosts whether to check the hosts too
      */
     static ClusterFacts of(Invocation invocation, Optional<String> only, Duration interval, boolean hosts) {
         ClusterStatus clusterStatus = invocation.survey().collectWithRetry();
@@ -110,7 +109,7 @@ record ClusterFacts(ClusterStatus status, List<NodeFacts> nodes, Optional<LeaseR
                 host);
     }
 
-    /** For clients, and for the other members if one of them told it. */
+    /** Returns the client port, and the Raft port if a member reported it. */
     private static List<Integer> ports(NodeEntry entry, NodeStatus node) {
         List<Integer> ports = new ArrayList<>();
         ports.add(Endpoint.parse(entry.http()).port());

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Which member has other data than the rest. Every member that sees a difference reports it, with the hashes that it
- * has seen, so a report alone accuses nobody.
+ * Determines which member's data differs from the majority's. Every member that detects a difference reports the hashes
+ * that it saw, so a report alone does not identify the diverged member.
  */
 final class DivergenceCheck {
     private static final String HASH_PREFIX = "hash.";

@@ -32,7 +32,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code raftkvctl doctor}. */
+/** Implements {@code raftkvctl doctor}, which diagnoses problems in the cluster and its hosts. */
 @Command(
         name = "doctor",
         description = {
@@ -48,7 +48,10 @@ public final class DoctorCommand extends CtlCommand {
     private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(3);
     private static final int INDENT = 5;
 
-    /** An election or a busy machine can cause these for a moment. They are faults if a second look finds them, too. */
+    /**
+     * Findings that an election or a busy machine can cause briefly. They are reported only if a second check confirms
+     * them.
+     */
     private static final Set<String> TRANSIENT_CODES = Set.of(
             "NO_LEADER",
             "NO_MEMBER",
@@ -132,7 +135,7 @@ public final class DoctorCommand extends CtlCommand {
         return facts;
     }
 
-    /** The worst first, and each fault once. */
+    /** Runs the checks and returns one finding per problem, most severe first. */
     private static List<DoctorFinding> findings(Invocation invocation, ClusterFacts facts) {
         List<DoctorFinding> all = new ArrayList<>(ClusterChecks.of(invocation, facts));
         for (NodeFacts each : facts.nodes()) {
@@ -147,9 +150,9 @@ public final class DoctorCommand extends CtlCommand {
     }
 
     /**
-     * Whether another complaint, or the work of somebody, says why this is so.
+     * Returns whether another finding or a running operation explains this finding.
      *
-     * @param findingKeys code and node of each complaint
+     * @param findingKeys the code and node of each finding
      */
     private static boolean isExplained(DoctorFinding finding, ClusterFacts facts, Set<String> findingKeys) {
         String node = finding.node();
@@ -218,7 +221,10 @@ public final class DoctorCommand extends CtlCommand {
                 : Cell.of("no problems found, but some checks were skipped", TextStyle.WARNING);
     }
 
-    /** Whoever drained a node that something else is wrong with had a reason. */
+    /**
+     * Returns the applicable fixes. A drained node that also has a failure stays drained, because it was drained for a
+     * reason.
+     */
     private static List<AutomaticFix> fixes(List<DoctorFinding> findings) {
         return findings.stream()
                 .filter(finding -> !finding.code().equals("NODE_DRAINED")
@@ -256,7 +262,7 @@ public final class DoctorCommand extends CtlCommand {
         invocation.info("to check again: raftkvctl doctor");
     }
 
-    /** A service that is down may be so because somebody is restoring or restarting the nodes. */
+    /** Fails if an operation holds the lease, because a restore or restart may have stopped a service on purpose. */
     private static void requireLeaseFree(Invocation invocation) {
         LeaseResponse lease;
         try {

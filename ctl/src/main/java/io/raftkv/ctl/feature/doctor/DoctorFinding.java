@@ -9,12 +9,12 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Something that is wrong, and what is known about it.
+ * A problem that {@code raftkvctl doctor} reports, with its impact, runbook and optional automatic fix.
  *
- * @param finding its evidence has numbers, and its remedy is a command that can be pasted, or what else to do
- * @param meaning what follows from it; {@code null} where the evidence says it
- * @param page of the runbooks, for {@code raftkvctl runbook show}
- * @param cure what {@code --fix} may do by itself
+ * @param finding the evidence, with measured values, and the remedy, which is a pasteable command or an instruction
+ * @param meaning the impact, or {@code null} if the evidence makes it clear
+ * @param page the runbook's name, for {@code raftkvctl runbook show}
+ * @param cure the fix that {@code --fix} may apply
  */
 record DoctorFinding(
         @JsonUnwrapped ClusterFinding finding,
@@ -66,7 +66,7 @@ record DoctorFinding(
         return finding.code();
     }
 
-    /** Whom it is about; {@code null} for the whole cluster. */
+    /** Returns the affected node, or {@code null} for the whole cluster. */
     String node() {
         return finding.node();
     }

@@ -2,5 +2,9 @@ package io.raftkv.ctl.feature.doctor;
 
 import java.util.List;
 
-/** @param complaints those that were given, each with its since when, and the new ones */
+/**
+ * The findings and remarks that the history checks produce.
+ *
+ * @param complaints the input findings with their start times added, followed by the new findings
+ */
 record HistoryCheckResult(List<DoctorFinding> complaints, List<String> remarks) {}

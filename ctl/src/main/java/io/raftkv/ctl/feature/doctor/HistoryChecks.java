@@ -24,11 +24,13 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** What the nodes' past adds: since when a fault has lasted, what is not as it usually is, and what will be full. */
+/**
+ * Uses node history to determine when problems began, detect anomalies and forecast when a disk or heap will be full.
+ */
 final class HistoryChecks {
-    /** Two spells that began this close to each other are taken for cause and effect. */
+    /** Two anomalies that begin within this interval are treated as cause and effect. */
     private static final Duration CORRELATION_WINDOW = Duration.ofMinutes(5);
-    /** With these, it is no news that requests fail. */
+    /** Findings that already explain failed requests. */
     private static final List<String> REJECTION_CODES =
             List.of("NO_LEADER", "DISK_RESERVE", "NODE_DRAINED", "ALL_DRAINED", "WRITES_FAIL");
 
@@ -41,7 +43,11 @@ final class HistoryChecks {
     private final List<DoctorFinding> findings = new ArrayList<>();
     private final List<String> remarks = new ArrayList<>();
 
-    /** @param node {@code null} for the whole cluster */
+    /**
+     * An anomaly on one node or in the cluster.
+     *
+     * @param node {@code null} for the whole cluster
+     */
     private record Degradation(String node, Anomaly spell, AnomalyClassification standing) {
         Indicator vital() {
             return spell.vital();
@@ -70,7 +76,7 @@ final class HistoryChecks {
         return new HistoryCheckResult(checks.findings, checks.remarks);
     }
 
-    /** Effects come before their causes. */
+    /** Collects the anomalies, with effects ordered before their causes. */
     private void findDegradations() {
         IndicatorBaselines indicatorBaselines = new IndicatorBaselines(histories.minutes());
         for (Indicator indicator : Indicator.values()) {
@@ -104,7 +110,7 @@ final class HistoryChecks {
         }
     }
 
-    /** Whether a fixed limit has caught the same thing. */
+    /** Returns whether the threshold-based finding covers the same problem as the anomaly. */
     private static boolean isAbout(DoctorFinding finding, Degradation degradation) {
         return switch (degradation.vital()) {
             case PUTS -> finding.code().equals("WRITE_LATENCY");
@@ -166,7 +172,7 @@ final class HistoryChecks {
     private String remedy(Degradation degradation) {
         List<Degradation> causes = causes(degradation);
         if (!causes.isEmpty()) {
-            // Leadership can leave one slow disk behind, but not several.
+            // A leadership transfer can avoid one slow disk, but not several.
             return causes.size() == 1 ? remedy(causes.get(0)) : timeline(degradation);
         }
         return switch (degradation.vital()) {
@@ -192,7 +198,7 @@ final class HistoryChecks {
                 + "   # shows other events at that time";
     }
 
-    /** The disks, and the network, that became slow when puts did. */
+    /** Returns the disk and network anomalies that began at the same time as a put latency anomaly. */
     private List<Degradation> causes(Degradation effect) {
         return degradations.stream()
                 .filter(degradation -> effect.vital() == Indicator.PUTS
@@ -256,7 +262,10 @@ final class HistoryChecks {
         noteEarliest("disk", later);
     }
 
-    /** A heap that is half empty may only be gathering garbage that no collection has had to remove yet. */
+    /**
+     * Forecasts heap exhaustion. A heap that is at most half full raises no warning, because its growth may be
+     * uncollected garbage.
+     */
     private void forecastHeaps() {
         List<NodeForecast> later = new ArrayList<>();
         for (NodeFacts node : facts.nodes()) {
@@ -283,7 +292,7 @@ final class HistoryChecks {
         noteEarliest("heap", later);
     }
 
-    /** All nodes hold the same data, so one date is enough. */
+    /** Reports only the earliest forecast, because all nodes hold the same data. */
     private void noteEarliest(String resource, List<NodeForecast> later) {
         later.stream()
                 .min(Comparator.comparing(nodeForecast -> nodeForecast.full().likely()))
@@ -291,7 +300,7 @@ final class HistoryChecks {
                         + first.full().describe(zone)));
     }
 
-    /** A node that is down has a finding of its own. */
+    /** Notes running nodes whose history is unavailable. A node that is down has its own finding. */
     private void noteMissingHistory() {
         Map<String, List<String>> byReason = new TreeMap<>();
         for (NodeHistory history : histories.minutes()) {
@@ -310,7 +319,7 @@ final class HistoryChecks {
         byReason.forEach((reason, ids) -> remarks.add(String.join(", ", ids) + ": " + reason));
     }
 
-    /** @param node {@code null} for any */
+    /** @param node {@code null} to match any node */
     private boolean hasFinding(String code, String node) {
         return findings.stream()
                 .anyMatch(finding -> finding.code().equals(code) && (node == null || node.equals(finding.node())));

@@ -19,15 +19,15 @@ import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
-/** What the machines say, also that of a node which does not start. */
+/** Checks the nodes' hosts, including hosts on which the agent fails to start. */
 final class HostChecks {
     private static final double CLOCK_SKEW_MAX_SECONDS = 1;
     private static final int INODES_PERCENT = 90;
     private static final int RESTARTS = 3;
-    /** The least that {@code limits.memory} may be. */
+    /** The minimum value of {@code limits.memory}. */
     private static final long MEMORY_MIN_MIB = 128;
 
-    /** A service that has run for as long has got over what ended it before. */
+    /** A service that has run this long is considered to have recovered from earlier crashes. */
     private static final Duration STABLE_UPTIME = Duration.ofMinutes(30);
 
     private static final Duration CHOWN_TIMEOUT = Duration.ofMinutes(5);
@@ -35,10 +35,10 @@ final class HostChecks {
     private static final Pattern LISTENER = Pattern.compile("(\\d+) (\\d+) (.+)");
     private static final Pattern OLD_DATA = Pattern.compile("(-?\\d{1,15}) (\\d{1,15}) (.+)");
 
-    /** The agent begins with the file or the variable that is wrong. */
+    /** Matches an agent's configuration error, which begins with the offending file or variable. */
     private static final Pattern CONFIG_ERROR = Pattern.compile("(\\S+\\.ya?ml|\\S+:\\d+|RAFTKV_\\w+): .*");
 
-    /** Disks that can tell how they are; volumes made of them cannot. */
+    /** Matches physical disks, which can report their health, unlike the volumes built on them. */
     private static final Pattern DEVICE = Pattern.compile("\\bdev(?:ice)? ((?:sd|hd|nvme)[a-z0-9]+)");
 
     private final Invocation invocation;
@@ -54,7 +54,7 @@ final class HostChecks {
 
     static List<DoctorFinding> of(Invocation invocation, NodeFacts node) {
         HostChecks checks = new HostChecks(invocation, node);
-        node.host().ifPresent(checks::machine); // first: a service needs its data before it is started
+        node.host().ifPresent(checks::machine); // first, so that data is repaired before the service is started
         node.service().ifPresent(checks::checkService);
         return checks.findings;
     }
@@ -121,7 +121,7 @@ final class HostChecks {
                         () -> invocation.hosts().service(entry).start(START_TIMEOUT)));
     }
 
-    /** What a person has to do before the service can be started. */
+    /** Returns the manual action that is required before the service can start, if any. */
     private Optional<String> startPrerequisite(NodeEntry entry) {
         return node.host()
                 .filter(host -> host.fact("LoadState").filter("masked"::equals).isPresent())
@@ -133,7 +133,7 @@ final class HostChecks {
                         .map(match -> "correct " + match.group(1) + " on the node's host"));
     }
 
-    /** Whether no other member has its data. */
+    /** Returns whether no other member has a copy of this node's data. */
     private boolean isSingleNode() {
         return invocation.context().nodes().size() < 2;
     }
@@ -255,7 +255,7 @@ final class HostChecks {
                 }));
     }
 
-    /** Heap, caches and memtables have to fit into what systemd allows, beside the JVM itself. */
+    /** Checks that the heap leaves enough of systemd's memory limit for caches, memtables and the JVM itself. */
     private void checkMemory(HostFacts host) {
         Optional<Long> limit = host.number("MemoryMax");
         Optional<Long> heap = node.figures()
@@ -274,7 +274,7 @@ final class HostChecks {
         }
     }
 
-    /** Of all machines that were asked: two clocks that differ by more than asking can explain. */
+    /** Reports clock skew between the probed hosts that exceeds the measurement error. */
     static List<DoctorFinding> checkClocks(List<NodeFacts> nodes) {
         List<NodeFacts> probed = nodes.stream()
                 .filter(node -> node.host().isPresent())
@@ -293,7 +293,7 @@ final class HostChecks {
         }
         double[] all = DoubleStream.concat(DoubleStream.of(0), probed.stream().mapToDouble(HostChecks::clockOffset))
                 .sorted()
-                .toArray(); // that of this machine is a witness, too
+                .toArray(); // includes this machine's clock, at offset 0
         double median = all[all.length / 2];
         NodeFacts outlier = clockOffset(fast) - median > median - clockOffset(slow) ? fast : slow;
         return List.of(DoctorFinding.warning(

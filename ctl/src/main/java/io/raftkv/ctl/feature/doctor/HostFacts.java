@@ -14,11 +14,11 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * What the machine of a node says that its agent does not know, or cannot say any more.
+ * Information from a node's host that the agent does not have or can no longer report.
  *
- * @param clockOffsetSeconds how far its clock is ahead of this machine's
- * @param clockErrorSeconds how wrong that may be, because asking took time
- * @param byHand what a person types here to run a line there
+ * @param clockOffsetSeconds the amount by which the host's clock is ahead of this machine's
+ * @param clockErrorSeconds the offset's uncertainty, caused by the round trip
+ * @param byHand converts a shell line into the command that an operator types here to run it on the host
  */
 record HostFacts(
         Map<String, String> facts, double clockOffsetSeconds, double clockErrorSeconds, UnaryOperator<String> byHand) {
@@ -26,9 +26,9 @@ record HostFacts(
     private static final int OVERLOAD_PER_CPU = 4;
 
     /**
-     * One fact a line. What a machine does not have, or this user may not see, is left out. Only what the agent itself
-     * keeps in its data directory has to belong to it, and only errors of the disk below it count: an empty floppy drive
-     * reports some, too.
+     * Prints one fact per line, omitting anything that is unavailable or that this user cannot read. Ownership is
+     * checked only for the agent's own files. I/O errors count only for the data directory's disk, because even an
+     * empty floppy drive reports some.
      */
     private static final String FACTS_SCRIPT = """
             data=$1 unit=$2
@@ -103,15 +103,15 @@ record HostFacts(
     }
 
     /**
-     * How many processes want each of its processors, if that is so many that whatever runs there is late.
+     * Returns the load average per CPU if it is high enough to delay all processes.
      *
-     * @param average {@code load} of the last minute, {@code load15} of the last 15 minutes
+     * @param average {@code load} for the last minute, or {@code load15} for the last 15 minutes
      */
     Optional<Long> overload(String average) {
         return number(average).filter(processes -> processes >= OVERLOAD_PER_CPU);
     }
 
-    /** How long its service has been running, if it is. */
+    /** Returns the service's uptime, if it is running. */
     Optional<Duration> serviceUptime() {
         return number("uptime")
                 .flatMap(uptime -> number("ActiveEnterTimestampMonotonic")

@@ -9,12 +9,12 @@ import io.raftkv.ctl.base.host.ServiceStatus;
 import java.util.Optional;
 
 /**
- * What is known of one node. Each part may be missing: the node is down, its host is not in the inventory, or this
- * user may not ask.
+ * The data collected from one node. Any part may be missing if the node is down, its host is not in the inventory, or
+ * the user lacks permission.
  *
- * @param figures of now
- * @param recent counted between two moments
- * @param lastWords of an agent that does not run
+ * @param figures the current metrics
+ * @param recent the difference between two metrics samples
+ * @param lastWords the exit reason of an agent that is not running
  */
 record NodeFacts(
         NodeStatus status,
@@ -28,7 +28,7 @@ record NodeFacts(
         return status.id();
     }
 
-    /** As a remedy, like {@link #diskSpaceRemedy}. */
+    /** Returns a remedy that helps to find the source of the disk load. */
     String diskLoadRemedy() {
         return host.map(hostFacts -> hostFacts.byHand().apply("iostat -x 1 10")
                         + "   # shows the disk load; requires the sysstat package")
@@ -43,12 +43,12 @@ record NodeFacts(
                 .orElse("free disk space on " + id());
     }
 
-    /** Whether its service is being started, and did not fail to start just before. */
+    /** Returns whether the service is starting and has not just failed to start. */
     boolean isStarting() {
         return service.filter(status -> status.state() == ServiceState.STARTING).isPresent() && !isCrashLooping();
     }
 
-    /** Whether systemd starts it again and again: it is between two starts, or in one of them. */
+    /** Returns whether systemd keeps restarting the service, which is either starting or waiting for its next start. */
     boolean isCrashLooping() {
         boolean failedBefore = lastWords.isPresent()
                 && host.flatMap(hostFacts -> hostFacts.number("NRestarts"))

@@ -11,9 +11,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/** What the nodes remember. All are asked even if one is examined, because the leader knows when that one fell silent. */
+/**
+ * The history recorded by the nodes. All nodes are queried even if only one is being checked, because the leader knows
+ * when that node stopped responding.
+ */
 record NodeHistories(List<NodeHistory> minutes, List<NodeHistory> hours, Instant now) {
-    /** The clock of a node may be ahead. */
+    /** The allowance for a node whose clock is ahead. */
     private static final Duration CLOCK_SKEW_MAX = Duration.ofDays(1);
 
     static NodeHistories of(Invocation invocation, ClusterFacts facts) {
@@ -29,7 +32,7 @@ record NodeHistories(List<NodeHistory> minutes, List<NodeHistory> hours, Instant
                                         .isPresent())
                         .toList(),
                 new NodeHistoryQuery(HistoryResolution.MINUTE, now.minus(HistoryResolution.MINUTE.retention()), until));
-        // Whoever has refused or kept silent once is not asked again.
+        // Skip nodes that rejected the first request or did not respond.
         List<NodeHistory> hours = historyClient.fetch(
                 nodes.stream()
                         .filter(node -> node.isUp() && hasHistory(node, minutes))

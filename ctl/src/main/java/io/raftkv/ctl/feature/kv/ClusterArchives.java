@@ -17,9 +17,9 @@ import java.util.Optional;
 /**
  * The backups of one cluster.
  *
- * @param all in the catalogue, also those whose archive is missing
- * @param present with an archive of the right size
- * @param configured key file of the repository in the context file
+ * @param all all catalog entries, including those whose archive is missing
+ * @param present the entries whose archive has the expected size
+ * @param configured the repository's key file from the context file
  */
 record ClusterArchives(
         Repository repository,
@@ -69,7 +69,7 @@ record ClusterArchives(
                 .toList();
     }
 
-    /** Whoever has no repository at all still has the log of the nodes. */
+    /** Returns the repository, or empty if none is configured, in which case only the nodes' logs are used. */
     private static Optional<NamedRepository> location(Invocation invocation, RepositoryOption option) {
         try {
             return Optional.of(option.location(invocation));
@@ -83,7 +83,7 @@ record ClusterArchives(
         }
     }
 
-    /** An archive as a file on this machine. */
+    /** Returns an archive as a local file. */
     Path file(CatalogEntry entry) throws IOException {
         Path file = repository.file(entry);
         option.requireEncrypted(configured, List.of(file));

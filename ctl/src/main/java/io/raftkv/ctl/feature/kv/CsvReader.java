@@ -7,11 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The rows of a CSV file (RFC 4180). Spreadsheets also write semicolons or tabs between the cells, so the first of the
- * three in the heading counts. Blank lines are passed over.
+ * Reads the rows of a CSV file (RFC 4180), skipping blank lines. The delimiter is the first comma, semicolon or tab in
+ * the header, because spreadsheets use all three.
  */
 final class CsvReader {
-    /** A quotation mark that is never closed must not take the rest of a large file into memory. */
+    /** Prevents an unclosed quotation mark from reading the rest of a large file into memory. */
     private static final int CELL_LENGTH_MAX = 20_000_000;
 
     private static final String DELIMITERS = ",;\t";
@@ -30,9 +30,9 @@ final class CsvReader {
     }
 
     /**
-     * The next row, or {@code null} at the end.
+     * Returns the next row, or {@code null} at the end of the file.
      *
-     * @throws IllegalArgumentException if it is not CSV
+     * @throws IllegalArgumentException if the row is not valid CSV
      */
     List<String> next() throws IOException {
         List<String> row = row();
@@ -42,17 +42,17 @@ final class CsvReader {
         return row;
     }
 
-    /** Where the last row began. */
+    /** Returns the line on which the last row began. */
     long line() {
         return rowLine;
     }
 
-    /** The first line in which a cell without quotation marks has blanks around its text; 0 if there is none. */
+    /** Returns the first line that has whitespace around an unquoted cell, or 0 if there is none. */
     long paddedLine() {
         return paddedLine;
     }
 
-    /** After the heading, where blanks mean nothing. */
+    /** Resets the padding detection after the header, where whitespace is insignificant. */
     void resetPadding() {
         paddedLine = 0;
     }
@@ -82,7 +82,7 @@ final class CsvReader {
                 closed = false;
                 blank = true;
             } else if (ch == '"' && blank && !closed) {
-                cell.setLength(0); // some write a blank after each separator
+                cell.setLength(0); // some programs write a space after each delimiter
                 readQuoted(cell);
                 closed = true;
             } else if (!closed || !Character.isWhitespace(ch)) {
@@ -110,7 +110,7 @@ final class CsvReader {
         return ch == delimiter;
     }
 
-    /** Up to the closing quotation mark. Line breaks stay as they are. */
+    /** Reads up to the closing quotation mark, preserving line breaks. */
     private void readQuoted(StringBuilder cell) throws IOException {
         for (int ch = read(); ch != END; ch = read()) {
             if (ch == '"') {

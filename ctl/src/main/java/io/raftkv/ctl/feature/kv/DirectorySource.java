@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * A directory tree: key = prefix and relative path, value = content. Links and special files in it are passed over;
- * the root may be a link.
+ * Reads records from a directory tree. Each key is the prefix plus a file's relative path, and its value is the file's
+ * content. Links and special files are skipped, but the root may be a link.
  */
 final class DirectorySource implements RecordSource {
     private static final Pattern IGNORED_FILES =
@@ -34,8 +34,8 @@ final class DirectorySource implements RecordSource {
     private int position;
 
     /**
-     * @param include glob that a file's name or relative path must match; empty for every file
-     * @throws CtlException if a file cannot be imported, before anything is
+     * @param include a glob that a file's name or relative path must match, or empty for all files
+     * @throws CtlException if any file cannot be imported, before anything is written
      */
     public DirectorySource(Path directory, String prefix, Optional<String> include) throws IOException {
         Path root = directory.toRealPath();

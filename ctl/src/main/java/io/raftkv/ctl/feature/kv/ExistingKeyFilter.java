@@ -18,17 +18,17 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * The records of a source without those whose keys the cluster has. It reads some records ahead and asks for the keys in
- * their place, so the memory that it needs does not grow with the cluster. Input in the order of its keys, as exports and
- * directories are, takes one request for many records.
+ * Filters out records whose keys already exist in the cluster. Reads a bounded number of records ahead and lists the
+ * matching key ranges, so memory use does not grow with the cluster. Sorted input, such as an export or a directory,
+ * needs only one request for many records.
  *
- * <p>This saves requests but promises nothing: a key may appear a moment later, and keys that are not text are not asked for.
- * So whoever writes the records must still say that only absent keys are to be written.
+ * <p>This is only an optimization: a key may be created a moment later, and non-text keys are not checked. The writer
+ * must still make each write conditional on the key's absence.
  */
 final class ExistingKeyFilter implements RecordSource {
     private static final int RECORDS_AHEAD_MAX = 1000;
     private static final long BYTES_AHEAD_MAX = 4L << 20;
-    /** So few that a page costs little even if only one of its keys was asked for. */
+    /** Small enough that a page is cheap even if only one of its keys is relevant. */
     private static final int KEYS_PER_PAGE = 250;
 
     private final RecordSource source;
@@ -36,7 +36,7 @@ final class ExistingKeyFilter implements RecordSource {
     private final Consumer<TransferRecord> onExisting;
     private final Deque<TransferRecord> buffered = new ArrayDeque<>();
 
-    /** @param onExisting is told of each record that is passed over */
+    /** @param onExisting receives each skipped record */
     ExistingKeyFilter(RecordSource source, AgentClient client, Consumer<TransferRecord> onExisting) {
         this.source = source;
         this.client = client;
@@ -76,7 +76,10 @@ final class ExistingKeyFilter implements RecordSource {
         return List.copyOf(read);
     }
 
-    /** Lists keys from the first one asked for, and goes on at the next one that lies behind the end of the page. */
+    /**
+     * Returns the keys that exist. Lists from the first candidate key, and continues at the next candidate beyond each
+     * page.
+     */
     private Set<Bytes> existingKeys(List<TransferRecord> records) {
         NavigableSet<Bytes> candidates = new TreeSet<>();
         records.stream()
@@ -90,7 +93,7 @@ final class ExistingKeyFilter implements RecordSource {
             Bytes last = from;
             for (JsonNode name : page.keys()) {
                 Bytes key = Bytes.utf8(name.asText());
-                // With a percent sign, it may be the name of another key, which is not text.
+                // A name with a percent sign may be the escaped form of a different, non-text key.
                 if (candidates.contains(key) && name.asText().indexOf('%') < 0) {
                     existingKeys.add(key);
                 }

@@ -4,14 +4,14 @@ import io.raftkv.ctl.base.client.KeyTtl;
 import io.raftkv.ctl.base.output.HumanDuration;
 import java.time.Duration;
 
-/** How keys end, for people. */
+/** Formats key expiry information for display. */
 final class ExpiryFormat {
-    /** Of the column that {@link #of} fills. */
+    /** The heading of the column whose cells {@link #of} formats. */
     static final String HEADING = "EXPIRES";
 
     private ExpiryFormat() {}
 
-    /** @return {@code null} for a key that stays */
+    /** @return {@code null} for a key that does not expire */
     static String of(KeyTtl ttl) {
         if (ttl instanceof KeyTtl.Timed timed) {
             return "in " + HumanDuration.format(Duration.ofMillis(timed.leftMillis()));
@@ -19,12 +19,12 @@ final class ExpiryFormat {
         return ttl instanceof KeyTtl.OfSession session ? "with session " + session.id() : null;
     }
 
-    /** @param cause why a key went that no client deleted, as an agent names it */
+    /** @param cause the agent's reason for a deletion that no client requested */
     static String ofCause(String cause) {
         return "(" + (cause.equals("session") ? "session ended" : cause) + ")";
     }
 
-    /** For example {@code 1 key has}, {@code 2 keys have}. */
+    /** Formats a key count, such as {@code 1 key has} or {@code 2 keys have}. */
     static String keys(long count, String singular, String plural) {
         return count == 1 ? "1 key " + singular : count + " keys " + plural;
     }

@@ -17,13 +17,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Reads the JSON records of one file as the store that wrote them meant them. Exports of etcd and Consul are in base64
- * without saying so. Only etcd's whole answer cannot be anything else; a file of single records may also have been decoded
- * since. If everything in it could be base64, a person has to say what it is, because a wrong guess would write wrong values.
+ * Decodes a file's JSON records in the format of the store that exported them. etcd and Consul exports use base64
+ * without declaring it. Only a complete etcd response is unambiguous, because a file of individual records may have
+ * been decoded since its export. If all records could be base64, the user must specify the format, because a wrong
+ * guess would write wrong values.
  */
 public final class ExportDecoder {
 
-    /** What Consul exports in place of a byte that is not text. */
+    /** The character that Consul exports in place of a non-text byte. */
     private static final char REPLACEMENT_CHARACTER = '\uFFFD';
 
     /** Fields that are imported, have their own warning, or hold only a store's metadata. */
@@ -60,19 +61,19 @@ public final class ExportDecoder {
     private long withReplacedKey;
     private long omittedByLimit;
 
-    /** @param name of the file, for messages */
+    /** @param name the file name used in messages */
     ExportDecoder(String name, ImportFileOptions options) {
         this.name = name;
         this.options = options;
     }
 
     /**
-     * @param inEtcdResponse whether it is in an answer of etcd
-     * @return empty for a record that is not imported
-     * @throws IllegalArgumentException if it is no record
+     * @param inEtcdResponse whether the record is part of an etcd response
+     * @return empty if the record is skipped
+     * @throws IllegalArgumentException if the JSON is not a valid record
      */
     Optional<KeyRecord> read(JsonNode record, boolean inEtcdResponse) {
-        // Only Consul's own answer has these two; its export has neither.
+        // Only Consul's API response has these two fields. Its export has neither.
         boolean fromConsul = record.has("lockindex") && record.has("createindex");
         SourceStore store = options.store()
                 .orElse(inEtcdResponse ? SourceStore.ETCD : fromConsul ? SourceStore.CONSUL : SourceStore.RAFTKV);
@@ -109,7 +110,10 @@ public final class ExportDecoder {
         return KNOWN_FIELDS.contains(name) ? name : written;
     }
 
-    /** Whatever the store is said to be: a file that was decoded since its export still has these fields. */
+    /**
+     * Applies the requested TTL to a key with a lease or session. This is independent of the declared store, because a
+     * file that was decoded after its export still has these fields.
+     */
     private KeyRecord applyLeaseTtl(KeyRecord item, JsonNode record) {
         if (record.path("lease").asLong(0) != 0) {
             withLease++;
@@ -121,15 +125,15 @@ public final class ExportDecoder {
         return new KeyRecord(item.key(), item.value(), item.revision(), options.leased());
     }
 
-    /** @param rest what an answer of etcd says beside its records */
+    /** @param rest the etcd response's fields other than its records */
     void endEtcdResponse(JsonNode rest, long records) {
         omittedByLimit = rest.path("more").asBoolean(false) ? rest.path("count").asLong(0) - records : 0;
     }
 
     /**
-     * After the last record.
+     * Checks the file after its last record.
      *
-     * @throws CtlException if the records can be read in two ways
+     * @throws CtlException if the format is ambiguous
      */
     void finish() {
         if (options.store().isPresent() || (withValue == 0 && !fromEtcd)) {
@@ -149,7 +153,10 @@ public final class ExportDecoder {
         }
     }
 
-    /** What the export has, or should have, and the cluster will not. Complete after the last record. */
+    /**
+     * Returns warnings about data that is not imported or is missing from the export. The list is complete after the
+     * last record.
+     */
     List<String> warnings() {
         List<String> warnings = new ArrayList<>();
         if (options.leased().equals(KeyTtl.PERMANENT)) {

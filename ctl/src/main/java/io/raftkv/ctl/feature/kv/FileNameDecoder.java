@@ -7,16 +7,16 @@ import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
 
 /**
- * File names as keys. To Linux, a name is bytes. Java shows every byte that it cannot read as the same character, so
- * that two names could become one key. The URI of a path has the bytes themselves.
+ * Converts file names to keys. Linux file names are bytes, and Java maps all undecodable bytes to the same character,
+ * so two names could produce the same key. This class reads the original bytes from the path's URI.
  */
 final class FileNameDecoder {
     private FileNameDecoder() {}
 
     /**
-     * The path of a file below a directory.
+     * Returns a file's path relative to a directory.
      *
-     * @throws CtlException if it is not UTF-8
+     * @throws CtlException if the path is not valid UTF-8
      */
     static String relativeName(Path root, Path file) {
         String relative = root.relativize(file).toString();

@@ -4,9 +4,9 @@ import io.raftkv.ctl.base.client.KeyTtl;
 import java.util.Optional;
 
 /**
- * What a person said about a file.
+ * The user's options for interpreting an import file.
  *
- * @param store whose export it is
- * @param leased what becomes of keys with a lease of etcd or a session of Consul, whose time no export has
+ * @param store the store that produced the export
+ * @param leased the TTL for keys with an etcd lease or a Consul session, whose duration is never exported
  */
 record ImportFileOptions(Optional<SourceStore> store, KeyTtl leased) {}

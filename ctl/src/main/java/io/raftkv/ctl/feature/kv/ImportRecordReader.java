@@ -27,23 +27,26 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Records in a text, one after the other, in constant memory. The text is JSON or CSV, which its first character tells.
- * A revision is told for information and not imported.
+ * Streams records from JSON or CSV text in constant memory. The format is detected from the first character. Revisions
+ * in the input are informational and are not imported.
  */
 interface ImportRecordReader {
     /**
-     * The next record, or {@code null} at the end.
+     * Returns the next record, or {@code null} at the end.
      *
-     * @throws CtlException naming the line that is not a record
+     * @throws CtlException naming the line that is not a valid record
      */
     TransferRecord next() throws IOException;
 
-    /** What is in the text but cannot be imported, or may not be meant; complete once {@link #next} returned {@code null}. */
+    /**
+     * Returns warnings about input that cannot be imported or may be unintended. The list is complete once
+     * {@link #next} has returned {@code null}.
+     */
     default List<String> warnings() {
         return List.of();
     }
 
-    /** @param name of the file, for messages */
+    /** @param name the file name used in messages */
     static ImportRecordReader of(String name, InputStream in, ImportFileOptions options) throws IOException {
         BufferedReader text = new BufferedReader(TextFile.reader(name, in), 1 << 16);
         int linesBefore = 0;
@@ -87,8 +90,8 @@ interface ImportRecordReader {
     }
 
     /**
-     * Objects in any layout: one per line as {@code kv export} writes them, over many lines, in an array, or in an answer of
-     * etcd: {@code {"header":…,"kvs":[…],"count":2}}.
+     * Reads JSON objects in any layout: one per line as written by {@code kv export}, across several lines, in an
+     * array, or in an etcd response such as {@code {"header":…,"kvs":[…],"count":2}}.
      */
     final class JsonRecordReader implements ImportRecordReader {
         private static final ObjectReader TREE =
@@ -136,7 +139,7 @@ interface ImportRecordReader {
                     if (node == null) {
                         continue;
                     }
-                    // An answer has all its records in one line.
+                    // An etcd response has all of its records on one line.
                     origin = inEtcdResponse ? name + ": kvs[" + etcdRecordCount + "]" : name + ":" + line;
                     etcdRecordCount++;
                     Optional<KeyRecord> item = records.read(node, inEtcdResponse);
@@ -159,14 +162,14 @@ interface ImportRecordReader {
             }
         }
 
-        /** @return {@code null} for an answer of etcd; its records come next, if it has any */
+        /** @return {@code null} for an etcd response, whose records, if any, follow */
         private JsonNode readRecordOrEtcdHeader() throws IOException {
             ObjectNode fields = fields();
             boolean isEmptyResponse = fields.size() == 1 && fields.has("header");
             return inEtcdResponse || isEmptyResponse ? null : fields;
         }
 
-        /** The next fields of an object, up to its end or to the records of an answer. */
+        /** Reads fields up to the end of the object or the start of an etcd response's records. */
         private ObjectNode fields() throws IOException {
             inEtcdResponse = false;
             ObjectNode fields = Json.mapper().createObjectNode();
@@ -182,7 +185,7 @@ interface ImportRecordReader {
             return normalized(fields);
         }
 
-        /** Consul's HTTP interface and PowerShell begin the names of fields with a capital. */
+        /** Normalizes field names, which Consul's HTTP API and PowerShell capitalize. */
         private static ObjectNode normalized(ObjectNode fields) {
             ObjectNode normalized = Json.mapper().createObjectNode();
             fields.fields().forEachRemaining(field -> {
@@ -197,10 +200,10 @@ interface ImportRecordReader {
             return records.warnings();
         }
 
-        /** @param startLine line in which the record begins; 0 if the fault is between two records */
+        /** @param startLine the line on which the record begins, or 0 if the error is between records */
         private CtlException notJson(JsonProcessingException problem, int startLine) {
             int line = linesBefore + problem.getLocation().getLineNr();
-            // After a comma, the end has no exception of its own.
+            // Jackson has no dedicated exception for an end of input after a comma.
             if (problem instanceof JsonEOFException
                     || problem.getOriginalMessage().startsWith("Unexpected end-of-input")) {
                 String missing =
@@ -216,7 +219,7 @@ interface ImportRecordReader {
         }
     }
 
-    /** Rows under a heading that names the columns {@code key} and {@code value}. */
+    /** Reads CSV rows under a header that includes the columns {@code key} and {@code value}. */
     final class CsvRecordReader implements ImportRecordReader {
         private static final Set<String> COLUMNS =
                 Set.of("key", "value", "encoding", "key_encoding", "revision", KeyRecord.TTL);
@@ -229,7 +232,7 @@ interface ImportRecordReader {
             this.name = name;
             this.rows = new CsvReader(text, linesBefore + 1L);
             List<String> first = header(row());
-            // Excel writes the separator into a line of its own, and reads it there.
+            // Excel may declare the delimiter on a separate first line.
             this.header = first.equals(List.of("sep=")) ? header(row()) : first;
             rows.resetPadding();
             Optional<String> unknown =
@@ -261,7 +264,7 @@ interface ImportRecordReader {
         public TransferRecord next() throws IOException {
             List<String> row = row();
             while (row != null && row.stream().allMatch(String::isBlank)) {
-                row = row(); // a spreadsheet's row that was emptied
+                row = row(); // skip a cleared spreadsheet row
             }
             if (row == null) {
                 return null;
@@ -302,7 +305,7 @@ interface ImportRecordReader {
             }
         }
 
-        /** Spreadsheets also write the columns that somebody once touched. */
+        /** Removes trailing empty cells, which spreadsheets write for any column that was ever edited. */
         private static List<String> trimTrailingCells(List<String> row, int sizeMin) {
             while (row.size() > sizeMin && row.get(row.size() - 1).isEmpty()) {
                 row.remove(row.size() - 1);

@@ -3,12 +3,12 @@ package io.raftkv.ctl.feature.kv;
 import java.util.List;
 
 /**
- * How an import ended.
+ * The result of an import.
  *
- * @param written keys that the cluster confirmed
- * @param existing keys left alone because they were there
- * @param failed keys that were refused, or whose outcome is unknown, with the reason
- * @param skipped input that is no record
+ * @param written the number of keys that the cluster acknowledged
+ * @param existing the number of keys skipped because they already existed
+ * @param failed the keys that were rejected or whose outcome is unknown, with reasons
+ * @param skipped the inputs that are not records
  */
 record ImportSummary(
         long written,

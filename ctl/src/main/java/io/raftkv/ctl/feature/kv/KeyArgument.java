@@ -7,7 +7,7 @@ import java.util.Base64;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The key that a command is about. Keys are bytes; most are text. */
+/** The KEY argument of a command. Keys are byte strings, although most are text. */
 final class KeyArgument {
     @Parameters(index = "0", paramLabel = "KEY", description = "The key. If it begins with '-', put '--' before it.")
     private String key;

@@ -11,7 +11,10 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/** What a history has, oldest first, as much as shall be shown: a million changes must not fill the memory. */
+/**
+ * Collects the key changes to display, oldest first. The buffer is bounded, so that a large history cannot exhaust
+ * memory.
+ */
 final class KeyHistoryBuffer {
     private static final long BYTES_MAX = 64L << 20;
 
@@ -22,25 +25,27 @@ final class KeyHistoryBuffer {
     private long bytes;
     private long omitted;
 
-    /** @param limit how many changes to keep, the newest ones */
+    /** @param limit the number of most recent changes to keep */
     KeyHistoryBuffer(int limit) {
         this.limit = limit;
     }
 
-    /** A change, or what is known instead of some. */
+    /** An element of a key's history: a change, or a gap in which changes are unknown. */
     sealed interface KeyHistoryItem {}
 
     /**
-     * A time of which nothing tells.
+     * A period that no available log covers.
      *
-     * @param from {@code null} for the beginning of all times
-     * @param reason {@code null} if no backup was made that could tell
+     * @param from the start, or {@code null} if unbounded
+     * @param reason the cause, or {@code null} if no backup of that period was taken
      */
     record Gap(Instant from, Instant to, String reason) implements KeyHistoryItem {}
 
     /**
-     * @param line of {@code offline history}: kept as it came, because most are dropped again
-     * @param unseen when it happened, if only its result is known
+     * An unparsed change.
+     *
+     * @param line an output line of {@code offline history}, left unparsed because most lines are discarded
+     * @param unseen the period in which the change happened, if only its result is known
      */
     private record Line(String line, Gap unseen) implements KeyHistoryItem {}
 
@@ -70,7 +75,7 @@ final class KeyHistoryBuffer {
         return omitted;
     }
 
-    /** All of them, also before the first change that is kept. */
+    /** Returns all gaps, including those before the oldest retained change. */
     List<Gap> gaps() {
         return gaps;
     }
@@ -82,16 +87,17 @@ final class KeyHistoryBuffer {
     }
 
     /**
-     * One change of one key, as programs read it. The key and the value are in the form of {@link KeyRecord}.
+     * One change to a key, in machine-readable form. The key and value are encoded as in {@link KeyRecord}.
      *
-     * @param time of the leader; {@code null} if only the result is known
-     * @param notBefore the earliest time of such a change, {@code null} for the beginning; like {@code notAfter}
-     * @param index of the log entry
-     * @param revision {@code null} where it is not known
+     * @param time the leader's timestamp, or {@code null} if only the result is known
+     * @param notBefore the earliest possible time of such a change, or {@code null} if unbounded; {@code notAfter} is
+     *     the latest
+     * @param index the log index
+     * @param revision {@code null} if unknown
      * @param change {@code put} or {@code deleted}
      * @param replaced whether the key existed before
-     * @param sizeBytes of the value, {@code null} for a deletion
-     * @param cause {@code expired} or {@code session} for a key that no client deleted, otherwise {@code null}
+     * @param sizeBytes the value's size, or {@code null} for a deletion
+     * @param cause {@code expired} or {@code session} for a deletion that no client requested, otherwise {@code null}
      */
     record KeyEvent(
             String time,
@@ -143,7 +149,7 @@ final class KeyHistoryBuffer {
             return node.has(name) ? node.path(name).asLong() : null;
         }
 
-        /** Whether it is only known to be older than all that is told. */
+        /** Returns whether the change is known only to predate the available history. */
         boolean isEarlier() {
             return time == null && notBefore == null;
         }

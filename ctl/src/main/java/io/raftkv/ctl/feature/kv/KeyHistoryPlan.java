@@ -11,19 +11,18 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Which logs tell the history of a cluster, in order, with as little to read as possible: a function of the catalogue.
+ * Selects from the catalog the sequence of logs that covers a cluster's history with the least data to read.
  *
- * <p>A log is read from a state on, so each part begins with a full backup, or with the oldest state of a node. As soon
- * as the log of a living node leads on from the end of an archive, it is taken instead of all later backups: it has no
- * gaps.
+ * <p>A log is replayed on top of a state, so each part begins with a full backup or a node's oldest state. Once a live
+ * node's log continues from the end of an archive, it replaces all later backups, because it has no gaps.
  *
- * @param entries of one cluster, with archives that can be read
- * @param living what a node still has
+ * @param entries one cluster's catalog entries whose archives are readable
+ * @param living the log that a live node still retains
  */
 record KeyHistoryPlan(List<CatalogEntry> entries, Optional<LiveWalRange> living, Instant since, Instant until) {
     private static final long TO_THE_END = Long.MAX_VALUE;
 
-    /** Empty when nothing tells more. */
+    /** Returns the next segment to read, or empty if no more history is available. */
     Optional<KeyHistorySegment> next(Optional<KeyHistoryPosition> position) {
         if (position.filter(end -> end.stampMillis() >= until.toEpochMilli()).isPresent()) {
             return Optional.empty();
@@ -46,7 +45,7 @@ record KeyHistoryPlan(List<CatalogEntry> entries, Optional<LiveWalRange> living,
         return new KeyHistoryPlan(others, living, since, until);
     }
 
-    /** Where the node's log has to follow a backup, because the node gives no older state than that of now. */
+    /** Returns a plan for a node that can provide only its current state, so that its log must follow a backup. */
     KeyHistoryPlan withoutOlderStates() {
         Optional<LiveWalRange> log = living.map(
                 whole -> new LiveWalRange(whole.epoch(), Math.max(whole.firstIndex(), 2), whole.sizeBytes()));
@@ -57,7 +56,10 @@ record KeyHistoryPlan(List<CatalogEntry> entries, Optional<LiveWalRange> living,
         return new KeyHistoryPlan(entries, Optional.empty(), since, until);
     }
 
-    /** An epoch is the second in which it began; only the first one of a cluster has the number 1. */
+    /**
+     * Returns an epoch's start time. An epoch's number is the Unix second in which it began, except that a cluster's
+     * first epoch is 1.
+     */
     static Instant epochStart(long epoch) {
         return Instant.ofEpochSecond(epoch);
     }
@@ -133,7 +135,10 @@ record KeyHistoryPlan(List<CatalogEntry> entries, Optional<LiveWalRange> living,
         return chain.end().lastStampMillis() >= until.toEpochMilli();
     }
 
-    /** The last entry itself must be in the log: it shows that both are of one history. */
+    /**
+     * Returns whether the log continues the chain. The log must contain the chain's last entry, to verify that both
+     * have the same history.
+     */
     private static boolean continuesChain(Optional<LiveWalRange> log, BackupChain chain) {
         return log.filter(each -> each.firstIndex() <= chain.end().last().index())
                 .isPresent();
@@ -143,7 +148,7 @@ record KeyHistoryPlan(List<CatalogEntry> entries, Optional<LiveWalRange> living,
         return chain.sizeBytes() >= log.sizeBytes();
     }
 
-    /** Old entries of a catalogue lack the time of the snapshot. */
+    /** Returns the chain's start time, with a fallback for old catalog entries that lack the snapshot's time. */
     private static long beginMillis(BackupChain chain) {
         Long begin = chain.firstPoint().stampMillis();
         return begin == null ? chain.first().lastStampMillis() : begin;

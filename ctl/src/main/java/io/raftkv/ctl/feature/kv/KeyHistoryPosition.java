@@ -1,4 +1,4 @@
 package io.raftkv.ctl.feature.kv;
 
-/** Up to where the history was read. */
+/** The log position up to which key history has been read. */
 record KeyHistoryPosition(long epoch, long index, long stampMillis) {}

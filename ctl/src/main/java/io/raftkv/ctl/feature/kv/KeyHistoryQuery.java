@@ -4,9 +4,9 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * What is asked.
+ * The keys and time range of a key history request.
  *
- * @param words options of {@code offline history} that choose keys and values
- * @param untilNow whether no other end was given
+ * @param words the {@code offline history} options that select keys and values
+ * @param untilNow whether no explicit end was given
  */
 record KeyHistoryQuery(List<String> words, Instant since, Instant until, boolean untilNow) {}

@@ -41,9 +41,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Reads one part of a history after the other. Each is unpacked on this machine, replayed by {@code raftkv-agent offline
- * history} and deleted again. That program keeps the state at the end, so that the next part can go on there, or be
- * compared with it.
+ * Reads key history one segment at a time. Each segment is unpacked locally, replayed by
+ * {@code raftkv-agent offline history} and deleted. The agent saves the final state, so that the next segment can
+ * continue from it or be compared with it.
  */
 final class KeyHistoryReader {
     private static final int PROGRESS_INTERVAL = 1000;
@@ -59,9 +59,9 @@ final class KeyHistoryReader {
     private Optional<Path> state = Optional.empty();
     private int parts;
     private boolean incomplete;
-    /** Whether the node can give older states than that of now. */
+    /** True if the node can provide states older than its current state. */
     private boolean olderStatesSupported = true;
-    /** When the changes happened of which only the result is known. */
+    /** The period that contains the changes of which only the result is known. */
     private Gap currentGap;
 
     private KeyHistoryReader(
@@ -79,9 +79,9 @@ final class KeyHistoryReader {
     }
 
     /**
-     * @param directory with room for all the data of a backup
-     * @return whether everything that should be there could be read
-     * @throws CtlException if there is nothing to read at all
+     * @param directory a directory with enough space for an unpacked backup
+     * @return whether all expected sources could be read
+     * @throws CtlException if there is nothing to read
      */
     static boolean run(
             Invocation invocation,
@@ -107,7 +107,7 @@ final class KeyHistoryReader {
         return !reader.incomplete;
     }
 
-    /** While this is open, nobody deletes the archives. */
+    /** Locks the repository, so that no archive is deleted until the result is closed. */
     private static Closeable kept(KeyHistorySources sources, Output output) throws IOException {
         if (sources.archives().isEmpty()) {
             return () -> {};
@@ -156,7 +156,7 @@ final class KeyHistoryReader {
                 .orElseGet(() -> new CtlException(ExitCode.NOT_COVERED, backups, "raftkvctl backup list"));
     }
 
-    /** @return false if something could not be read: then the plan is another one */
+    /** @return false if a source could not be read, in which case the plan has been updated */
     private boolean unpack(
             KeyHistorySegment keyHistorySegment, TemporaryRestoreDirectory workspace, StepProgress progress)
             throws IOException {
@@ -314,12 +314,15 @@ final class KeyHistoryReader {
         }
     }
 
-    /** A restore goes on from a state that is known, and loses what was written since. */
+    /**
+     * Returns whether the epoch has changed. A restore continues from a known state, but loses the writes after that
+     * state.
+     */
     private boolean isNewEpoch(KeyHistoryPosition current) {
         return position.filter(end -> end.epoch() != current.epoch()).isPresent();
     }
 
-    /** @return the time before this log, of which only the state at its end is known */
+    /** Returns the period before this log, for which only the final state is known. */
     private Gap gapBefore(KeyHistoryPosition current) {
         Instant to = Instant.ofEpochMilli(current.stampMillis());
         if (isNewEpoch(current)) {
@@ -336,13 +339,13 @@ final class KeyHistoryReader {
         return new Gap(null, to, null);
     }
 
-    /** @param defect of what should have told; empty if no backup was made */
+    /** @param defect the defect in the source that should cover the period, or empty if no backup was taken */
     private Gap recordUncovered(Instant to, Optional<String> defect) {
         incomplete |= defect.isPresent();
         return gap(to, defect.orElse(null));
     }
 
-    /** From what is known, or else from the beginning of what is asked. */
+    /** Records a gap that starts at the current position, or else at the start of the requested period. */
     private Gap gap(Instant to, String reason) {
         Instant from =
                 position.map(end -> Instant.ofEpochMilli(end.stampMillis())).orElse(query.since());
@@ -351,7 +354,7 @@ final class KeyHistoryReader {
         return gap;
     }
 
-    /** Of the first backup that should tell what came after one entry and before another. */
+    /** Returns the first defect among the backups that should cover the range between two entries. */
     private Optional<String> defect(KeyHistoryPosition after, long before) {
         return defect(entry -> entry.epoch() == after.epoch()
                 && entry.last().index() > after.index()

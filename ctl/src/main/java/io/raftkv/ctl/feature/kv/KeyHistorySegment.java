@@ -4,10 +4,10 @@ import io.raftkv.ctl.service.repository.CatalogEntry;
 import java.util.List;
 
 /**
- * One log, without a gap.
+ * A contiguous range of the log to replay.
  *
- * @param archives a full backup and those that continue it; none if all comes from the node
- * @param living whether the log of the node follows
- * @param last whether it leads to the end of the time that is asked for
+ * @param archives a full backup and its incremental backups; empty if all data comes from the node
+ * @param living whether the node's log follows the archives
+ * @param last whether this range reaches the end of the requested period
  */
 record KeyHistorySegment(long epoch, List<CatalogEntry> archives, boolean living, boolean last) {}

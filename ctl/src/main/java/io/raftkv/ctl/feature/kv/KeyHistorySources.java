@@ -12,10 +12,10 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * Where the past of a cluster is kept: in the backups of a repository, and in the log of a node. Either may be missing.
+ * The sources of a cluster's key history: a repository's backups and a node's log. Either may be missing.
  *
- * @param nobody why no node gives its log
- * @param unreachable why the repository cannot be read, for example because its disk is not mounted
+ * @param nobody the reason that no node provides its log
+ * @param unreachable the reason that the repository cannot be read, such as an unmounted disk
  */
 record KeyHistorySources(
         Optional<ClusterArchives> archives,
@@ -48,7 +48,7 @@ record KeyHistorySources(
         }
     }
 
-    /** Nobody can say "without the repository": where a node answers, that is better than nothing. */
+    /** Falls back to a responding node's log alone, because there is no option to exclude the repository. */
     private static KeyHistorySources withoutArchives(
             Optional<LiveWalSource> living,
             Optional<CtlException> nobody,
@@ -60,7 +60,7 @@ record KeyHistorySources(
         return new KeyHistorySources(Optional.empty(), living, nobody, Optional.of(cause));
     }
 
-    /** A machine that only has the backups need not know any cluster. */
+    /** Returns the cluster's status, if any. A machine that only stores backups need not have a context selected. */
     private static Optional<ClusterStatus> status(Invocation invocation) {
         try {
             return Optional.of(invocation.survey().collect());

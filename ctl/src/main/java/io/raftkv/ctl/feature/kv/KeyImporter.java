@@ -30,12 +30,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 
 /**
- * Writes every record of a source. If the agent refuses a single value, this is noted and the import continues. An
- * error of the cluster stops the import; repeating it is safe.
+ * Writes every record from a source to the cluster. If the agent rejects a single value, the failure is recorded and
+ * the import continues. A cluster error stops the import, which is safe to repeat.
  */
 final class KeyImporter implements Closeable {
     private static final int BATCHES_IN_FLIGHT_MAX = 4;
-    /** How much is remembered to notice that a key comes again; beyond it, the import waits for its last writes. */
+    /** The memory limit for detecting duplicate keys. At the limit, the import waits for its pending writes. */
     private static final long PENDING_KEY_BYTES_MAX = 4L << 20;
 
     private final AgentClient client;
@@ -53,7 +53,7 @@ final class KeyImporter implements Closeable {
     private long bytes;
     private CtlException fatalError;
 
-    /** @param onlyAbsent leaves keys alone that exist; of a key that occurs twice, the first value stays then */
+    /** @param onlyAbsent whether to skip existing keys, in which case the first value of a duplicate key wins */
     public KeyImporter(AgentClient client, ProgressBar progress, boolean onlyAbsent) {
         this.client = client;
         this.progress = progress;
@@ -67,7 +67,7 @@ final class KeyImporter implements Closeable {
         for (TransferRecord next = read(source); next != null && !isStopped(); next = read(source)) {
             Bytes key = Bytes.wrap(next.key());
             if (pendingKeys.contains(key) || pendingKeyBytes > PENDING_KEY_BYTES_MAX) {
-                // the same key again: what was read first must be written first
+                // Flush first, so that duplicate keys are written in input order.
                 send(batch);
                 batch = new PutBatch(onlyAbsent);
                 awaitAll();
@@ -94,7 +94,10 @@ final class KeyImporter implements Closeable {
         }
     }
 
-    /** After a fault in the source, the summary still says how much was written. */
+    /**
+     * Reads the next record. A source error stops the import without throwing, so that the summary still reports how
+     * much was written.
+     */
     private TransferRecord read(RecordSource source) {
         try {
             return source.next();
@@ -106,12 +109,12 @@ final class KeyImporter implements Closeable {
         return null;
     }
 
-    /** The error that ended the import early, or {@code null}. */
+    /** Returns the error that stopped the import early, or {@code null}. */
     public synchronized CtlException fatalError() {
         return fatalError;
     }
 
-    /** Keys confirmed so far; may be asked from another thread. */
+    /** Returns the number of keys acknowledged so far. May be called from any thread. */
     public synchronized long written() {
         return written;
     }
@@ -137,7 +140,7 @@ final class KeyImporter implements Closeable {
                 recordSuccess(batch.records());
             } catch (AgentException e) {
                 if (e.concernsOneKey() || e.errorCode() == ErrorCode.CONDITION_FAILED) {
-                    batch.records().forEach(this::put); // find out which of them it is
+                    batch.records().forEach(this::put); // retry individually to identify the failing keys
                 } else {
                     stop(batch.records(), e);
                 }
@@ -208,7 +211,7 @@ final class KeyImporter implements Closeable {
         threads.shutdownNow();
     }
 
-    /** Puts that travel together, already written as the body of {@code POST /batch}, so that its size is known. */
+    /** A batch of puts, serialized incrementally as the body of {@code POST /batch} so that its size is known. */
     static final class PutBatch {
         static final int OPERATIONS_MAX = 200;
         /** Well below the agent's {@code limits.max_request_size} of 1 MiB. */
@@ -219,7 +222,7 @@ final class KeyImporter implements Closeable {
         private final JsonGenerator json;
         private final boolean onlyAbsent;
 
-        /** @param onlyAbsent refuses all of it if one of its keys exists */
+        /** @param onlyAbsent whether the whole batch fails if any of its keys exists */
         PutBatch(boolean onlyAbsent) throws IOException {
             this.onlyAbsent = onlyAbsent;
             json = Json.mapper().getFactory().createGenerator(body);
@@ -227,7 +230,6 @@ final class KeyImporter implements Closeable {
             json.writeArrayFieldStart("operations");
         }
 
-        /** Whether a value is too large to share a request with others. */
         static boolean isTooLargeToBatch(TransferRecord item) {
             return item.value().length > BYTES_MAX / 2;
         }
@@ -269,7 +271,7 @@ final class KeyImporter implements Closeable {
             return records;
         }
 
-        /** The finished body; nothing can be added after it. */
+        /** Completes and returns the body. No more puts can be added. */
         byte[] finish() throws IOException {
             json.writeEndArray();
             if (onlyAbsent) {

@@ -44,7 +44,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkvctl kv}. */
+/** Groups the {@code raftkvctl kv} commands, which read, write and watch keys. */
 @Command(
         name = "kv",
         description = "Read, write and watch keys.",
@@ -59,7 +59,7 @@ import picocli.CommandLine.Parameters;
             KvExportCommand.class
         })
 public final class KvCommand extends GroupCommand {
-    /** {@code raftkvctl kv get}. */
+    /** Implements {@code raftkvctl kv get}, which prints a key's value. */
     @Command(
             name = "get",
             description = {
@@ -122,7 +122,7 @@ public final class KvCommand extends GroupCommand {
             return ExitCode.OK;
         }
 
-        /** Exactly the value; on a terminal, a line end follows, so that the prompt starts on a new line. */
+        /** Writes the raw value. On a terminal, adds a missing newline so that the prompt starts on a new line. */
         private static void writeRaw(Invocation invocation, byte[] value) {
             invocation.output().writeRaw(value);
             boolean lacksNewline = value.length > 0 && value[value.length - 1] != '\n';
@@ -132,7 +132,7 @@ public final class KvCommand extends GroupCommand {
         }
     }
 
-    /** {@code raftkvctl kv put}. */
+    /** Implements {@code raftkvctl kv put}, which sets a key's value. */
     @Command(
             name = "put",
             description = {
@@ -233,7 +233,7 @@ public final class KvCommand extends GroupCommand {
         }
     }
 
-    /** {@code raftkvctl kv list}. */
+    /** Implements {@code raftkvctl kv list}, which lists keys in sorted order. */
     @Command(
             name = "list",
             description = {
@@ -333,7 +333,7 @@ public final class KvCommand extends GroupCommand {
         }
     }
 
-    /** One of the conditions under which a key may be written. */
+    /** The mutually exclusive options for a conditional write. */
     static final class ConditionOptions {
         @Option(names = "--if-revision", paramLabel = "N", description = "Write only if the key has this revision.")
         private Long revision;

@@ -21,7 +21,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkvctl kv delete}. */
+/** Implements {@code raftkvctl kv delete}, which deletes a key or all keys with a prefix. */
 @Command(
         name = "delete",
         description = {

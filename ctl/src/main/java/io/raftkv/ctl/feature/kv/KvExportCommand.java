@@ -39,7 +39,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkvctl kv export}. */
+/** Implements {@code raftkvctl kv export}, which writes keys as NDJSON or as a directory tree. */
 @Command(
         name = "export",
         description = {
@@ -74,8 +74,8 @@ final class KvExportCommand extends CtlCommand {
     private record RejectedKey(String key, String reason) {}
 
     /**
-     * @param withTtl how many of the exported keys have one
-     * @param ofSessions keys that were left out
+     * @param withTtl the number of exported keys that have a TTL
+     * @param ofSessions the number of keys skipped because they are attached to sessions
      */
     private record Summary(long exported, long bytes, List<RejectedKey> refused, long withTtl, long ofSessions) {}
 
@@ -147,11 +147,11 @@ final class KvExportCommand extends CtlCommand {
     }
 
     private interface Target {
-        /** @return why the key cannot be written there; empty when it was */
+        /** @return the reason that the key cannot be written, or empty on success */
         Optional<String> write(KeyRecord item) throws IOException;
     }
 
-    /** @param unit what the progress counts */
+    /** @param unit the unit shown in progress updates */
     private static Summary copy(KeyPager pages, ProgressBar progress, String unit, Target target) throws IOException {
         List<RejectedKey> refused = new ArrayList<>();
         long count = 0;
@@ -179,7 +179,8 @@ final class KvExportCommand extends CtlCommand {
     }
 
     /**
-     * An empty directory that keys become files of. A key that would leave it, or collides with another, is refused.
+     * Writes keys as files into an initially empty directory. Rejects keys that would escape the directory or collide
+     * with another key.
      */
     public static final class DirectoryTarget {
         private static final int NAME_BYTES_MAX = 255;
@@ -187,7 +188,7 @@ final class KvExportCommand extends CtlCommand {
         private final Path root;
         private final String prefix;
 
-        /** @param prefix taken off each key */
+        /** @param prefix the prefix to strip from each key */
         public DirectoryTarget(Path root, String prefix) throws IOException {
             this.root = root;
             this.prefix = prefix;
@@ -200,7 +201,7 @@ final class KvExportCommand extends CtlCommand {
             }
         }
 
-        /** @return why the key cannot become a file; empty when it was written */
+        /** @return the reason that the key cannot be written as a file, or empty on success */
         public Optional<String> write(byte[] key, byte[] value) throws IOException {
             Optional<String> text = LosslessUtf8.decode(key);
             if (text.isEmpty()) {
@@ -258,7 +259,7 @@ final class KvExportCommand extends CtlCommand {
             this.file = file;
         }
 
-        /** Onto a stream that stays open. */
+        /** Returns a target that writes to the stream and leaves it open. */
         public static NdjsonTarget to(OutputStream out) {
             return new NdjsonTarget(out, null, null);
         }
@@ -279,7 +280,7 @@ final class KvExportCommand extends CtlCommand {
             out.flush();
         }
 
-        /** Forces the file and gives it its name. */
+        /** Fsyncs the file and renames it to its final name. */
         public void publish() throws IOException {
             out.close();
             try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
@@ -288,14 +289,12 @@ final class KvExportCommand extends CtlCommand {
             Files.move(temporary, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
         }
 
-        /**
-         * Takes away what is not complete, while another thread may still be writing it; for the end of the process.
-         */
+        /** Deletes the partial file during shutdown. Another thread may still be writing to it. */
         public void discard() {
             try {
                 Files.deleteIfExists(temporary);
             } catch (IOException e) {
-                // the process is ending, and the name says that the file is partial
+                // The process is exiting, and the file's name marks it as partial.
             }
         }
 

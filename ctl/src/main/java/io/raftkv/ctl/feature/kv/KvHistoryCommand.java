@@ -38,7 +38,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkvctl kv history}. */
+/** Implements {@code raftkvctl kv history}, which shows past changes to keys from backups and WALs. */
 @Command(
         name = "history",
         description = {
@@ -57,7 +57,7 @@ import picocli.CommandLine.Parameters;
         })
 final class KvHistoryCommand extends CtlCommand {
     private static final int LIMIT_MAX = 1_000_000;
-    /** What the table shows of a value, and enough to cut it from. */
+    /** The number of characters of a value that the table shows. */
     private static final int PREVIEW_LENGTH = 40;
 
     private static final int PREVIEW_BYTES = 4 * PREVIEW_LENGTH;
@@ -108,7 +108,7 @@ final class KvHistoryCommand extends CtlCommand {
 
     private record History(String since, String until, List<KeyEvent> changes, List<GapView> gaps, long leftOut) {}
 
-    /** @param reason {@code null} if no backup was made that could tell */
+    /** @param reason {@code null} if no backup of that period was taken */
     private record GapView(String from, String to, String reason) {
         static GapView of(Gap gap) {
             return new GapView(gap.from().toString(), gap.to().toString(), gap.reason());
@@ -158,7 +158,7 @@ final class KvHistoryCommand extends CtlCommand {
         }
     }
 
-    /** Keys travel as base64: whatever is in them, an option is not what they look like. */
+    /** Builds the agent's arguments. Keys are base64-encoded so that they cannot be mistaken for options. */
     private List<String> arguments(OutputFormat format) {
         List<String> arguments = new ArrayList<>(List.of("--base64"));
         for (String key : keys) {
@@ -248,7 +248,10 @@ final class KvHistoryCommand extends CtlCommand {
         return time.truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
-    /** How to bring back what the last change took away; empty if none did. A key that came to its end was not taken away. */
+    /**
+     * Returns instructions for undoing the last overwrite or deletion, or empty if there was none. Expired keys are
+     * ignored.
+     */
     private Optional<String> undoHint(Invocation invocation, List<KeyHistoryItem> items, KeyHistorySources sources) {
         boolean anyExpired = items.stream().anyMatch(item -> item instanceof KeyEvent event && event.cause() != null);
         String description = "the last change" + (anyExpired ? " by a client" : "");
@@ -267,7 +270,10 @@ final class KvHistoryCommand extends CtlCommand {
         return Optional.empty();
     }
 
-    /** Decided as {@code restore keys} does: what no backup has yet is backed up first. */
+    /**
+     * Returns the reason that the time cannot be restored, if any. Follows the rule of {@code restore keys}, which
+     * first backs up changes that are not yet in a backup.
+     */
     private static Optional<String> notCovered(Instant time, KeyHistorySources sources) {
         if (sources.archives().isEmpty()) {
             return sources.unreachable()
@@ -285,7 +291,7 @@ final class KvHistoryCommand extends CtlCommand {
         }
     }
 
-    /** Means the same cluster and repository as this command. */
+    /** Builds a restore command for the same cluster and repository as this command. */
     private String restoreCommand(Invocation invocation, KeyEvent event, Instant before, KeyHistorySources sources) {
         List<String> arguments = new ArrayList<>(List.of("raftkvctl", "restore", "keys"));
         boolean startsWithDash = event.key().startsWith("-");

@@ -27,7 +27,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkvctl kv import}. */
+/** Implements {@code raftkvctl kv import}, which imports keys from a file or a directory tree. */
 @Command(
         name = "import",
         description = {
@@ -139,7 +139,7 @@ final class KvImportCommand extends CtlCommand {
         }
     }
 
-    /** Completes a dry run by naming the records that the cluster would refuse. */
+    /** Completes a dry run by listing the records that the cluster would reject. */
     private static void checkSizes(Invocation invocation, RecordSource source) throws IOException {
         SizeLimits limits = SizeLimits.of(invocation);
         long oversized = 0;

@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code raftkvctl kv watch}. */
+/** Implements {@code raftkvctl kv watch}, which streams key changes or runs a command when keys change. */
 @Command(
         name = "watch",
         description = {
@@ -141,7 +141,7 @@ final class KvWatchCommand extends CtlCommand {
         }
     }
 
-    /** From this line on, a script can be sure that no change escapes. */
+    /** Reports that the watch is established. Scripts can rely on no change being missed after this line. */
     private void announce(Invocation invocation) {
         invocation.info("watching " + (prefix.isEmpty() ? "all keys" : prefix) + "; press Ctrl-C to stop");
     }

@@ -23,14 +23,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The node whose log reaches back furthest.
+ * The live node whose log reaches back furthest.
  *
- * @param agent only this one
- * @param led whether a leader can confirm that it has everything that was acknowledged
+ * @param agent a client for this node only
+ * @param led whether a leader can confirm that the node has all acknowledged writes
  */
 record LiveWalSource(String id, AgentClient agent, LiveWalRange log, boolean led) {
 
-    /** @throws CtlException if there is none */
+    /** @throws CtlException if no node is available */
     static LiveWalSource choose(Invocation invocation, ClusterStatus status) {
         if (status.clusterId() == null || status.epoch() == null) {
             throw new CtlException(
@@ -57,7 +57,7 @@ record LiveWalSource(String id, AgentClient agent, LiveWalRange log, boolean led
         return best.orElseThrow(cause::orElseThrow);
     }
 
-    /** Why there may be more than it tells. */
+    /** Returns the reason that the node's log may be incomplete, if any. */
     Optional<CtlException> stalenessWarning() {
         return led
                 ? Optional.empty()
@@ -67,11 +67,12 @@ record LiveWalSource(String id, AgentClient agent, LiveWalRange log, boolean led
     }
 
     /**
-     * Brings its log here.
+     * Downloads the node's log.
      *
-     * @param after the backup whose end it is to follow
-     * @param includeHistory without that: whether all is wanted that the node has, or only its state of now
-     * @param file that does not exist
+     * @param after the backup that the log must continue
+     * @param includeHistory if there is no such backup, whether to fetch all retained history instead of only the
+     *     current state
+     * @param file the target file, which must not exist
      */
     void fetch(Optional<Continuation> after, boolean includeHistory, Path file, BackupProgress progress)
             throws IOException {

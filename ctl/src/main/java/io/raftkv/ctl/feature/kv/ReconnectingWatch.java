@@ -18,15 +18,18 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * The bookmarks of a prefix, from whichever node serves. Until the first one it gives up like any other request. From then on it
- * outlasts every outage, because it runs for months with nobody to start it again.
+ * Watches a prefix on any available node and returns its bookmarks. Before the first bookmark, it times out like any
+ * other request. After that, it retries through every outage, because a watch may run unattended for months.
  */
 final class ReconnectingWatch implements Closeable {
-    /** A new stream begins within seconds, or another node is better. */
+    /** If a stream does not start within this time, the next node is tried. */
     private static final Duration STREAM_START_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
-    /** A node that has just started knows little, while the others may still be electing a leader. */
+    /**
+     * Delays reporting a gap, because a newly started node has little history while the others may still be electing a
+     * leader.
+     */
     private static final int ROUNDS_BEFORE_GAP = 2;
 
     private final Invocation invocation;
@@ -44,7 +47,7 @@ final class ReconnectingWatch implements Closeable {
         this.query = query;
     }
 
-    /** Waits for the next one, for as long as it takes. */
+    /** Blocks until the next bookmark arrives. */
     WatchBookmark next() throws WatchGapException, IOException {
         for (int round = 0; ; round++) {
             CtlException bestError = null;
@@ -67,7 +70,10 @@ final class ReconnectingWatch implements Closeable {
         }
     }
 
-    /** For a reader that needs no content: after a gap it goes on from now, with a reset that has no keys. */
+    /**
+     * Returns the next bookmark for a caller that does not need the changes themselves. After a gap, resumes at the
+     * current revision and returns a reset with no keys.
+     */
     WatchBookmark nextAcrossGaps() throws IOException {
         try {
             return next();
@@ -98,7 +104,7 @@ final class ReconnectingWatch implements Closeable {
         }
     }
 
-    /** @param bestError what tells most, of all that the nodes have said in this round */
+    /** @param bestError the most informative error of this round */
     private void awaitNextRound(int round, CtlException bestError) throws WatchGapException {
         NodeFailure nodeFailure = NodeFailure.of(bestError);
         if (nodeFailure == NodeFailure.GAP && (!established || round >= ROUNDS_BEFORE_GAP)) {
@@ -109,7 +115,7 @@ final class ReconnectingWatch implements Closeable {
         }
         if (round == 1
                 && established
-                && nodeFailure != NodeFailure.GAP) { // the first round includes the node that has just gone
+                && nodeFailure != NodeFailure.GAP) { // the first round includes the node that has just failed
             invocation.warn("no node can serve the watch (" + bestError.getMessage() + "); retrying");
         }
         Deadline.in(RETRY_DELAY).pause(RETRY_DELAY);

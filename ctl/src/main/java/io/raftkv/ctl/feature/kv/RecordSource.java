@@ -4,15 +4,15 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
 
-/** Where an import reads from. Used by one thread. */
+/** Supplies the records for an import. Not thread-safe. */
 interface RecordSource extends Closeable {
     /** @return the next record, or {@code null} at the end */
     TransferRecord next() throws IOException;
 
-    /** Size of everything, for progress; 0 when not known. */
+    /** Returns the total size for progress reporting, or 0 if unknown. */
     long totalBytes();
 
-    /** What was passed over and why, complete once {@link #next} returned {@code null}. */
+    /** Returns the skipped inputs with reasons. The list is complete once {@link #next} has returned {@code null}. */
     List<String> skipped();
 
     @Override

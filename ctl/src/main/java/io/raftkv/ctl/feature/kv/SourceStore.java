@@ -8,7 +8,7 @@ import io.raftkv.util.Check;
 import java.util.Base64;
 import java.util.Locale;
 
-/** Whose records they are. */
+/** The key-value store that produced an export. */
 public enum SourceStore {
     RAFTKV,
     ETCD,
@@ -34,7 +34,7 @@ public enum SourceStore {
         };
     }
 
-    /** Whether a record that was read as text could be this store's just as well. */
+    /** Returns whether a record that was read as plain text could also be in this store's format. */
     boolean mayHaveWritten(JsonNode record) {
         return switch (this) {
             case RAFTKV -> true;
@@ -43,7 +43,7 @@ public enum SourceStore {
         };
     }
 
-    /** An empty value is left out by etcd. */
+    /** Decodes a base64 field. A missing field is empty, because etcd omits empty values. */
     private static byte[] base64(JsonNode record, String field) {
         try {
             return KeyRecord.base64(record.path(field).asText(""));

@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A key and its value on the way in or out. The arrays are shared, not copied.
+ * A key and value being imported or exported. The arrays are shared, not copied.
  *
- * @param ttl empty for a key that stays
- * @param origin where it comes from, for messages: a file, a line
+ * @param ttl empty if the key does not expire
+ * @param origin the source file or line, for messages
  */
 record TransferRecord(byte[] key, byte[] value, Optional<Duration> ttl, String origin) {}

@@ -2,7 +2,11 @@ package io.raftkv.ctl.feature.kv;
 
 import java.util.Optional;
 
-/** @param first of the keys with a ttl */
+/**
+ * Summarizes the keys in an import file that have a TTL.
+ *
+ * @param first the first such key
+ */
 record TtlKeySummary(long count, Optional<byte[]> first) {
     static final TtlKeySummary NONE = new TtlKeySummary(0, Optional.empty());
 

@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A file of records that is read twice: first to see that all of it can be imported, then to import it. What can be
- * read only once, such as a pipe, is kept in a temporary file, which has no name and so goes away with this process.
+ * An import file that is read twice: once to validate every record, and once to import. Input that can be read only
+ * once, such as a pipe, is spooled to an unlinked temporary file, which disappears when this process exits.
  */
 final class ValidatedImportFile implements RecordSource {
     /** An etcd snapshot is a bbolt database, which has this magic number after its first page header. */
@@ -65,9 +65,9 @@ final class ValidatedImportFile implements RecordSource {
     }
 
     /**
-     * The same for what can be read only once.
+     * Spools and validates input that can be read only once.
      *
-     * @param name for messages
+     * @param name the name used in messages
      */
     static ValidatedImportFile spool(String name, InputStream in, ImportFileOptions options) throws IOException {
         Path temporary = Files.createTempFile("raftkvctl-import", null);
@@ -124,7 +124,9 @@ final class ValidatedImportFile implements RecordSource {
         return ImportRecordReader.of(name, Channels.newInputStream(file.position(0)), options);
     }
 
-    /** Keys that a file has more than once: only one of the values stays. Looked for as long as the memory is worth it. */
+    /**
+     * Detects duplicate keys in a file, of which only one value survives the import. Detection stops at a memory limit.
+     */
     private static final class DuplicateKeyDetector {
         private static final long BYTES_MAX = 32L << 20;
         private static final int ENTRY_OVERHEAD_BYTES = 100;
@@ -164,7 +166,7 @@ final class ValidatedImportFile implements RecordSource {
         return ttlKeys;
     }
 
-    /** What is in the file but cannot be imported. */
+    /** Returns warnings about content that cannot be imported. */
     List<String> warnings() {
         return warnings;
     }

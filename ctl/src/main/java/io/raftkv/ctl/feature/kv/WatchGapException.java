@@ -1,6 +1,6 @@
 package io.raftkv.ctl.feature.kv;
 
-/** No node that answers knows all changes since the last bookmark. */
+/** Thrown when no reachable node has all changes since the last bookmark. */
 final class WatchGapException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -16,7 +16,10 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** The command of {@code kv watch}: one run at a time, on a thread of its own, so that a slow one does not hold up the watch. */
+/**
+ * Runs the user's command for {@code kv watch}. Runs are serialized on a dedicated thread, so that a slow command does
+ * not block the watch.
+ */
 final class WatchHandler implements AutoCloseable {
     static final String REVISION_VARIABLE = "RAFTKVCTL_REVISION";
 
@@ -25,7 +28,7 @@ final class WatchHandler implements AutoCloseable {
 
     private final Invocation invocation;
     private final ChildCommand command;
-    /** The latest revision that no run has begun with. */
+    /** The latest revision for which no run has started. */
     private final BlockingQueue<Long> pendingRevision = new LinkedBlockingQueue<>(1);
 
     private final InterruptHook interruptHook;
@@ -39,19 +42,22 @@ final class WatchHandler implements AutoCloseable {
         this.interruptHook = InterruptHook.run(this::stop);
     }
 
-    /** @throws CtlException if there is no such program */
+    /** @throws CtlException if the program does not exist */
     void begin(long revision) {
         start(revision);
         thread = DaemonThreads.start("reaction", () -> runLoop(revision));
     }
 
-    /** Only from the thread that has called {@link #begin}. */
+    /** Schedules a run. Must be called from the thread that called {@link #begin}. */
     void requestRun(long revision) {
         pendingRevision.clear();
         pendingRevision.add(revision);
     }
 
-    /** A run that has failed is repeated: it may have met an outage, and the next change may be weeks away. */
+    /**
+     * Runs the command after each change. A failed run is retried, because it may have hit an outage and the next
+     * change may be weeks away.
+     */
     private void runLoop(long first) {
         try {
             long revision = first;
@@ -74,7 +80,7 @@ final class WatchHandler implements AutoCloseable {
         }
     }
 
-    /** @return what went wrong */
+    /** @return the failure message, or empty on success */
     private Optional<String> run(long revision) throws InterruptedException {
         try {
             start(revision);
@@ -101,7 +107,7 @@ final class WatchHandler implements AutoCloseable {
         }
     }
 
-    /** A run does not outlive the watch. */
+    /** Terminates the running command, so that it does not outlive the watch. */
     private synchronized void stop() {
         stopped = true;
         if (running != null) {

@@ -13,14 +13,14 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
-/** One run of a command under a lock. It is over when no process of the command is left. */
+/** Supervises one run of a command under a lock, until all of the command's processes have exited. */
 final class CommandSupervisor {
     static final String KEY_VARIABLE = "RAFTKV_LOCK_KEY";
     static final String FENCING_TOKEN_VARIABLE = "RAFTKV_LOCK_FENCE";
 
     private static final int KILLED = SignalInterceptor.STATUS_BASE + 9;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
-    /** For what is left behind to end by itself, such as the {@code tee} that writes the command's log. */
+    /** The grace period for leftover processes, such as a {@code tee} that writes the command's log. */
     private static final Duration TERMINATE_DELAY = Duration.ofMillis(500);
 
     private static final Duration KILL_DELAY = Duration.ofSeconds(5);
@@ -33,13 +33,13 @@ final class CommandSupervisor {
     private final LockWatchdog lockWatchdog;
     private final Process process;
     private final ProcessTree processTree;
-    /** Why the command was told to end, if it was. */
+    /** The reason for stopping the command, or {@code null} if it was not stopped. */
     private String stopReason;
 
     private boolean killed;
     private boolean signaled;
 
-    /** Starts it. */
+    /** Starts the command. */
     CommandSupervisor(
             ChildCommand command,
             DetachedShell shell,
@@ -67,10 +67,11 @@ final class CommandSupervisor {
     }
 
     /**
-     * Waits until it is over.
+     * Waits for the command and its descendants to exit.
      *
      * @return the command's exit status
-     * @throws CtlException if it was stopped for the sake of the lock, whatever its status: it may not have done its work
+     * @throws CtlException if the command was stopped because of the lock, regardless of its exit status, since its
+     *     work may be incomplete
      */
     int await() throws IOException, InterruptedException {
         boolean allExited = false;
@@ -100,7 +101,9 @@ final class CommandSupervisor {
         return process.exitValue();
     }
 
-    /** Does what the lock and the signals ask for at this moment. */
+    /**
+     * Stops the command if the lock is lost or at risk, updates the watchdog's deadline, and forwards pending signals.
+     */
     private void checkLockAndSignals() throws IOException, InterruptedException {
         Optional<String> loss = lock.lossReason();
         Optional<String> reason = loss.or(lock::terminationReason);
@@ -128,7 +131,12 @@ final class CommandSupervisor {
         }
     }
 
-    /** What cannot be killed, because it is another user's or waits for a disk, keeps the lock. @return whether all has ended */
+    /**
+     * Stops leftover processes. The lock stays held while a process cannot be killed because it belongs to another user
+     * or is blocked on disk I/O.
+     *
+     * @return whether all processes have exited
+     */
     private boolean stopRemainingProcesses() throws IOException, InterruptedException {
         List<String> remaining = awaitAllExited(TERMINATE_DELAY);
         if (remaining.isEmpty()) {
@@ -157,7 +165,7 @@ final class CommandSupervisor {
         return true;
     }
 
-    /** @return who is left after that time */
+    /** @return the PIDs that remain after the timeout */
     private List<String> awaitAllExited(Duration time) throws IOException, InterruptedException {
         Deadline deadline = Deadline.in(time);
         List<String> remaining = processTree.members();

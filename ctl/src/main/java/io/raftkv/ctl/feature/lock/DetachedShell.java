@@ -11,16 +11,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Runs scripts for what Java cannot do: sessions of processes, and signals. They use only what dash and BusyBox both have. Each
- * runs in a session of its own, where no key of the terminal and no signal to the group of raftkvctl reaches it.
+ * Runs shell scripts for process sessions and signals, which Java does not support. The scripts use only features
+ * common to dash and BusyBox. Each runs in its own session, isolated from terminal signals and from signals to the
+ * raftkvctl process group.
  *
- * @param path where the scripts look for programs; that of cron is short
+ * @param path the search path for the scripts, because cron's default is minimal
  */
 record DetachedShell(Path setsid, Path sh, String path) {
-    /** Time since boot: a clock that Java and a script can both read, and that nobody sets. */
+    /** The time since boot, a monotonic clock that both Java and a script can read. */
     static final Path UPTIME = Path.of("/proc/uptime");
 
-    /** @throws CtlException if this machine lacks something that the scripts need */
+    /** @throws CtlException if this host lacks a dependency of the scripts */
     static DetachedShell find() {
         String path = ChildCommand.searchPath() + ":/usr/bin:/bin";
         if (!Files.isReadable(UPTIME)) {
@@ -41,14 +42,20 @@ record DetachedShell(Path setsid, Path sh, String path) {
                 ExitCode.FAILURE, dependency + " is required to stop the command before the lock expires", remedy);
     }
 
-    /** No child of Java leads a group, so {@code setsid} does not fork: the pid of the process is that of its session. */
+    /**
+     * Returns the command line for a script. A child of the JVM is never a process group leader, so {@code setsid} does
+     * not fork and the PID equals the session ID.
+     */
     List<String> commandLine(String script, String name, List<String> arguments) {
         List<String> commandLine = new ArrayList<>(List.of(setsid.toString(), sh.toString(), "-c", script, name));
         commandLine.addAll(arguments);
         return commandLine;
     }
 
-    /** With nothing of the caller's environment, and one short line in {@code ps} that no {@code pkill -f raftkv} matches. */
+    /**
+     * Returns a process builder with a clean environment and a short command line that {@code pkill -f raftkv} does not
+     * match.
+     */
     ProcessBuilder builder(String script, String name, String... arguments) {
         ProcessBuilder builder = new ProcessBuilder(commandLine("eval \"$SCRIPT\"", name, List.of(arguments)))
                 .directory(new File("/"))

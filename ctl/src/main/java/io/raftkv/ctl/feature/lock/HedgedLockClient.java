@@ -20,11 +20,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Gets an answer from whichever node gives one first. When a node is silent for a moment, the next one is asked as well: so one
- * that hangs costs that moment, and one that is only slow is not cut off. Only for calls that do no harm if they arrive twice.
+ * Sends hedged requests and returns the first response. If a node does not respond within a short delay, the request is
+ * also sent to the next node, so a hung node costs only that delay and a slow node is not cut off. Only idempotent
+ * calls are allowed.
  */
 final class HedgedLockClient {
-    /** Bounds the requests that are under way at one time, too. */
+    /** This timeout also bounds the number of requests in flight. */
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration ROUND_DELAY = Duration.ofMillis(100);
@@ -34,7 +35,7 @@ final class HedgedLockClient {
     private final Executor threads = Executors.newCachedThreadPool(DaemonThreads.factory("request"));
     private volatile int preferred;
 
-    /** @param hedgeDelay for how long a node is the only one that is asked */
+    /** @param hedgeDelay the time to wait for one node before also trying the next */
     HedgedLockClient(AgentClient client, Duration hedgeDelay) {
         this.nodes = client.endpoints().stream()
                 .map(endpoint -> new LockClient(client, endpoint, ATTEMPT_TIMEOUT))
@@ -42,12 +43,15 @@ final class HedgedLockClient {
         this.hedgeDelay = hedgeDelay;
     }
 
-    /** The one that answered last. */
+    /** Returns the node that responded most recently. */
     LockClient preferred() {
         return nodes.get(preferred);
     }
 
-    /** @throws CtlException after {@code limit}; at once if a node refuses for good, or none is there that knows the call */
+    /**
+     * @throws CtlException after {@code limit}, or immediately if a node returns a permanent error or no reachable node
+     *     supports the call
+     */
     <T> T execute(Function<LockClient, T> call, Duration limit) throws InterruptedException {
         Deadline deadline = Deadline.in(limit);
         BlockingQueue<Attempt<T>> completed = new LinkedBlockingQueue<>();
@@ -66,7 +70,7 @@ final class HedgedLockClient {
                 }
                 NodeFailure nodeFailure = NodeFailure.ofIdempotent(attempt.problem());
                 if (nodeFailure == NodeFailure.FINAL) {
-                    preferred = (attempt.node() + 1) % nodes.size(); // for who tries again all the same
+                    preferred = (attempt.node() + 1) % nodes.size(); // in case the caller retries anyway
                     throw attempt.problem();
                 }
                 if (nodeFailure != NodeFailure.PASSING) {
@@ -96,6 +100,10 @@ final class HedgedLockClient {
         }
     }
 
-    /** @param problem {@code null} if there is an answer */
+    /**
+     * The outcome of a request to one node.
+     *
+     * @param problem the failure, or {@code null} on success
+     */
     private record Attempt<T>(int node, T answer, CtlException problem) {}
 }

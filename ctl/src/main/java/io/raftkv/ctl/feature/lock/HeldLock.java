@@ -7,7 +7,10 @@ import io.raftkv.util.DaemonThreads;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** A lock that was got, and whether it still holds. It looks at the key, too: a session outlives a key that somebody deletes. */
+/**
+ * Represents an acquired lock and tracks whether it is still held. The key is polled as well as the session, because
+ * the session survives if another client deletes the key.
+ */
 final class HeldLock implements AutoCloseable {
     private final String key;
     private final long fencingToken;
@@ -34,12 +37,12 @@ final class HeldLock implements AutoCloseable {
         return fencingToken;
     }
 
-    /** When nothing may run any more, on {@link System#nanoTime}. Each renewal moves it. */
+    /** Returns the {@link System#nanoTime} deadline by which the command must have stopped. Each renewal extends it. */
     long safeUntilNanos() {
         return session.confirmedNanos() + lockTimeouts.killAfter().toNanos();
     }
 
-    /** Why the command should end; there is still time for it. */
+    /** Returns the reason to terminate the command gracefully while there is still time, if any. */
     Optional<String> terminationReason() {
         return session.timeSinceRenewal().compareTo(lockTimeouts.terminateAfter()) < 0
                 ? Optional.empty()
@@ -47,7 +50,7 @@ final class HeldLock implements AutoCloseable {
                         + session.renewalError() + ")");
     }
 
-    /** Why the command must end now. */
+    /** Returns the reason to kill the command immediately, if any. */
     Optional<String> lossReason() {
         if (safeUntilNanos() - System.nanoTime() <= 0) {
             return terminationReason();
@@ -55,7 +58,7 @@ final class HeldLock implements AutoCloseable {
         return session.isExpired() ? Optional.of("its session has ended") : Optional.ofNullable(keyLossReason);
     }
 
-    /** Something of the command may still run, so the lock is not given back before its time. */
+    /** Lets the lock expire instead of releasing it, because some of the command's processes may still be running. */
     void abandon() {
         session.abandon();
     }
@@ -79,7 +82,7 @@ final class HeldLock implements AutoCloseable {
             }
             return entry.filter(current -> current.revision() != fencingToken)
                     .map(current -> "it is now held by " + HolderInfo.summarize(current.value()));
-        } catch (CtlException outage) { // what that means is up to the renewals
+        } catch (CtlException outage) { // Session renewal decides whether an outage loses the lock.
             return Optional.empty();
         }
     }

@@ -22,15 +22,19 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Gets a lock, and gives it back. A request waits in line at a node, but only the key tells who has the lock: it is read when that
- * request has succeeded, and every few seconds. So an answer that is lost, or a node that hangs, costs no more than these.
+ * Acquires and releases a lock. A waiting request is queued at a node, but the key is the only source of truth for
+ * ownership. The key is read when that request succeeds and also every few seconds, so a lost response or a hung node
+ * costs at most one poll interval.
  */
 final class LockAcquisition {
-    /** When the time is over: for a lock that is free at each look and taken at each try, or for sessions that end at once. */
+    /**
+     * Limits retries after the deadline, in case the lock is free at every read but taken at every write, or sessions
+     * expire immediately.
+     */
     private static final int MAX_ATTEMPTS_AFTER_DEADLINE = 3;
-    /** A value that has waited in line for longer is written again, with the time at which the lock was got. */
+    /** A value that was queued for longer than this is rewritten with the actual acquisition time. */
     private static final Duration STAMP_AGE_MAX = Duration.ofSeconds(2);
-    /** For what the outcome does not depend on. */
+    /** The timeout for requests that do not affect the outcome. */
     private static final Duration BEST_EFFORT_TIMEOUT = Duration.ofSeconds(2);
 
     private final HedgedLockClient nodes;
@@ -38,7 +42,7 @@ final class LockAcquisition {
     private final HolderInfo holderInfo;
     private final Duration timeout;
     private final Output output;
-    /** At which a request waits: one at most at each. */
+    /** The nodes that have a waiting request, at most one each. */
     private final Set<LockClient> queuedAt = ConcurrentHashMap.newKeySet();
 
     private final Semaphore granted = new Semaphore(0);
@@ -47,7 +51,7 @@ final class LockAcquisition {
     private volatile boolean finished;
     private String announced = "";
 
-    /** @param timeout for each step */
+    /** @param timeout the timeout for each step */
     LockAcquisition(
             HedgedLockClient nodes, LockTimeouts lockTimeouts, HolderInfo holderInfo, Duration timeout, Output output) {
         this.nodes = nodes;
@@ -57,7 +61,10 @@ final class LockAcquisition {
         this.output = output;
     }
 
-    /** Fails like any other request until a session is open. After that, retries through outages until the deadline. */
+    /**
+     * Acquires the lock. Until a session is open, this fails like any other request. After that, it retries through
+     * outages until the deadline.
+     */
     HeldLock acquire(Deadline deadline) throws LockConflictException, InterruptedException {
         try {
             session = open();
@@ -66,7 +73,7 @@ final class LockAcquisition {
             if (e.errorCode() != ErrorCode.OUTCOME_UNKNOWN) {
                 throw e;
             }
-            // The usual advice, to look what has happened, would mislead: whatever it was ends with the session.
+            // The usual advice to check the outcome would be misleading, because any write expires with the session.
             throw new CtlException(
                     ExitCode.TIMEOUT,
                     "timed out acquiring " + holderInfo.key() + "; the command was not run",
@@ -124,7 +131,7 @@ final class LockAcquisition {
                 node -> node.create(holderInfo.key(), holderInfo.value(Instant.now()), id, Duration.ZERO), timeout);
     }
 
-    /** @return the fencing number; empty if the key must be read again */
+    /** @return the fencing token, or empty if the key must be read again */
     private OptionalLong takeOrAwait(LockEntry entry, Deadline deadline)
             throws LockConflictException, InterruptedException {
         if (entry.session().equals(Optional.of(session.id()))) {
@@ -142,7 +149,10 @@ final class LockAcquisition {
         return OptionalLong.empty();
     }
 
-    /** After any answer the revision is another one, so a copy of this request that comes late changes nothing. */
+    /**
+     * Rewrites the value if its timestamp is outdated. After any response the revision has changed, so a delayed
+     * duplicate of this request has no effect.
+     */
     private OptionalLong refreshTimestamp(LockEntry own) throws InterruptedException {
         Instant now = Instant.now();
         boolean old = HolderInfo.acquiredAt(own.value())
@@ -207,7 +217,7 @@ final class LockAcquisition {
         TimeUnit.NANOSECONDS.sleep(lockTimeouts.hedgeDelay().toNanos());
     }
 
-    /** To a person only: cron mails every line. */
+    /** Reports progress. Without a terminal it is only verbose output, because cron mails every line. */
     private void announce(String line) {
         if (line.equals(announced)) {
             return;
@@ -220,7 +230,7 @@ final class LockAcquisition {
         }
     }
 
-    /** Where the value is the holder's own text, its session may tell who that is. */
+    /** Describes the holder. If the value is custom text, the session name may identify the holder. */
     private String describeHolder(LockEntry entry) throws InterruptedException {
         String description = HolderInfo.summarizeWithAge(entry.value(), Instant.now());
         if (HolderInfo.acquiredAt(entry.value()).isPresent()) {
@@ -239,7 +249,10 @@ final class LockAcquisition {
         }
     }
 
-    /** Whatever came of {@link #acquire}: a request that still waits in line must not get the lock for nobody. */
+    /**
+     * Closes the session. Must be called whatever the outcome of {@link #acquire}, so that a request that is still
+     * queued cannot acquire an orphaned lock.
+     */
     void release() throws InterruptedException {
         if (session != null) {
             Duration left = Collections.max(

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code raftkvctl lock}. */
+/** Implements {@code raftkvctl lock}, which runs a command while holding a distributed lock. */
 @Command(
         name = "lock",
         description = {
@@ -159,7 +159,7 @@ public final class LockCommand extends LeafCommand {
 
     private void validateOptions() {
         require(!name.isBlank(), "the lock name is empty");
-        // It would look like the name that others use, and exclude none of them.
+        // Such a name would look like the one that other clients use, but would be a different lock.
         require(
                 name.equals(name.strip()) && name.chars().noneMatch(Character::isISOControl),
                 "the lock name begins or ends with a space, or contains a control character such as a"
@@ -184,7 +184,7 @@ public final class LockCommand extends LeafCommand {
         }
     }
 
-    /** Ends raftkvctl with the status that the user has chosen. */
+    /** Reports a lock conflict with the exit code that the user chose. */
     private static final class LockHeldException extends CtlException {
         private static final long serialVersionUID = 1L;
 

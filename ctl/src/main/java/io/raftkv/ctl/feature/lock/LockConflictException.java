@@ -1,6 +1,6 @@
 package io.raftkv.ctl.feature.lock;
 
-/** Somebody else has the lock. */
+/** Thrown when another client holds the lock. */
 final class LockConflictException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -8,7 +8,10 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** A session that is renewed on a thread of its own. It lives at least its time to live from the sending of a confirmed renewal. */
+/**
+ * A session that is renewed on a background thread. It stays valid for at least its TTL after a confirmed renewal was
+ * sent.
+ */
 final class LockSession {
     private static final String NO_RESPONSE = "no agent responded";
 
@@ -28,7 +31,7 @@ final class LockSession {
         this.confirmedNanos = sentNanos;
     }
 
-    /** One whose answer was lost has no keys, and ends by itself. */
+    /** Opens a session. If a response is lost, the orphaned session has no keys and expires. */
     static LockSession open(HedgedLockClient nodes, LockTimeouts lockTimeouts, String name, Duration limit)
             throws InterruptedException {
         LockSession session = nodes.execute(
@@ -49,27 +52,27 @@ final class LockSession {
         return id;
     }
 
-    /** Whether the cluster has said so. */
+    /** Returns whether the cluster has reported the session as lost. */
     boolean isExpired() {
         return expired;
     }
 
-    /** The cluster has said so to another request. */
+    /** Records that the cluster reported the session as lost in response to another request. */
     void markExpired() {
         expired = true;
     }
 
-    /** Since the last confirmed renewal was sent. */
+    /** Returns the time since the last confirmed renewal was sent. */
     synchronized Duration timeSinceRenewal() {
         return Duration.ofNanos(System.nanoTime() - confirmedNanos);
     }
 
-    /** When that was, on {@link System#nanoTime}. */
+    /** Returns the {@link System#nanoTime} at which the last confirmed renewal was sent. */
     synchronized long confirmedNanos() {
         return confirmedNanos;
     }
 
-    /** Why renewals fail, if they do. */
+    /** Returns the error to report if renewals are failing. */
     String renewalError() {
         return renewalError;
     }
@@ -89,7 +92,7 @@ final class LockSession {
                 limit));
     }
 
-    /** What a node has answered tells more than that another one is down. */
+    /** Records an error, preferring a node's error response to a less informative connection failure. */
     private synchronized void recordRenewalError(CtlException problem) {
         if (problem instanceof AgentException || renewalError.equals(NO_RESPONSE)) {
             renewalError = problem.getMessage();
@@ -122,16 +125,16 @@ final class LockSession {
         }
     }
 
-    /** Leaves it to end after its time to live: it is neither renewed nor closed. */
+    /** Stops renewing the session without closing it, so that it expires after its TTL. */
     void abandon() {
         abandoned = true;
         renewer.interrupt();
     }
 
     /**
-     * Ends it now. That frees its lock, and no request of it that is still under way can take one.
+     * Closes the session, which releases its lock and prevents its in-flight requests from acquiring one.
      *
-     * @return why that is not confirmed
+     * @return the error, if the close was not confirmed
      */
     Optional<String> close(Duration limit) throws InterruptedException {
         renewer.interrupt();

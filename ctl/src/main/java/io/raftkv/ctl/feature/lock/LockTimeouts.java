@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 
-/** All that follows from the time to live of a session. Times count from the sending of the last confirmed renewal. */
+/** Derives a lock's timeouts from its session TTL. Times are measured from when the last confirmed renewal was sent. */
 record LockTimeouts(Duration ttl) {
     private static final Duration MIN_HEDGE_DELAY = Duration.ofMillis(100);
     private static final Duration MAX_HEDGE_DELAY = Duration.ofSeconds(1);
@@ -14,7 +14,7 @@ record LockTimeouts(Duration ttl) {
         return ttl.dividedBy(6);
     }
 
-    /** A command does not begin on an older confirmation. */
+    /** Returns the maximum age of the last confirmed renewal at which a command may start. */
     Duration maxRenewalAgeAtStart() {
         return ttl.dividedBy(4);
     }
@@ -27,12 +27,12 @@ record LockTimeouts(Duration ttl) {
         return ttl.multipliedBy(9).dividedBy(10);
     }
 
-    /** Of one node before the next: ten are asked between a renewal that is due and SIGTERM. */
+    /** Returns the delay before trying the next node. Ten attempts fit between a renewal falling due and SIGTERM. */
     Duration hedgeDelay() {
         return Collections.max(List.of(MIN_HEDGE_DELAY, Collections.min(List.of(ttl.dividedBy(30), MAX_HEDGE_DELAY))));
     }
 
-    /** At the key, by its holder and by those who wait for it. */
+    /** Returns the interval at which the holder and the waiters read the key. */
     Duration pollInterval() {
         return Collections.min(List.of(renewAfter(), MAX_POLL_INTERVAL));
     }

@@ -11,8 +11,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A process that kills a {@link ProcessTree} when raftkvctl cannot: at once when that is dead, and at the end of the safe time when it
- * is stopped. It is no member of the family, so what stops the command does not stop it.
+ * Runs a watchdog process that kills a {@link ProcessTree} when raftkvctl cannot: immediately if raftkvctl dies, or at
+ * the safety deadline if it is suspended. The watchdog is outside the process tree, so signals that stop the command do
+ * not stop it.
  */
 final class LockWatchdog {
     private static final int EXIT_DEADLINE_EXCEEDED = 3;
@@ -20,9 +21,10 @@ final class LockWatchdog {
     private static final long NANOS_PER_HUNDREDTH = 10_000_000;
 
     /**
-     * Reads lines of the family's leader and the uptime, in hundredths of a second, until which it may run. That is a moment and
-     * not a length of time, because a line may be written late. {@code read} has no time limit in dash, so a timer writes "tick"
-     * into the same pipe; it holds no writing end while it sleeps, and so does not hide the end of raftkvctl.
+     * The watchdog script. Each input line holds the leader's PID and a deadline, as system uptime in hundredths of a
+     * second. The deadline is absolute because a line may be written late. {@code read} has no timeout in dash, so a
+     * timer writes "tick" to the same pipe. The timer does not hold the write end while it sleeps, so it cannot mask
+     * the exit of raftkvctl.
      */
     private static final String SCRIPT = ProcessTree.FUNCTIONS + """
             trap '' INT TERM HUP PIPE
@@ -46,7 +48,10 @@ final class LockWatchdog {
             exit 0
             """.formatted(EXIT_DEADLINE_EXCEEDED);
 
-    /** Becomes the command when the guard has said on its stdout that it knows this process; never, if the guard ends before. */
+    /**
+     * Executes the command once the watchdog has confirmed on its stdout that it tracks this process. If the watchdog
+     * exits first, the command never runs.
+     */
     private static final String GATE = "(read -r go <\"/proc/$1/fd/1\") || exit 125; shift; exec \"$@\"";
 
     private final DetachedShell shell;
@@ -70,9 +75,9 @@ final class LockWatchdog {
     }
 
     /**
-     * Lets the family run until then. A guard that somebody has killed or stopped is replaced.
+     * Allows the process tree to run until the deadline. Replaces the watchdog process if it was killed or stopped.
      *
-     * @param untilNanos on {@link System#nanoTime}
+     * @param untilNanos the deadline, as a {@link System#nanoTime} value
      */
     void allowUntil(ProcessTree processTree, long untilNanos) throws IOException {
         if (hasFired()) {
@@ -101,7 +106,7 @@ final class LockWatchdog {
     }
 
     private void sendDeadline(ProcessTree processTree, long untilNanos) throws IOException {
-        // In this order, a pause between the two clocks makes the time shorter.
+        // Read the clocks in this order so that a pause between the reads can only move the deadline earlier.
         String uptime = Files.readString(DetachedShell.UPTIME);
         long left = Math.floorDiv(untilNanos - System.nanoTime(), NANOS_PER_HUNDREDTH);
         long limit = Long.parseLong(uptime.substring(0, uptime.indexOf(' ')).replace(".", "")) + left;
@@ -111,21 +116,21 @@ final class LockWatchdog {
             process.getOutputStream().flush();
             sentDeadlineNanos = untilNanos;
         } catch (IOException justExited) {
-            sentDeadlineNanos = 0; // the next call sees why
+            sentDeadlineNanos = 0; // the next call detects the cause
         }
     }
 
-    /** Whether it has killed the family, because the time was over. */
+    /** Returns whether the watchdog killed the process tree because the deadline passed. */
     boolean hasFired() {
         return !process.isAlive() && process.exitValue() == EXIT_DEADLINE_EXCEEDED;
     }
 
-    /** It kills what is left of the family, and ends. */
+    /** Makes the watchdog kill any remaining processes and exit. */
     void shutdown() throws InterruptedException {
         try {
             process.getOutputStream().close();
         } catch (IOException alreadyExited) {
-            // with a line that it did not read
+            // The watchdog has already exited with unread input.
         }
         if (!process.waitFor(EXIT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
             process.destroyForcibly();

@@ -6,17 +6,22 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * A command and all that it has started: the processes of its session, and those with its mark in their environment. A process
- * group would not do: {@code timeout} and shells with job control leave it, and a daemon leaves the session, too.
+ * A command and all of its descendants: the processes in its session and those with its marker in their environment. A
+ * process group is not sufficient, because {@code timeout} and shells with job control leave the group, and daemons
+ * also leave the session.
  *
- * @param leader pid of the command, and so of its group and its session
- * @param mark in no environment but theirs
+ * @param leader the command's PID, which is also its process group and session ID
+ * @param mark a marker that appears only in the environment of these processes
  */
 record ProcessTree(DetachedShell shell, long leader, String mark) {
-    /** The variable with the marks, one for each lock that a process runs under. */
+    /** The environment variable that holds one marker for each lock that a process runs under. */
     static final String MARKER_VARIABLE = "RAFTKV_LOCK_RUN";
 
-    /** Need {@code $leader} and {@code $mark}. A zombie is no member. Killing is repeated, because members may fork meanwhile. With -F, the grep of BusyBox would read no further than the first variable. */
+    /**
+     * Shell functions that require {@code $leader} and {@code $mark}. Zombies are excluded. The kill is repeated
+     * because members may fork concurrently. The -F option is avoided because BusyBox grep would then stop after the
+     * first variable.
+     */
     static final String FUNCTIONS = """
             find_members() {
                 members=
@@ -39,12 +44,15 @@ record ProcessTree(DetachedShell shell, long leader, String mark) {
             }
             """;
 
-    /** Their pids. */
+    /** Returns the PIDs of all processes in the tree. */
     List<String> members() throws IOException, InterruptedException {
         return run("find_members; echo $members");
     }
 
-    /** To the command's process group, as a terminal does it. One that is stopped goes on, so that it can act on it. */
+    /**
+     * Sends a signal to the command's process group, as a terminal does. Stopped processes are resumed so that they can
+     * handle it.
+     */
     void forwardSignal(String signal) throws IOException, InterruptedException {
         run("kill -" + signal + " -$leader || kill -" + signal + " $leader; kill -CONT -$leader");
     }

@@ -10,13 +10,16 @@ import java.util.concurrent.LinkedBlockingQueue;
 import sun.misc.Signal;
 import sun.misc.SignalHandler;
 
-/** The signals that would end or stop raftkvctl. They interrupt the wait for the lock; after it they are kept for the command. */
+/**
+ * Intercepts the signals that would terminate or suspend raftkvctl. They interrupt the wait for the lock; afterward,
+ * they are queued for the command.
+ */
 final class SignalInterceptor implements AutoCloseable {
     /** Ctrl-Z. */
     static final String SUSPEND = "TSTP";
     /** The terminal's size has changed. */
     static final String RESIZE = "WINCH";
-    /** With the number of a signal, the exit status of a process that it has ended. */
+    /** Added to a signal number to form the exit status of a process that the signal terminated. */
     static final int STATUS_BASE = 128;
 
     private static final int QUEUE_CAPACITY = 16;
@@ -33,7 +36,7 @@ final class SignalInterceptor implements AutoCloseable {
         }
     }
 
-    /** One that the caller ignores, as {@code nohup} does, stays ignored. */
+    /** Installs a handler, unless the parent process ignores the signal, as {@code nohup} does. */
     private void handle(String name) {
         try {
             Signal signal = new Signal(name);
@@ -41,7 +44,7 @@ final class SignalInterceptor implements AutoCloseable {
                 previousHandlers.put(signal, Signal.handle(signal, this::receive));
             }
         } catch (IllegalArgumentException e) {
-            // kept by the virtual machine, which was told so with -Xrs
+            // The JVM reserves the signal when run with -Xrs.
         }
     }
 
@@ -51,20 +54,27 @@ final class SignalInterceptor implements AutoCloseable {
         }
     }
 
-    /** From now on nothing is interrupted. @return the exit status for a signal that has come so far */
+    /**
+     * Stops interrupting the waiting thread.
+     *
+     * @return the exit status for a signal that has already arrived, if any
+     */
     synchronized Optional<Integer> stopInterrupting() {
         waitingThread = null;
         Thread.interrupted();
         return Optional.ofNullable(received.peek()).map(signal -> STATUS_BASE + signal.getNumber());
     }
 
-    /** The terminal does not know the command: Ctrl-Z would stop only the renewals, and a resize would go unnoticed. */
+    /**
+     * Also intercepts terminal signals. The command is detached from the terminal, so Ctrl-Z would suspend only the
+     * renewals and a resize would go unnoticed.
+     */
     void handleTerminalSignals() {
         handle(SUSPEND);
         handle(RESIZE);
     }
 
-    /** The name of the next one that has come. */
+    /** Removes the next queued signal and returns its name. */
     Optional<String> next() {
         return Optional.ofNullable(received.poll()).map(Signal::getName);
     }

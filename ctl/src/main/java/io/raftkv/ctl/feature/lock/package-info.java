@@ -1,10 +1,13 @@
 /**
- * {@code raftkvctl lock}: a command that runs only while a key of the cluster is bound to a session of this process.
+ * Implements {@code raftkvctl lock}, which runs a command only while a key is attached to this process's session.
  *
- * <p>Towards the cluster: {@link io.raftkv.ctl.feature.lock.LockAcquisition} gets the key, {@link io.raftkv.ctl.feature.lock.LockSession} keeps it and
- * knows until when it is safe, and both ask through {@link io.raftkv.ctl.feature.lock.HedgedLockClient}.
+ * <p>{@link io.raftkv.ctl.feature.lock.LockAcquisition} acquires the key, and
+ * {@link io.raftkv.ctl.feature.lock.LockSession} renews the session and tracks how long it is guaranteed to be valid.
+ * Both send requests through {@link io.raftkv.ctl.feature.lock.HedgedLockClient}.
  *
- * <p>On this machine: {@link io.raftkv.ctl.feature.lock.CommandSupervisor} runs the command and stops its {@link io.raftkv.ctl.feature.lock.ProcessTree} in
- * time. {@link io.raftkv.ctl.feature.lock.LockWatchdog} is a second process that does so when this one is killed or stopped.
+ * <p>Locally, {@link io.raftkv.ctl.feature.lock.CommandSupervisor} runs the command and stops its
+ * {@link io.raftkv.ctl.feature.lock.ProcessTree} before the lock expires.
+ * {@link io.raftkv.ctl.feature.lock.LockWatchdog} does the same from a second process if raftkvctl is killed or
+ * suspended.
  */
 package io.raftkv.ctl.feature.lock;

@@ -4,14 +4,14 @@ import io.raftkv.ctl.service.config.ConfigEdit;
 import java.util.List;
 
 /**
- * What a new machine gets.
+ * Describes the binary and configuration to install on a new host.
  *
- * @param mark of the program, which was brought there
- * @param version of it, or the name of its package
- * @param before mark of the program that was there; {@code null} for none
- * @param source member whose configuration it gets; {@code null} for the one that the package brings
- * @param file where that stands
- * @param edits what is different in it
+ * @param mark the identifier of the binary that was copied to the host
+ * @param version the binary's version, or its package name
+ * @param before the identifier of the previously installed binary, or {@code null} if none
+ * @param source the member to copy the configuration from, or {@code null} to use the package's default
+ * @param file the path of that configuration file
+ * @param edits the changes to apply to the configuration
  */
 record AgentInstallSpec(
         String mark, String version, String before, String source, String file, List<ConfigEdit> edits) {

@@ -3,7 +3,7 @@ package io.raftkv.ctl.feature.member;
 import io.raftkv.ctl.cli.GroupCommand;
 import picocli.CommandLine.Command;
 
-/** {@code raftkvctl cluster}. */
+/** Groups the {@code raftkvctl cluster} subcommands. */
 @Command(
         name = "cluster",
         description = "Create or destroy a cluster, or list its members.",

@@ -39,7 +39,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkvctl cluster create}. */
+/** Implements {@code raftkvctl cluster create}, which creates a cluster on new hosts over SSH. */
 @Command(
         name = "create",
         description = {
@@ -57,7 +57,7 @@ final class ClusterCreateCommand extends CtlCommand {
     private static final Duration COPY_TIMEOUT = Duration.ofMinutes(10);
     private static final int RAFT_PORT = 7000;
     private static final int HTTP_PORT = 8080;
-    /** As {@code storage.reserve} has it by default. */
+    /** The default value of {@code storage.reserve}. */
     private static final long RESERVE_BYTES = 512L << 20;
 
     @Parameters(
@@ -160,14 +160,17 @@ final class ClusterCreateCommand extends CtlCommand {
         return nodes;
     }
 
-    /** @param target for ssh: a name, {@code user@name} or {@code ssh://user@name:port} */
+    /** @param target an SSH destination: a host name, {@code user@name} or {@code ssh://user@name:port} */
     private static String host(String target) {
         String authority = target.replaceFirst("^ssh://", "");
         String host = authority.substring(authority.indexOf('@') + 1);
         return authority.equals(target) ? host : host.replaceFirst(":\\d+$", "");
     }
 
-    /** The first part of each name, or as much of it as tells them apart; numbers get a name of their own. */
+    /**
+     * Derives node IDs from host names, using as many leading labels as are needed to make them unique. IP addresses
+     * get generated IDs.
+     */
     static List<String> ids(List<String> names) {
         int longest = 1;
         for (int parts = 1; parts <= longest; parts++) {
@@ -212,7 +215,7 @@ final class ClusterCreateCommand extends CtlCommand {
         return planNotes;
     }
 
-    /** The first one founds. */
+    /** Checks the hosts and copies the package to them. The first node is the bootstrap node. */
     private List<JoiningNode> joiningNodes(
             Invocation invocation, List<NodeEntry> nodes, AgentPackage agent, boolean secured) throws IOException {
         List<JoiningNode> joiningNodes = new ArrayList<>();
@@ -305,7 +308,7 @@ final class ClusterCreateCommand extends CtlCommand {
                     agentInstallation.inspect(mark).program(), "use a newer package or --access unsecured");
         } catch (CtlException e) {
             if (e instanceof HostException failed && failed.problem() == HostProblem.HOST_COMMAND_FAILED) {
-                return; // Java is missing, and comes with the package
+                return; // Java is missing and will be installed with the package
             }
             agentInstallation.prune();
             throw e;

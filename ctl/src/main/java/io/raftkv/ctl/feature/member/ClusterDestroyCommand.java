@@ -15,7 +15,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code raftkvctl cluster destroy}. */
+/** Implements {@code raftkvctl cluster destroy}, which stops all nodes and sets their data aside. */
 @Command(
         name = "destroy",
         description = {

@@ -24,7 +24,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code cluster create} and {@code cluster destroy}: a change in which everybody comes, or everybody leaves. */
+/**
+ * Defines the {@code cluster create} and {@code cluster destroy} operations as membership changes in which all nodes
+ * join or all nodes leave.
+ */
 public final class ClusterLifecycleOperation extends MemberChangeOperation {
     public ClusterLifecycleOperation(Invocation invocation) {
         super(invocation);
@@ -77,16 +80,19 @@ public final class ClusterLifecycleOperation extends MemberChangeOperation {
         if (isCreation(change)) {
             ContextStep context = contextStep(change);
             if (change.closed() != null) {
-                invocation.certificates(change.cluster()).ensureAuthority(); // the context names its file
+                invocation.certificates(change.cluster()).ensureAuthority(); // the context refers to the CA file
             }
-            if (change.closed() != null || !context.isComplete()) { // the token of an earlier cluster is of no use
+            if (change.closed() != null || !context.isComplete()) { // an earlier cluster's token is not valid
                 context.execute(ProgressListener.NONE);
             }
             invocation.requireContext(change.cluster());
         }
     }
 
-    /** A cluster that does not exist yet gives none, and one that is being stopped gives it before. */
+    /**
+     * Returns the steps that need the lease. A cluster that does not exist yet cannot grant a lease, and one that is
+     * being destroyed can grant it only before it stops.
+     */
     @Override
     public LeasePolicy lease(JsonNode parameters) {
         return isCreation(Procedure.readParameters(parameters, MemberChange.class))
@@ -144,8 +150,9 @@ public final class ClusterLifecycleOperation extends MemberChangeOperation {
     }
 
     /**
-     * The context, through which all other steps find the machines. It is written before the operation begins, and a
-     * rollback takes it away. That of a destroyed cluster on the same machines may speak the other protocol.
+     * Writes the context that all other steps use to reach the hosts. The context is written before the operation
+     * begins and removed on rollback. A context left by a destroyed cluster on the same hosts may differ in whether it
+     * uses HTTPS.
      */
     record ContextStep(String name, Invocation invocation, Context context) implements Step {
         @Override

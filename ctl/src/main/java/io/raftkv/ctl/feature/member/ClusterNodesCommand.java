@@ -10,7 +10,7 @@ import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import picocli.CommandLine.Command;
 
-/** {@code raftkvctl cluster nodes}. */
+/** Implements {@code raftkvctl cluster nodes}, which lists the members in the Raft configuration. */
 @Command(
         name = "nodes",
         description = "List the members in the Raft configuration, as reported by one node.",

@@ -18,9 +18,9 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** On a machine that is reached by ssh, or this one. */
+/** Configures a joining node on the local host or over SSH. */
 final class HostNodeSetup implements NodeSetup {
-    /** Where the package's service looks. */
+    /** The configuration file that the packaged service reads. */
     private static final String CONFIGURATION = "/etc/raftkv/config.yaml";
 
     private static final String SECRETS = "/etc/raftkv/raftkv.env";
@@ -30,7 +30,7 @@ final class HostNodeSetup implements NodeSetup {
 
     private static final Pattern HEADER = Pattern.compile("\\A# Written for \\S+ by raftkvctl, operation \\S+\n");
 
-    /** Both know a file of this operation by its first line. */
+    /** Both scripts recognize the files that this operation wrote by their header line. */
     private static final String BACK_UP = """
             set -eu
             mark=$1; shift
@@ -58,7 +58,7 @@ final class HostNodeSetup implements NodeSetup {
     private final Host host;
     private final RemoteFile configuration;
     private final RemoteFile joining;
-    /** The first line of what this operation writes. */
+    /** The header line of the files that this operation writes. */
     private final String mark;
 
     HostNodeSetup(Invocation invocation, String operation, JoiningNode joiningNode) {
@@ -126,7 +126,7 @@ final class HostNodeSetup implements NodeSetup {
         configuration.write(text, RemoteFilePermissions.CONFIG_FILE);
     }
 
-    /** Its model may have come in the same way. */
+    /** Prepends the header, replacing any header that an earlier operation left in the source file. */
     private String withHeader(String text) {
         return mark + "\n" + HEADER.matcher(text).replaceFirst("");
     }
@@ -143,10 +143,11 @@ final class HostNodeSetup implements NodeSetup {
                 JoiningNodeCertificate.path(invocation.hosts(), entry)));
     }
 
-    /** @param description it does, for messages */
+    /** @param description a description of the script, for messages */
     private void run(String script, String description) {
         host.require(
-                installation.source() == null // then no secret is replaced, and a copy of it would outlive its rotation
+                // No secret is replaced in this case, and a backup copy would survive rotation.
+                installation.source() == null
                         ? host.privileged("sh", "-c", script, description, mark, CONFIGURATION)
                         : host.privileged("sh", "-c", script, description, mark, CONFIGURATION, SECRETS));
     }
@@ -172,7 +173,7 @@ final class HostNodeSetup implements NodeSetup {
         joining.delete();
     }
 
-    /** The variables of a node's environment file that are about this one node. */
+    /** Removes node-specific variables from an environment file. */
     static final class NodeVariables {
         private NodeVariables() {}
 

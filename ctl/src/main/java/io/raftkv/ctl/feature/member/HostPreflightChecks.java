@@ -24,16 +24,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** Finds out whether a machine can become a node, before anything is changed there. Each problem has its remedy. */
+/** Checks that a host can run a node before anything on it is changed. Each failure includes a remedy. */
 final class HostPreflightChecks {
-    /** Clocks that are set by the network differ by milliseconds. A restore to an instant goes by the leader's. */
+    /**
+     * NTP keeps clocks within milliseconds. Skew matters because a point-in-time restore relies on the leader's clock.
+     */
     private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(5);
 
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(30);
     private static final Pattern TLS_FILE = Pattern.compile("(raft\\.)?tls\\.(certificate|key|ca)");
     private static final int FILE_BYTES_MAX = 1 << 20;
 
-    /** A connection is only opened and closed again. What answers with a refusal is reachable, and nobody listens. */
+    /**
+     * Opens and closes a connection to each address. A refused connection means that the host is reachable and the port
+     * is free.
+     */
     private static final String PROBE_SCRIPT = """
             for target; do
                 host=${target%:*}
@@ -55,7 +60,7 @@ final class HostPreflightChecks {
         this.host = host;
     }
 
-    /** What a connection to an address met. */
+    /** The result of a connection attempt. */
     enum PortState {
         OPEN("the port is already in use"),
         REFUSED("connection refused"),
@@ -70,12 +75,12 @@ final class HostPreflightChecks {
         }
     }
 
-    /** Whether commands run there, and as root. */
+    /** Checks that commands can run on the host as root. */
     void requireAccess() {
         host.require(host.privileged("true"));
     }
 
-    /** @param service of the agent, which a new machine need not have */
+    /** @param service the agent's service, which may not exist on a new host */
     void requireIdle(HostService service) {
         try {
             if (!service.status().isDown()) {
@@ -92,7 +97,7 @@ final class HostPreflightChecks {
         }
     }
 
-    /** @param addresses of members that answer */
+    /** @param addresses the addresses of running members */
     void requireConnectivityTo(List<String> addresses) {
         probePorts(host, addresses).forEach((address, portState) -> {
             if (portState != PortState.OPEN) {
@@ -101,7 +106,7 @@ final class HostPreflightChecks {
         });
     }
 
-    /** @param addresses of this machine, where nobody may listen yet */
+    /** @param addresses the new host's addresses, which must not be in use yet */
     static void requireConnectivityFrom(Host member, List<String> addresses) {
         probePorts(member, addresses).forEach((address, portState) -> {
             if (portState != PortState.REFUSED) {
@@ -132,7 +137,7 @@ final class HostPreflightChecks {
         return reached;
     }
 
-    /** Against the clock of a member. */
+    /** Checks the host's clock against a member's clock. */
     void requireClockInSync(Host member) {
         long difference = host.clock().millis() - member.clock().millis();
         if (Math.abs(difference) > MAX_CLOCK_SKEW.toMillis()) {
@@ -145,8 +150,8 @@ final class HostPreflightChecks {
     }
 
     /**
-     * @param usable bytes
-     * @param needed for the data, besides what an agent keeps free
+     * @param usable the free disk space, in bytes
+     * @param needed the bytes required for data, excluding the disk reserve
      */
     void requireDiskSpace(long usable, long needed, long reserve) {
         if (usable < needed + reserve) {
@@ -160,10 +165,10 @@ final class HostPreflightChecks {
     }
 
     /**
-     * Certificates and keys are each node's own, and cannot be copied.
+     * Checks that the host has its own certificates and keys, which cannot be copied from another node.
      *
-     * @param member has this configuration, and has to trust what is found here
-     * @param name under which clients and the other nodes will reach this machine by HTTPS
+     * @param member the host that the configuration comes from, which must trust the certificates
+     * @param name the host name that clients and other nodes will use for HTTPS
      */
     void requireCertificates(Host member, ConfigFile configuration, String name) throws IOException {
         Map<String, String> files = new LinkedHashMap<>();

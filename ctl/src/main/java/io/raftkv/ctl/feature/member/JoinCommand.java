@@ -29,7 +29,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkvctl join}. */
+/** Implements {@code raftkvctl join}, which adds a node to the cluster. */
 @Command(
         name = "join",
         description = {
@@ -100,7 +100,7 @@ public class JoinCommand extends CtlCommand {
         if (response.warning() != null) {
             invocation.warn(response.warning());
         }
-        // Without the lease: the cluster continues by itself, which can take hours with large data.
+        // Wait without holding the lease: catch-up continues automatically and can take hours for a large data set.
         String suffrage = noWait ? response.suffrage() : awaitCaughtUp(invocation);
         invocation.print(CommandReport.of(
                         "NodeJoined", new JoinResult(id, suffrage, response.alreadyMember(), response.clusterId()))
@@ -154,7 +154,7 @@ public class JoinCommand extends CtlCommand {
         return new Plan("Join " + id + " to " + invocation.context().name(), steps, consequences);
     }
 
-    /** The leader carries the promotion out by itself; this only watches. */
+    /** Waits for the node to catch up. The leader promotes it automatically, so this method only polls. */
     private String awaitCaughtUp(Invocation invocation) {
         Cluster cluster = invocation.cluster();
         Duration timeout = invocation.explicitTimeout().orElse(TIMEOUT);
@@ -200,7 +200,10 @@ public class JoinCommand extends CtlCommand {
                 .isPresent();
     }
 
-    /** As long as the leader says that it is on its way, it gets on. */
+    /**
+     * Returns the unmet condition, if any. The node counts as making progress while the leader reports its membership
+     * change as pending.
+     */
     private Optional<UnmetCondition> unmetCondition(ClusterStatus status) {
         NodeStatus node = status.node(id).orElse(null);
         if (node != null && hasJoined(node)) {
@@ -212,7 +215,9 @@ public class JoinCommand extends CtlCommand {
         return Optional.of(new UnmetCondition(description, progressing ? System.nanoTime() : Long.MIN_VALUE + 1));
     }
 
-    /** Where this machine does not reach it, the leader's word counts. */
+    /**
+     * Returns whether the join is complete, relying on the leader's view if the node is unreachable from this machine.
+     */
     private boolean hasJoined(NodeStatus node) {
         boolean caughtUp = (node.isUp() || node.answersLeader()) && node.isCaughtUp();
         return caughtUp && (nonvoter || node.isVoter());

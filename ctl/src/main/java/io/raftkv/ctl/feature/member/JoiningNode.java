@@ -1,15 +1,15 @@
 package io.raftkv.ctl.feature.member;
 
 /**
- * A node that comes.
+ * A node that joins the cluster in a membership change.
  *
- * @param address of its Raft port, as members know it
- * @param instance the life of the data directory that begins; {@code null} for a founder
- * @param aside where old data goes that is there; {@code null} for none
- * @param ran whether its service ran before
- * @param comesBack whether it was a member under this name: then that ends first
- * @param bytes about how much it will receive; 0 when not known
- * @param outfit {@code null} where everything is installed already
+ * @param address the advertised Raft address
+ * @param instance the new data directory's instance ID, or {@code null} for the bootstrap node
+ * @param aside the directory to move existing data to, or {@code null} if there is no data
+ * @param ran whether the service was running before the change
+ * @param comesBack whether a member with this ID exists and must be removed first
+ * @param bytes the estimated amount of data to transfer, or 0 if unknown
+ * @param outfit the software to install, or {@code null} if it is already installed
  */
 record JoiningNode(
         MemberLocation place,

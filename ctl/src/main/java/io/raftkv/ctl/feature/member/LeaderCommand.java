@@ -23,13 +23,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code raftkvctl leader}. */
+/** Groups the {@code raftkvctl leader} subcommands. */
 @Command(
         name = "leader",
         description = "Show the leader, or transfer leadership.",
         subcommands = {LeaderShowCommand.class, LeaderTransferCommand.class})
 public final class LeaderCommand extends GroupCommand {
-    /** {@code raftkvctl leader show}. */
+    /** Implements {@code raftkvctl leader show}, which prints the current leader. */
     @Command(
             name = "show",
             description = "Show the current leader, or exit with code 7 if there is none.",
@@ -58,7 +58,7 @@ public final class LeaderCommand extends GroupCommand {
         }
     }
 
-    /** {@code raftkvctl leader transfer}. */
+    /** Implements {@code raftkvctl leader transfer}, which transfers leadership to another voter. */
     @Command(
             name = "transfer",
             description = {

@@ -1,11 +1,11 @@
 package io.raftkv.ctl.feature.member;
 
 /**
- * A node that leaves.
+ * A node that leaves the cluster in a membership change.
  *
- * @param place {@code null} when its machine stays as it is
- * @param ran whether its service ran, and could do so again with its data
- * @param aside where its data goes; {@code null} if there is none
- * @param deletes whether that is deleted
+ * @param place the node's location, or {@code null} to leave its host untouched
+ * @param ran whether the service was running and could be restarted with its data
+ * @param aside the directory to move the data to, or {@code null} if there is no data
+ * @param deletes whether the data is deleted
  */
 record LeavingNode(String id, MemberLocation place, String aside, boolean ran, boolean deletes) {}

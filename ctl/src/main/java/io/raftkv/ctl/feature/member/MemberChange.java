@@ -4,13 +4,13 @@ import io.raftkv.ctl.base.context.NodeEntry;
 import java.util.List;
 
 /**
- * Everything that defines one change of the members, as stored in its journal.
+ * The parameters of a membership change, as stored in the operation journal.
  *
- * @param cluster name of the context
- * @param arrivals who comes, or comes back
- * @param departures who leaves
- * @param remarks what the operator should know before it begins
- * @param closed {@code null} unless a cluster is created that is closed from its first start on
+ * @param cluster the context name
+ * @param arrivals the nodes that join or rejoin
+ * @param departures the nodes that leave
+ * @param remarks notes to show the operator before the change begins
+ * @param closed the security options, or {@code null} unless a secured cluster is being created
  */
 record MemberChange(
         String cluster,
@@ -34,17 +34,16 @@ record MemberChange(
         this(cluster, clusterId, arrivals, departures, remarks, null);
     }
 
-    /** Who comes, or comes back. */
+    /** Returns the IDs of the nodes that join or rejoin. */
     List<String> joiningIds() {
         return arrivals.stream().map(JoiningNode::id).toList();
     }
 
-    /** The same, as an inventory has them. */
+    /** Returns the inventory entries of the nodes that join or rejoin. */
     List<NodeEntry> joiningEntries() {
         return arrivals.stream().map(arrival -> arrival.place().entry()).toList();
     }
 
-    /** Who leaves. */
     List<String> leavingIds() {
         return departures.stream().map(LeavingNode::id).toList();
     }

@@ -22,7 +22,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** {@code join --install}, {@code remove --wipe} and {@code replace}: nodes that come, go, and come back. */
+/**
+ * Defines the operation that adds, removes or rebuilds nodes for {@code join --install}, {@code remove --wipe} and
+ * {@code replace}.
+ */
 public sealed class MemberChangeOperation implements OperationKind permits ClusterLifecycleOperation {
     final Invocation invocation;
 
@@ -38,7 +41,7 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
         return "membership";
     }
 
-    /** Shows the plan, asks, and carries it out. */
+    /** Shows the plan, asks for confirmation, and runs the operation. */
     ExitCode execute(MemberChange change, ChangeOptions options) throws IOException {
         OperationRunner operationRunner = new OperationRunner(invocation);
         String id = operationRunner.store().newId();
@@ -48,7 +51,7 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
             confirmed = isPermitted(change, new Confirmation(invocation, options), plan(change, procedure));
         } finally {
             if (!confirmed) {
-                tidy(change); // the program was brought there to be looked at
+                tidy(change); // the binary was already copied to the host for inspection
             }
         }
         if (confirmed) {
@@ -78,10 +81,10 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
         return confirmation.confirm(plan);
     }
 
-    /** What has to be there before the journal begins. */
+    /** Creates any prerequisites before the operation journal is started. */
     void prepare(MemberChange change) {}
 
-    /** @return {@link ExitCode#PARTIAL} if a machine that was to be wiped could not be reached */
+    /** @return {@link ExitCode#PARTIAL} if a host that should be wiped was unreachable */
     ExitCode executeAndWipe(MemberChange change, ChangeOptions options) throws IOException {
         ExitCode code = execute(change, options);
         boolean left = change.departures().stream().anyMatch(leavingNode -> leavingNode.place() == null);
@@ -144,7 +147,7 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
                         change.leavingIds()));
     }
 
-    /** Who has left cannot come back with its old data. */
+    /** Rejects a rollback once a node has been removed, because the node cannot rejoin with its old data. */
     @Override
     public void requireRollbackPossible(Operation operation) {
         List<Step> steps = rebuild(operation).steps();
@@ -170,7 +173,7 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
         }
     }
 
-    /** Programs that were brought, and are not needed any more. */
+    /** Deletes the copied binaries that are no longer needed. */
     @Override
     public void cleanUp(Operation ended) {
         tidy(ended.parameters(MemberChange.class));

@@ -36,7 +36,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** Looks at a cluster and at the machines that are to come or to go, and says what has to be done there. */
+/** Plans a membership change by inspecting the cluster and the hosts that join or leave. */
 final class MemberChangePlanner {
     private static final Duration COPY_TIMEOUT = Duration.ofMinutes(10);
 
@@ -48,7 +48,7 @@ final class MemberChangePlanner {
         this.status = status;
     }
 
-    /** @throws CtlException when there is none, naming those that there are */
+    /** @throws CtlException if there is no such member; the error lists the existing members */
     static NodeStatus member(ClusterStatus status, String id) {
         return status.member(id)
                 .orElseThrow(() -> new CtlException(
@@ -62,7 +62,10 @@ final class MemberChangePlanner {
                                                 .toList())));
     }
 
-    /** The agents judge it as well; this says it before anybody is asked, and to --dry-run. */
+    /**
+     * Checks that the cluster keeps quorum without the node. The agents also check this, but checking here reports the
+     * problem before the prompt and under --dry-run.
+     */
     static void requireQuorum(ClusterStatus status, NodeStatus node) {
         if (!node.isVoter()) {
             return;
@@ -89,7 +92,7 @@ final class MemberChangePlanner {
         }
     }
 
-    /** What one voter more or less means for the majority, spelled out for a plan. */
+    /** Describes how adding or removing a voter affects quorum, for display in a plan. */
     static String describeQuorumChange(ClusterStatus status, int delta) {
         Quorum before = new Quorum(status.voters());
         Quorum after = new Quorum(status.voters() + delta);
@@ -98,7 +101,7 @@ final class MemberChangePlanner {
                 + after.evenCountWarning().map(warning -> " (" + warning + ")").orElse("");
     }
 
-    /** A running member whose machine can be reached: the newcomer becomes like it. */
+    /** A running member with a reachable host, whose setup is copied to the new node. */
     private record TemplateNode(NodeEntry entry, NodeStatus node, String file, String text, ConfigFile configuration) {
         String value(String key) {
             return configuration.settings().stream()
@@ -110,12 +113,12 @@ final class MemberChangePlanner {
     }
 
     /**
-     * A new machine. Everything that could keep it from joining is looked for first; only the program is brought there
-     * already.
+     * Plans the join of a new host and runs all preflight checks. The only side effect is that the binary is copied to
+     * the host.
      *
-     * @param entry as the inventory will have it, apart from the data directory
-     * @param address of its Raft port
-     * @param agent empty for the program that the cluster runs
+     * @param entry the future inventory entry, except for the data directory
+     * @param address the node's Raft address
+     * @param agent the package to install, or empty to copy the binary that the cluster runs
      */
     JoiningNode planJoin(NodeEntry entry, String address, boolean nonvoter, Optional<AgentPackage> agent)
             throws IOException {
@@ -165,7 +168,7 @@ final class MemberChangePlanner {
                 installation);
     }
 
-    /** From each whose machine can be reached now. */
+    /** Checks connectivity from every member whose host is currently accessible. */
     private void requireConnectivityFromMembers(List<String> addresses) {
         for (NodeEntry entry : invocation.context().nodes()) {
             if (status.node(entry.id()).filter(NodeStatus::isUp).isEmpty()) {
@@ -228,7 +231,7 @@ final class MemberChangePlanner {
         return new TemplateNode(entry, node, file, source.text(), source.settings());
     }
 
-    /** With the settings of its model, it keeps its data in the same place, and speaks HTTPS if that one does. */
+    /** Completes the entry with the template node's service, data directory and URL scheme. */
     private static NodeEntry complete(NodeEntry entry, TemplateNode template) {
         Endpoint own = Endpoint.parse(entry.http());
         boolean secure = Endpoint.parse(template.entry().http()).secure();
@@ -245,7 +248,7 @@ final class MemberChangePlanner {
         return Endpoint.parse(http).authority();
     }
 
-    /** Raft and HTTP of each. */
+    /** Returns each member's Raft and HTTP addresses. */
     private static List<String> addresses(List<NodeStatus> members) {
         List<String> addresses = new ArrayList<>();
         members.forEach(member -> {
@@ -255,7 +258,7 @@ final class MemberChangePlanner {
         return addresses;
     }
 
-    /** What a node has for itself alone. */
+    /** Returns the node-specific configuration edits. */
     private List<ConfigEdit> edits(NodeEntry entry, String address, TemplateNode template) {
         String members =
                 String.join(",", status.members().stream().map(NodeStatus::http).toList());
@@ -270,7 +273,9 @@ final class MemberChangePlanner {
                 new ConfigEdit("server.advertise_http", entry.http()));
     }
 
-    /** On all addresses of the machine where the model does so, else on the node's own. */
+    /**
+     * Returns a wildcard address if the template node listens on all interfaces, and the node's own address otherwise.
+     */
     private static String listenAddress(String template, String own) {
         return isWildcard(template) ? port(own) : own;
     }
@@ -279,7 +284,7 @@ final class MemberChangePlanner {
         return address.matches("(0\\.0\\.0\\.0|\\[::])?(:.*)?");
     }
 
-    /** With its colon. */
+    /** Returns the port, including the leading colon. */
     private static String port(String address) {
         return address.substring(address.lastIndexOf(':'));
     }
@@ -310,7 +315,7 @@ final class MemberChangePlanner {
                 mark, version, before.orElse(null), template.entry().id(), template.file(), edits);
     }
 
-    /** Both write one log, so a newcomer begins with the version that the others have. */
+    /** Returns the package's version, which must match the cluster's because all members share one log. */
     private String version(AgentInstallation agentInstallation, String mark, TemplateNode template) {
         String cluster = template.node().version();
         AgentBinaryReport report;
@@ -320,7 +325,7 @@ final class MemberChangePlanner {
             if (e.problem() != HostProblem.HOST_COMMAND_FAILED) {
                 throw e;
             }
-            return cluster; // Java is missing, and comes with the package
+            return cluster; // Java is missing and will be installed with the package
         }
         String version = report.program().version();
         if (!version.equals(cluster)) {
@@ -338,7 +343,7 @@ final class MemberChangePlanner {
         return node.files().view().usedBytes(node.dataDirectory());
     }
 
-    /** @return where data goes that is there, so that nothing is lost; empty when there is none */
+    /** Returns the directory in which to preserve existing data, or empty if there is no data. */
     static Optional<String> setAsidePath(ManagedNode node) throws IOException {
         Path data = node.dataDirectory();
         Optional<Path> setAsidePath = node.files().setAsidePathForRemoved(data);
@@ -356,7 +361,7 @@ final class MemberChangePlanner {
                         .isOccupied();
     }
 
-    /** A node that begins anew on its own machine, with nothing but its name. */
+    /** Plans the rejoin of a node on the same host, with the same ID and an empty data directory. */
     JoiningNode planRejoin(String id) throws IOException {
         NodeEntry entry = NodeArgument.entry(invocation.context(), id);
         Optional<NodeStatus> member = status.member(id);
@@ -379,7 +384,7 @@ final class MemberChangePlanner {
                 null);
     }
 
-    /** A founder's configuration may name nobody else. */
+    /** Checks that the node has a join address, which a bootstrap node's configuration may lack. */
     private void requireJoinAddress(NodeStartupConfig next, String id) {
         boolean noJoinAddress =
                 next.next().value("raft.join_addr").filter(String::isBlank).isPresent();
@@ -398,7 +403,10 @@ final class MemberChangePlanner {
         }
     }
 
-    /** Where its next start will listen. Its configuration wins over what the cluster remembers: it may have moved. */
+    /**
+     * Returns the Raft address for the node's next start. Its configuration takes precedence over the cluster's record,
+     * because the node may have moved.
+     */
     private static String address(NodeStartupConfig next, NodeEntry entry, Optional<NodeStatus> member) {
         String listenAddress = next.next().value("raft.raft_addr").orElse(":7000");
         return next.next()
@@ -410,9 +418,9 @@ final class MemberChangePlanner {
     }
 
     /**
-     * A node that leaves, and what becomes of its machine. One that cannot be reached has no place in the result.
+     * Plans the removal of a node and the cleanup of its host. If the host is unreachable, the result has no location.
      *
-     * @param remarks gets a line about its machine
+     * @param remarks receives a note about the host
      */
     LeavingNode planRemoval(String id, boolean wipes, boolean deletes, List<String> remarks) throws IOException {
         if (!wipes) {
@@ -434,7 +442,7 @@ final class MemberChangePlanner {
             if (e.problem() != HostProblem.HOST_UNREACHABLE && e.problem() != HostProblem.HOST_TIMEOUT) {
                 throw e;
             }
-            // Aloud, because a plan that was confirmed in advance is not shown.
+            // Print a warning, because a plan that was confirmed in advance is not shown.
             invocation.warn("the host of " + id
                     + " is unreachable, so it is not wiped. If the host comes back, its agent is fenced; stop"
                     + " the agent with: systemctl disable --now raftkv");

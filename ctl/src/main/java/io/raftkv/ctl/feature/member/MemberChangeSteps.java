@@ -30,10 +30,10 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The steps of one change of the members, made from its parameters alone. Whoever comes has its vote before anybody
- * leaves, so the cluster never tolerates fewer failures than at the beginning.
+ * Builds the steps of a membership change from its parameters alone. New nodes become voters before any node leaves, so
+ * fault tolerance never drops below its initial level.
  *
- * @param setups what the machine of one that comes gets
+ * @param setups creates the host setup for a joining node
  */
 record MemberChangeSteps(
         MemberChange change, String operation, Cluster cluster, Function<JoiningNode, NodeSetup> setups) {
@@ -41,7 +41,7 @@ record MemberChangeSteps(
     private static final String NONVOTER = "Nonvoter";
     private static final Duration INSTALL_TIMEOUT = Duration.ofMinutes(10);
 
-    /** In a cluster that serves. */
+    /** Returns the steps that change the membership of a running cluster. */
     List<Step> changeSteps() {
         List<Step> steps = new ArrayList<>();
         change.arrivals().forEach(joiningNode -> addJoinSteps(joiningNode, steps));
@@ -50,9 +50,11 @@ record MemberChangeSteps(
     }
 
     /**
-     * Everybody comes, the founder first. No node is started before all are ready for it.
+     * Returns the steps that create a cluster, starting with the bootstrap node. No node starts until all are
+     * configured.
      *
-     * @param credentials what the configurations need, and what needs the package on all machines; none in an open cluster
+     * @param credentials the steps to run after the package is installed on all hosts and before configuration; empty
+     *     for an unsecured cluster
      */
     List<Step> createSteps(List<Step> credentials) {
         List<Step> steps = new ArrayList<>();
@@ -75,7 +77,7 @@ record MemberChangeSteps(
         return steps;
     }
 
-    /** Everybody leaves. No data is moved before all are down. */
+    /** Returns the steps that destroy a cluster. No data is moved until all nodes have stopped. */
     List<Step> destroySteps() {
         List<Step> steps = new ArrayList<>();
         change.departures().forEach(leavingNode -> steps.add(disableService(leavingNode)));
@@ -154,7 +156,7 @@ record MemberChangeSteps(
                 node.id() + ": stop its service, also for the next boot", cluster, node, leavingNode.ran());
     }
 
-    /** @return empty where it has no data */
+    /** @return the step, or empty if the node has no data */
     private Optional<Step> wipe(LeavingNode leavingNode) {
         ManagedNode node = cluster.node(leavingNode.place().entry());
         DataLocation place = place(node, leavingNode.aside());
@@ -169,15 +171,15 @@ record MemberChangeSteps(
         return new DataLocation(node.dataDirectory(), Optional.ofNullable(aside).map(Path::of), operation);
     }
 
-    /** Whether an agent has become a member with the data directory of this node. */
+    /** Returns whether an agent has joined the cluster with this node's data directory. */
     private static boolean hasJoined(ManagedNode node) throws IOException {
         return node.files().view().exists(node.dataDirectory().resolve("raft"));
     }
 
     /**
-     * Installs the agent's program on a new machine.
+     * Installs the agent on a new host.
      *
-     * @param before mark of the program that was there; {@code null} for none
+     * @param before the identifier of the previously installed binary, or {@code null} if none
      */
     record InstallStep(String name, ManagedNode node, String mark, String before) implements Step {
         @Override
@@ -190,7 +192,10 @@ record MemberChangeSteps(
             install(mark);
         }
 
-        /** Packages let a service start at the next boot: without its configuration it would found a cluster. */
+        /**
+         * Installs the binary and disables the service. Packages enable it at boot, and an unconfigured agent would
+         * bootstrap its own cluster.
+         */
         private void install(String program) {
             node.software().install(program, INSTALL_TIMEOUT);
             node.service().setStartsAtBoot(false);
@@ -208,7 +213,7 @@ record MemberChangeSteps(
         }
     }
 
-    /** Makes a data directory one that can only join. */
+    /** Marks the data directory as join-only. */
     private static void makeReadyToJoin(ManagedNode node, DataLocation place, NodeSetup setup) throws IOException {
         node.data(place).move(DataMove.PROVIDE);
         setup.writeJoinMarker();
@@ -219,9 +224,9 @@ record MemberChangeSteps(
     }
 
     /**
-     * Gives a new machine its configuration.
+     * Writes a new node's configuration.
      *
-     * @param joins whether its data directory is one that can only join
+     * @param joins whether to mark the data directory as join-only
      */
     record ConfigureStep(String name, ManagedNode node, DataLocation place, NodeSetup setup, boolean joins)
             implements Step {
@@ -248,7 +253,7 @@ record MemberChangeSteps(
         }
     }
 
-    /** A node that leaves for good. */
+    /** Removes a node permanently. */
     record LeaveStep(String name, Cluster cluster, String id) implements MemberRemovalStep {
         @Override
         public boolean isComplete() {
@@ -277,8 +282,8 @@ record MemberChangeSteps(
     }
 
     /**
-     * The old life of a node that comes back under its own name ends. Its data directory is the proof: afterwards it is a
-     * member again.
+     * Removes a node that will rejoin with the same ID. Completion is verified from the data directory, because the
+     * node later becomes a member again.
      */
     record RemoveForRejoinStep(String name, Cluster cluster, ManagedNode node, DataLocation place, NodeSetup setup)
             implements MemberRemovalStep {
@@ -297,7 +302,7 @@ record MemberChangeSteps(
             requireQuorum(cluster, node.id());
         }
 
-        /** Its machine, or somebody, may have started the service again since it was stopped. */
+        /** Stops the service first, because a reboot or an operator may have restarted it. */
         @Override
         public void execute(ProgressListener listener) throws IOException {
             node.service().stop(cluster.timeouts().stop());
@@ -308,7 +313,7 @@ record MemberChangeSteps(
         }
     }
 
-    /** @throws CtlException when nobody can say who the members are */
+    /** @throws CtlException if there is no leader to report the members */
     private static boolean isMember(Cluster cluster, String id) {
         Timeouts timeouts = cluster.timeouts();
         ClusterStatus status = timeouts.poll(
@@ -319,7 +324,7 @@ record MemberChangeSteps(
         return status.member(id).isPresent();
     }
 
-    /** Lets a node in without a vote, and starts it. */
+    /** Adds a node as a nonvoter and starts it. */
     record AddNonvoterStep(String name, Cluster cluster, JoinRequest request, StartStep start) implements Step {
         @Override
         public boolean isComplete() throws IOException {
@@ -341,7 +346,7 @@ record MemberChangeSteps(
         }
     }
 
-    /** Starts a node that begins a life, and waits until it is a member. */
+    /** Starts a node with a new data directory and waits until it has joined. */
     record StartStep(String name, Cluster cluster, ManagedNode node, DataLocation place) implements Step {
         @Override
         public boolean isComplete() throws IOException {
@@ -392,13 +397,13 @@ record MemberChangeSteps(
     }
 
     /**
-     * Waits for the data, and for the vote that the leader gives then.
+     * Waits until the node has caught up and, unless it stays a nonvoter, the leader has promoted it.
      *
-     * @param bytes about how much it has to receive; 0 when not known
+     * @param bytes the estimated amount of data to transfer, or 0 if unknown
      */
     record CatchUpStep(String name, Cluster cluster, ManagedNode node, boolean nonvoter, long bytes)
             implements WaitStep {
-        /** More than any number of bytes: who replays its log has received them all. */
+        /** Exceeds any byte count, because a node that is replaying its log has finished the transfer. */
         private static final long REPLAY_PROGRESS_BASE = 1L << 62;
 
         @Override
@@ -462,13 +467,13 @@ record MemberChangeSteps(
         }
     }
 
-    /** How fast a lag gets smaller. */
+    /** Estimates the remaining catch-up time from the rate at which replication lag decreases. */
     private static final class CatchUpRate {
         private final long startNanos = System.nanoTime();
         private long initialLag = -1;
         private long minLag = Long.MAX_VALUE;
 
-        /** In words, once there is something to reckon with. */
+        /** Formats the estimate, or returns an empty string if there is not enough data. */
         String formatTimeRemaining(long lag) {
             initialLag = initialLag < 0 ? lag : initialLag;
             minLag = Math.min(minLag, lag);
@@ -482,9 +487,10 @@ record MemberChangeSteps(
     }
 
     /**
-     * Asks every member that runs, because one that was cut off may still know the old list.
+     * Waits until every running member reports the change, because a partitioned member may still have the old member
+     * list.
      *
-     * @param suffrage {@code null} if the node is to be in no list
+     * @param suffrage the expected suffrage, or {@code null} if the node must not be listed
      */
     record AwaitMemberListStep(String name, Cluster cluster, String id, String suffrage) implements WaitStep {
         @Override
@@ -513,9 +519,9 @@ record MemberChangeSteps(
     }
 
     /**
-     * Stops the service of a node that has left, also for the next boot of its machine.
+     * Stops a removed node's service and disables it at boot.
      *
-     * @param starts whether it can start again if this is taken back
+     * @param starts whether a rollback restarts the service
      */
     record DisableServiceStep(String name, Cluster cluster, ManagedNode node, boolean starts) implements Step {
         @Override
@@ -539,7 +545,7 @@ record MemberChangeSteps(
         }
     }
 
-    /** Deletes the data of a node that has left. */
+    /** Deletes a removed node's data. */
     record DeleteStep(String name, Cluster cluster, ManagedNode node, DataLocation place) implements Step {
         @Override
         public boolean isComplete() throws IOException {

@@ -4,7 +4,7 @@ import io.raftkv.ctl.base.context.NodeEntry;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** A node of an inventory; what is not given there is {@code null}. */
+/** A node's inventory entry, as stored in the operation journal. Absent values are {@code null}. */
 record MemberLocation(String id, String http, String ssh, String service, String dataDir, boolean sudo) {
     static MemberLocation of(NodeEntry entry) {
         return new MemberLocation(

@@ -5,9 +5,9 @@ import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.journal.UndoResult;
 import java.io.IOException;
 
-/** Takes a node out of the cluster. From here on its old data is fenced, so there is no way back. */
+/** A step that removes a node from the cluster. Removal fences the node's data and cannot be rolled back. */
 interface MemberRemovalStep extends Step {
-    /** Whether that has happened: the cluster may have refused it. */
+    /** Returns whether the removal took effect. The cluster may have rejected it. */
     boolean isRemoved() throws IOException;
 
     @Override

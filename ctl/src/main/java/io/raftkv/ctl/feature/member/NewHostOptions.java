@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** How a machine is reached that is to become a node, and what it gets. */
+/** Command-line options for a new host: its SSH destination and the package to install. */
 final class NewHostOptions {
     private static final int RAFT_PORT = 7000;
 
@@ -36,20 +36,20 @@ final class NewHostOptions {
         return file == null ? Optional.empty() : Optional.of(AgentPackage.of(file));
     }
 
-    /** @param http {@code null} for the usual port of the host */
+    /** @param http the HTTP address, or {@code null} for the host's default port */
     NodeEntry entry(String id, String address, String http) {
         String host = address.substring(0, address.lastIndexOf(':'));
         String target = ssh == null ? host.replaceAll("[\\[\\]]", "") : ssh;
         return entry(id, Endpoint.parse(http == null ? host : http), target);
     }
 
-    /** With root's rights through sudo, which a user who is root does not need. */
+    /** Creates an inventory entry that uses sudo, which is skipped if the SSH user is root. */
     static NodeEntry entry(String id, Endpoint http, String ssh) {
         return OptionValues.parse(
                 () -> new NodeEntry(id, http.toString(), Optional.of(ssh), Optional.empty(), Optional.empty(), true));
     }
 
-    /** @param host as given, with or without a port */
+    /** @param host the host argument, with an optional port */
     static String raftAddress(String host) {
         int colon = host.lastIndexOf(':');
         boolean hasPort = colon >= 0 && host.indexOf(']') < colon;

@@ -1,21 +1,21 @@
 package io.raftkv.ctl.feature.member;
 
-/** What a machine gets before its agent can join, beside the program. Each change can be repeated. */
+/** Prepares a host's configuration and data directory so that its agent can join. Every change is idempotent. */
 interface NodeSetup {
     boolean isConfigured();
 
-    /** Writes the node's configuration once its own agent has checked it. What was there before is kept beside it. */
+    /** Writes the node's configuration after its own agent has validated it. The previous file is kept alongside. */
     void configure();
 
     void rollBackConfiguration();
 
     /**
-     * Whether the data directory is marked as that of the life that begins with this operation: whatever the configuration
-     * says, an agent that starts on it asks to join, and never founds a cluster.
+     * Returns whether the data directory has this operation's join marker. An agent that starts with the marker always
+     * joins and never bootstraps a cluster, regardless of its configuration.
      */
     boolean hasJoinMarker();
 
-    /** There is a data directory, and its agent is down. */
+    /** Writes the join marker. The data directory must exist and the agent must be stopped. */
     void writeJoinMarker();
 
     void deleteJoinMarker();

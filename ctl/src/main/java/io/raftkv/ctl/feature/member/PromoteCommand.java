@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkvctl promote}. */
+/** Implements {@code raftkvctl promote}, which promotes a nonvoter to a voter. */
 @Command(
         name = "promote",
         description = "Promote an up-to-date nonvoter to a voter (safe to repeat).",

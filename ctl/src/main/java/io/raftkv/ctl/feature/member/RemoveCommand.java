@@ -20,7 +20,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkvctl remove}. */
+/** Implements {@code raftkvctl remove}, which removes a node from the cluster. */
 @Command(
         name = "remove",
         description = {

@@ -17,7 +17,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkvctl replace}. */
+/** Implements {@code raftkvctl replace}, which rebuilds a node or replaces it with a new host. */
 @Command(
         name = "replace",
         description = {

@@ -2,7 +2,11 @@ package io.raftkv.ctl.feature.member;
 
 import java.util.List;
 
-/** @param names that every certificate has besides those of its node */
+/**
+ * The options for creating a secured cluster.
+ *
+ * @param names additional host names for every node's certificate
+ */
 record SecureBootstrapOptions(List<String> names) {
     SecureBootstrapOptions {
         names = List.copyOf(names);

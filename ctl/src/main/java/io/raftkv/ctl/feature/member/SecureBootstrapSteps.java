@@ -22,7 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The steps that a new cluster needs, besides those of its members, to be closed from its first start on. */
+/** Provides the additional steps that make a new cluster secured from its first start. */
 final class SecureBootstrapSteps {
     private final Invocation invocation;
     private final MemberChange change;
@@ -40,7 +40,10 @@ final class SecureBootstrapSteps {
         return new CreateCaStep("make the CA of " + change.cluster() + ", unless there is one", certificates);
     }
 
-    /** Once the package is installed everywhere, and before any configuration names them. */
+    /**
+     * Returns the steps that install certificates and the secret. They must run after the package is installed on every
+     * host and before any configuration refers to these files.
+     */
     List<Step> credentialSteps() {
         List<Step> steps = new ArrayList<>();
         change.arrivals().forEach(joiningNode -> steps.add(new CertificateStep(joiningNode)));
@@ -48,7 +51,7 @@ final class SecureBootstrapSteps {
         return steps;
     }
 
-    /** Once the cluster serves. */
+    /** Returns the login step, which must run after the cluster is serving. */
     Step loginStep() {
         return new LoginStep(
                 "store an administrator's token for you in the context",
@@ -56,7 +59,7 @@ final class SecureBootstrapSteps {
                 change.joiningIds().get(0));
     }
 
-    /** Takes away what only the proofs needed. */
+    /** Removes the directories that were needed only to verify the steps. */
     void cleanUp() {
         change.arrivals().forEach(joiningNode -> new CertificateStep(joiningNode).cleanUp());
     }
@@ -79,11 +82,11 @@ final class SecureBootstrapSteps {
     }
 
     /**
-     * What an earlier cluster left on the host is set aside: its CA must not let anybody into this one. The directory that
-     * gets it appears whole or not at all, and tells that this step has begun.
+     * Installs a node's certificate. Files from an earlier cluster are set aside, so that the old CA cannot grant
+     * access to this cluster. The set-aside directory is created atomically and indicates that the step has started.
      */
     private final class CertificateStep implements Step {
-        /** Before each script: the directory for what was there, and then the two files. */
+        /** Precedes each script. The arguments are the set-aside directory and the two certificate files. */
         private static final String PREAMBLE = "set -eu; aside=$1; own=$2; shift\n";
 
         private static final String SET_ASIDE = """
@@ -134,7 +137,7 @@ final class SecureBootstrapSteps {
             return host().run(command(IS_NEW, "check the certificate")).isSuccess();
         }
 
-        /** A machine that had no Java could not run the package before it was installed. */
+        /** Checks the installed package if it could not be checked earlier because the host had no Java. */
         @Override
         public void requireReady() {
             if (joiningNode.instance() == null) {
@@ -169,7 +172,7 @@ final class SecureBootstrapSteps {
             return invocation.hosts().host(node);
         }
 
-        /** @param description it does, for messages */
+        /** @param description a description of the script, for messages */
         private HostCommand command(String script, String description) {
             String nodeFile = certificates.nodeFile(node);
             Path aside = Path.of(nodeFile).resolveSibling("before-" + operation);
@@ -184,9 +187,13 @@ final class SecureBootstrapSteps {
         }
     }
 
-    /** @param node whose host vouches for the operator */
+    /**
+     * Stores an administrator token in the context.
+     *
+     * @param node the node whose host authenticates the operator
+     */
     private record LoginStep(String name, Invocation invocation, String node) implements Step {
-        /** With the context's own token, whichever one this command was given. */
+        /** Checks the context's own token, regardless of the token that this command was given. */
         @Override
         public boolean isComplete() {
             Context context = invocation.context();
@@ -207,7 +214,7 @@ final class SecureBootstrapSteps {
             invocation.reloadContext();
         }
 
-        /** The token ends with the data of the cluster, and the context that names it is removed. */
+        /** Does nothing, because the token is deleted with the cluster's data and the context is removed. */
         @Override
         public UndoResult undo(ProgressListener listener) {
             return UndoResult.UNDONE;

@@ -1,13 +1,13 @@
 /**
- * Who belongs to a cluster: nodes that join, leave, begin anew or take another's place, and who leads.
+ * Commands that add, remove, rebuild and replace members, and transfer leadership.
  *
- * <p>{@link io.raftkv.ctl.feature.member.MemberChangePlanner} looks at cluster and machines and says what has to be done;
- * {@link io.raftkv.ctl.feature.member.MemberChangeSteps} makes the steps of that, which change the
- * {@link io.raftkv.ctl.base.cluster.Cluster} and each {@link io.raftkv.ctl.base.cluster.ManagedNode}; {@link
- * io.raftkv.ctl.feature.member.NodeSetup} is what a new machine gets besides.
+ * <p>{@link io.raftkv.ctl.feature.member.MemberChangePlanner} inspects the cluster and its hosts to plan a change.
+ * {@link io.raftkv.ctl.feature.member.MemberChangeSteps} turns the plan into steps that act on the
+ * {@link io.raftkv.ctl.base.cluster.Cluster} and each {@link io.raftkv.ctl.base.cluster.ManagedNode}.
+ * {@link io.raftkv.ctl.feature.member.NodeSetup} configures a new host.
  *
- * <p>Invariants: who comes has its vote before anybody leaves; a machine is wiped only when no member lists its node; data
- * is set aside, and deleted only on demand; an agent that begins anew finds a directory with which it can join and never
- * found; secrets pass from machine to machine through the memory of this process only.
+ * <p>Invariants: a new node becomes a voter before any node leaves; a host is wiped only after no member lists its
+ * node; data is set aside unless deletion is requested; a rebuilt node starts with a data directory that can only join,
+ * never bootstrap; and secrets pass between hosts only through this process's memory.
  */
 package io.raftkv.ctl.feature.member;

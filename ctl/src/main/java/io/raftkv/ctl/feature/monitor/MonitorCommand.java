@@ -33,13 +33,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkvctl monitor}. */
+/** Groups the {@code raftkvctl monitor} subcommands. */
 @Command(
         name = "monitor",
         description = "Set up and verify monitoring with Prometheus and Grafana.",
         subcommands = {MonitorGenerateCommand.class, MonitorCheckCommand.class})
 public final class MonitorCommand extends GroupCommand {
-    /** {@code raftkvctl monitor generate}. */
+    /** Implements {@code raftkvctl monitor generate}, which writes Prometheus and Grafana configuration files. */
     @Command(
             name = "generate",
             description = {
@@ -90,7 +90,7 @@ public final class MonitorCommand extends GroupCommand {
         }
     }
 
-    /** {@code raftkvctl monitor check}. */
+    /** Implements {@code raftkvctl monitor check}, which verifies the scrape targets and alert rules. */
     @Command(
             name = "check",
             description = {
@@ -173,7 +173,10 @@ public final class MonitorCommand extends GroupCommand {
             }
         }
 
-        /** Some alerts notice what sends no metrics at all, and know it by its job only. */
+        /**
+         * Returns whether the rules that select by job all miss this job. Alerts for absent metrics can identify a
+         * target only by its job.
+         */
         private static boolean isUnmatchedJob(String job, List<JsonNode> rules) {
             List<String> jobQueries = rules.stream()
                     .map(rule -> rule.path("query").asText())

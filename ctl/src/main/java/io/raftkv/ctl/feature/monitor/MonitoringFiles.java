@@ -14,7 +14,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.yaml.snakeyaml.Yaml;
 
-/** The files of {@code packaging/monitoring}, which the build puts into the jar. */
+/** Provides the files from {@code packaging/monitoring}, which are bundled in the JAR. */
 final class MonitoringFiles {
     private static final String CONFIGURATION = "prometheus.yml";
     private static final List<String> RULES = List.of("raftkv_alerts.yml", "raftkv_more_alerts.yml");
@@ -29,7 +29,7 @@ final class MonitoringFiles {
 
     private MonitoringFiles() {}
 
-    /** By their path, in the order in which a reader wants them. */
+    /** Returns the file contents by relative path, in display order. */
     static Map<String, String> of(Context context) {
         Map<String, String> files = new LinkedHashMap<>();
         files.put(CONFIGURATION, configuration(context));
@@ -69,7 +69,7 @@ final class MonitoringFiles {
         return lines.toString();
     }
 
-    /** Names of all alerts that there should be. */
+    /** Returns the names of all bundled alerts. */
     static List<String> alertNames() {
         return RULES.stream()
                 .map(name -> (Map<?, ?>) new Yaml().load(read(name)))

@@ -6,19 +6,22 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;
 
-/** The lines of a log that somebody wants: those of a query, from a level on. The limit counts only what is shown. */
+/** Selects log lines by query and minimum level. The line limit counts only matching lines. */
 record LogFilter(LogQuery query, LogFilterLevel level) {
-    /** By this factor more lines are read if too few of them had the level. */
+    /** The factor by which a read is enlarged if too few lines matched. */
     private static final int GROWTH_FACTOR = 8;
 
-    /** A line without a level is always shown: it may be the only one that tells of a crash. */
+    /**
+     * Returns whether to show the line. Lines without a level are always shown, because they may be the only evidence
+     * of a crash.
+     */
     private boolean includes(String line) {
         return LogFilterLevel.ofLine(line)
                 .map(lineLevel -> lineLevel.compareTo(level) <= 0)
                 .orElse(true);
     }
 
-    /** @param lines hears each line, oldest first */
+    /** @param lines receives each line, oldest first */
     void read(HostService service, Consumer<String> lines) {
         if (query.follow() || query.linesMax() >= LogQuery.ALL) {
             service.log(query, line -> {
@@ -28,7 +31,7 @@ record LogFilter(LogQuery query, LogFilterLevel level) {
             });
             return;
         }
-        // A log counts its newest lines from its end, not from --until.
+        // The log source applies its line limit from the end of the log, not from --until.
         int requested = query.until().isPresent() ? LogQuery.ALL : query.linesMax();
         while (true) {
             Deque<String> newest = new ArrayDeque<>();

@@ -7,13 +7,13 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Each includes those before it. */
+/** The log levels to filter by. Each level includes the preceding levels. */
 enum LogFilterLevel {
     ERROR,
     WARN,
     INFO,
     DEBUG,
-    /** What the libraries log, whatever they call it. */
+    /** All library output, regardless of its own level. */
     LIB;
 
     private static final Pattern TEXT = Pattern.compile(
@@ -21,7 +21,7 @@ enum LogFilterLevel {
     private static final Pattern JSON =
             Pattern.compile("\"level\":\"(?<level>ERROR|WARN|INFO|DEBUG|TRACE)\",\"logger\":\"(?<logger>[^\"]*)");
 
-    /** The loudest loggers of libraries, for agents before 1.2, which call those lines warnings. */
+    /** The noisiest library loggers, whose lines agents before 1.2 log as warnings. */
     private static final Pattern LIBRARY = Pattern.compile(
             "log|BoltRaftRpcFactory|LocalSnapshotStorage|AbstractClientService|Replicator|ReplicatorGroupImpl|NodeImpl|ThreadId");
 
@@ -40,7 +40,7 @@ enum LogFilterLevel {
         };
     }
 
-    /** Empty for a line that is not the agent's: one of systemd, or of the JVM. */
+    /** Returns a line's level, or empty if the line comes from systemd or the JVM rather than the agent. */
     static Optional<LogFilterLevel> ofLine(String line) {
         Matcher text = TEXT.matcher(line);
         Matcher json = JSON.matcher(line);

@@ -21,19 +21,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The logs of several nodes as one, in the order of the times that the lines carry. So it is as right as the clocks of
- * the machines. Holds few lines at a time, however long the logs are.
+ * Merges the logs of several nodes in timestamp order, which is only as accurate as the hosts' clocks. Memory use is
+ * bounded regardless of log size.
  */
 final class LogMerger {
     private static final int READ_AHEAD_LINES = 1_000;
     private static final String TIME = "\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d";
-    /** As the journal writes the distance to UTC. */
+    /** Matches a UTC offset in the systemd journal's format. */
     private static final Pattern OFFSET_WITHOUT_COLON = Pattern.compile("([+-]\\d\\d)(\\d\\d)$");
 
     private static final Pattern AGENT_TIMESTAMP = Pattern.compile(TIME + "\\.\\d+Z");
     private static final Pattern JOURNAL_TIMESTAMP = Pattern.compile(TIME + "(?:Z|[+-]\\d\\d:?\\d\\d)");
 
-    /** What a node's thread has read: a line, or that there are no more, and why. */
+    /** A result from a node's reader thread: either a line, or the end of the log with an optional failure. */
     private record ReadResult(NodeLogLine line, Instant time, CtlException failure) {}
 
     private static final class Source {
@@ -43,8 +43,9 @@ final class LogMerger {
         private ReadResult next;
 
         /**
-         * The agent's own time, or the second in which the journal got the line. What has neither, or came within the
-         * same second as the line before, belongs to that one: it may be a line of its stack trace.
+         * Returns the agent's timestamp, or else the second at which the journal received the line. A line with
+         * neither, or in the same journal second as the previous line, inherits that line's time because it may be part
+         * of a stack trace.
          */
         Instant time(String line) {
             Optional<Instant> before = second;
@@ -56,7 +57,7 @@ final class LogMerger {
             return last;
         }
 
-        /** Nothing for what only looks like a time, such as a 13th month in a key that is logged. */
+        /** Returns the first timestamp, or empty if it is missing or invalid, such as month 13 in a logged key. */
         private static Optional<Instant> find(Pattern time, String line) {
             Matcher matcher = time.matcher(line);
             if (!matcher.find()) {
@@ -75,8 +76,8 @@ final class LogMerger {
     private LogMerger() {}
 
     /**
-     * @param lines hears each line: by time, or with {@link LogQuery#follow} as they come
-     * @return why nodes were left out, if any were
+     * @param lines receives each line in timestamp order, or in arrival order with {@link LogQuery#follow}
+     * @return the errors of any nodes whose logs could not be read
      */
     static List<CtlException> read(
             Invocation invocation, List<NodeEntry> nodes, LogFilter filter, Consumer<NodeLogLine> lines) {

@@ -3,7 +3,7 @@ package io.raftkv.ctl.feature.node;
 import io.raftkv.ctl.cli.GroupCommand;
 import picocli.CommandLine.Command;
 
-/** {@code raftkvctl node}. */
+/** Groups the {@code raftkvctl node} subcommands. */
 @Command(
         name = "node",
         description = "Inspect, start, stop, restart and drain nodes.",

@@ -16,7 +16,7 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code raftkvctl node describe}. */
+/** Implements {@code raftkvctl node describe}, which shows a node's agent and service status. */
 @Command(
         name = "describe",
         description = {
@@ -36,7 +36,8 @@ final class NodeDescribeCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) {
         NodeEntry entry = node.entry(invocation);
-        NodeStatus nodeStatus = invocation.survey().collect().node(node.id()).orElseThrow(); // the inventory has it
+        // Every inventory node is listed.
+        NodeStatus nodeStatus = invocation.survey().collect().node(node.id()).orElseThrow();
         Optional<ServiceStatus> status = Optional.empty();
         String problem = null;
         try {

@@ -27,7 +27,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkvctl node drain}. */
+/** Implements {@code raftkvctl node drain}, which takes a node out of service without stopping it. */
 @Command(
         name = "drain",
         description = {
@@ -82,7 +82,7 @@ final class NodeDrainCommand extends CtlCommand {
                         invocation.output(),
                         () -> "interrupted; " + id + " may remain drained until you run raftkvctl node undrain " + id);
                 ProgressBar progress = invocation.output().waiting(description)) {
-            if (outage) { // perhaps there is nobody to give a lease
+            if (outage) { // there may be no leader to grant a lease
                 return drain.run(progress::note);
             }
             try (HeldLease held = HeldLease.take(invocation.client(), "node " + description)) {
@@ -94,7 +94,7 @@ final class NodeDrainCommand extends CtlCommand {
         }
     }
 
-    /** What a drain of it would cost, when that is all that the cluster has. */
+    /** Returns the reason that draining the node would cause an outage, if any. */
     private Optional<String> outageReason(ClusterStatus clusterStatus) {
         long serving = serving(clusterStatus);
         if (!clusterStatus.hasLeader()) {

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 
-/** {@code raftkvctl node list}. */
+/** Implements {@code raftkvctl node list}, which lists the nodes with their state and host. */
 @Command(
         name = "list",
         description = {
@@ -22,7 +22,12 @@ import picocli.CommandLine.Command;
         },
         footer = {"raftkvctl node list"})
 final class NodeListCommand extends CtlCommand {
-    /** @param host as ssh takes it; {@code local} for this machine, {@code null} for a node that the inventory lacks */
+    /**
+     * One node in the list.
+     *
+     * @param host the SSH destination, {@code local} for this machine, or {@code null} if the node is not in the
+     *     inventory
+     */
     private record Row(
             String id, String role, String state, String version, Long lag, String host, String service, String http) {}
 
@@ -54,7 +59,7 @@ final class NodeListCommand extends CtlCommand {
         return ExitCode.OK;
     }
 
-    /** @return null where the context does not name it */
+    /** @return the host, or {@code null} if the context does not specify one */
     static String host(NodeEntry entry) {
         return entry.ssh().orElse(entry.isLocal() ? "local" : null);
     }

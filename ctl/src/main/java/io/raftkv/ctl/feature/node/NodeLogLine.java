@@ -1,4 +1,4 @@
 package io.raftkv.ctl.feature.node;
 
-/** @param node whose it is */
+/** A log line and the ID of the node that wrote it. */
 record NodeLogLine(String node, String text) {}

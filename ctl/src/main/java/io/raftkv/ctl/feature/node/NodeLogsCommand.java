@@ -25,7 +25,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkvctl node logs}. */
+/** Implements {@code raftkvctl node logs}, which shows the logs of one or more nodes. */
 @Command(
         name = "logs",
         description = {
@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
         },
         footer = {"raftkvctl node logs node2 --follow", "raftkvctl node logs --since 1h --level warn"})
 final class NodeLogsCommand extends CtlCommand {
-    /** How far back from --until lines are looked for, without --since. */
+    /** The length of the time range when --until is given without --since. */
     private static final Duration DEFAULT_LOOKBACK = Duration.ofHours(24);
 
     @Parameters(arity = "0..*", paramLabel = "ID", description = "Node IDs (default: all nodes).")

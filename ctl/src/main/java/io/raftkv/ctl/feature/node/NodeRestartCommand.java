@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkvctl node restart}. */
+/** Implements {@code raftkvctl node restart}, which restarts one node or all nodes in turn. */
 @Command(
         name = "restart",
         description = {

@@ -22,7 +22,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code raftkvctl node start}. */
+/** Implements {@code raftkvctl node start}, which starts a node and waits for it to catch up. */
 @Command(
         name = "start",
         description = {
@@ -66,7 +66,9 @@ final class NodeStartCommand extends CtlCommand {
         return ExitCode.OK;
     }
 
-    /** Waiting is right while it replays its log, and useless once it hangs. */
+    /**
+     * Returns a hint if the agent does not respond. Waiting helps if it is replaying its log, but not if it is hung.
+     */
     private String unresponsiveHint(Invocation invocation) {
         boolean responding = invocation
                 .survey()
@@ -78,8 +80,8 @@ final class NodeStartCommand extends CtlCommand {
     }
 
     /**
-     * It answers, and there is nobody to catch up with. Without a leader it knows only the members of its last snapshot,
-     * so those count too that only the context names.
+     * Returns whether the node responds but has no quorum to catch up with. Without a leader it knows only the members
+     * in its last snapshot, so nodes listed only in the context are counted too.
      */
     private boolean isUpWithoutQuorum(ClusterStatus clusterStatus) {
         boolean responding = clusterStatus.node(node.id()).orElseThrow().isUp();

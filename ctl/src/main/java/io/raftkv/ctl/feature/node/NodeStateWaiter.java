@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** What starting and stopping a node have in common: waiting for the cluster to reach a state. */
+/** Waits for the cluster to reach the expected state after a node is started or stopped. */
 final class NodeStateWaiter {
 
     private final Invocation invocation;
@@ -25,14 +25,14 @@ final class NodeStateWaiter {
 
     private record NodeChangeResult(String node, String service, String agent) {}
 
-    /** @param defaultTimeout how long it may take when the user does not say */
+    /** @param defaultTimeout the timeout to use if the user does not specify one */
     NodeStateWaiter(Invocation invocation, Duration defaultTimeout) {
         this.invocation = invocation;
         this.timeout = invocation.explicitTimeout().orElse(defaultTimeout);
         this.deadline = Deadline.in(timeout);
     }
 
-    /** What Ctrl-C says, until closed: both changes can be repeated. */
+    /** Registers the Ctrl-C message until the result is closed. Both start and stop are safe to repeat. */
     InterruptHook interruption() {
         return InterruptHook.withMessage(
                 invocation.output(),
@@ -45,8 +45,8 @@ final class NodeStateWaiter {
     }
 
     /**
-     * @param description is waited for
-     * @param timeoutMessage what is wrong when it does not come in time
+     * @param description the condition, for the progress display
+     * @param timeoutMessage the error message on timeout
      * @return the status in which {@code condition} holds
      */
     ClusterStatus await(String description, String timeoutMessage, Predicate<ClusterStatus> condition, String remedy) {

@@ -27,7 +27,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code raftkvctl node stop}. */
+/** Implements {@code raftkvctl node stop}, which stops a node's service. */
 @Command(
         name = "stop",
         description = {
@@ -70,7 +70,7 @@ final class NodeStopCommand extends CtlCommand {
         }
         NodeStateWaiter waiter = new NodeStateWaiter(invocation, TIMEOUT);
         try (InterruptHook ignored = waiter.interruption()) {
-            if (outage || before.isDown()) { // perhaps there is nobody to give a lease
+            if (outage || before.isDown()) { // there may be no leader to grant a lease
                 service.stop(waiter.remaining());
             } else {
                 stopWithLease(invocation, service, waiter);
@@ -80,7 +80,8 @@ final class NodeStopCommand extends CtlCommand {
     }
 
     /**
-     * While nobody else changes the cluster; somebody may have stopped another node since the question was asked.
+     * Stops the node under the operation lease. Quorum is rechecked because another node may have been stopped since
+     * the prompt.
      */
     private void stopWithLease(Invocation invocation, HostService service, NodeStateWaiter waiter) {
         try (HeldLease held = HeldLease.take(invocation.client(), "node stop " + node.id())) {
@@ -92,7 +93,7 @@ final class NodeStopCommand extends CtlCommand {
         }
     }
 
-    /** Gives an election, or others that are behind, a moment to pass; whoever accepts the outage need not wait. */
+    /** Waits briefly for an election to finish or lagging nodes to catch up, unless the outage was accepted. */
     private ClusterStatus awaitSettledStatus(Invocation invocation) {
         Deadline deadline = Deadline.in(SETTLE_TIMEOUT);
         while (true) {

@@ -22,7 +22,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkvctl node undrain}: takes nothing from anybody, so it needs no lease. */
+/**
+ * Implements {@code raftkvctl node undrain}. It cannot reduce availability, so it does not take the operation lease.
+ */
 @Command(
         name = "undrain",
         description = {

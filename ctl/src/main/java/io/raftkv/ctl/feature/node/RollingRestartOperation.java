@@ -21,7 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** {@code node restart}: a rolling change of nothing but the processes. */
+/** Defines the {@code node restart} operation, a rolling update that only restarts the processes. */
 public final class RollingRestartOperation implements OperationKind {
     private final Invocation invocation;
 
@@ -94,9 +94,9 @@ public final class RollingRestartOperation implements OperationKind {
     }
 
     /**
-     * Changes nothing: another process is the proof.
+     * An update that changes nothing and is complete once a new process is running.
      *
-     * @param service how that of a node is called in the plan, with its host
+     * @param service returns a node's service and host as shown in the plan
      */
     public record Restart(Function<String, String> service) implements NodeUpdate {
         @Override
@@ -139,11 +139,11 @@ public final class RollingRestartOperation implements OperationKind {
     }
 
     /**
-     * A step of a restart that version 1.0 or 1.1 began. It had up to three for a node; the last of them does it all now,
-     * and each of them takes it all back.
+     * Adapts a step of a restart that was started by version 1.0 or 1.1, which journaled up to three steps per node.
+     * The last of these performs the whole restart, and undoing any of them rolls back the whole restart.
      */
     public record LegacyRestartStep(String name, Step whole, boolean isLast) implements Step {
-        /** @param names as the journal has them, each beginning with the node's id and a colon */
+        /** @param names the journaled step names, each starting with a node ID and a colon */
         public static List<Step> of(List<String> names, List<Step> current) {
             if (names.equals(current.stream().map(Step::name).toList())) {
                 return current;

@@ -1,9 +1,10 @@
 /**
- * Single nodes: listed, described, drained, stopped, started, and changed one after another while the cluster serves.
+ * Commands that list, describe, drain, stop and start individual nodes, and support for rolling updates.
  *
- * <p>{@link io.raftkv.ctl.service.rolling.RollingUpdate} makes the steps of an operation: a restart, another program, another
- * configuration; what is different is a {@link io.raftkv.ctl.service.rolling.NodeUpdate}. {@link io.raftkv.ctl.service.rolling.NodeDrain} hands
- * leadership over and waits for the requests under way, {@link io.raftkv.ctl.service.rolling.QuorumSafetyCheck} says whether the cluster can
- * do without a node. What a node did since the operation began is told by its boot id, and remembered nowhere else.
+ * <p>{@link io.raftkv.ctl.service.rolling.RollingUpdate} builds the steps of a restart, upgrade or configuration
+ * change, and a {@link io.raftkv.ctl.service.rolling.NodeUpdate} defines the change to each node.
+ * {@link io.raftkv.ctl.service.rolling.NodeDrain} transfers leadership and waits for in-flight requests.
+ * {@link io.raftkv.ctl.service.rolling.QuorumSafetyCheck} checks that the cluster stays available without a node. A
+ * node's progress is derived from its boot ID and is not stored separately.
  */
 package io.raftkv.ctl.feature.node;

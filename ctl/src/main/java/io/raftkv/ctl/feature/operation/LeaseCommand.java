@@ -17,7 +17,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code raftkvctl lease}. */
+/** Groups the {@code raftkvctl lease} subcommands. */
 @Command(
         name = "lease",
         description = {
@@ -28,7 +28,7 @@ import picocli.CommandLine.Mixin;
         },
         subcommands = {LeaseShowCommand.class, LeaseBreakCommand.class})
 public final class LeaseCommand extends GroupCommand {
-    /** {@code raftkvctl lease break}. */
+    /** Implements {@code raftkvctl lease break}, which revokes the operation lease. */
     @Command(
             name = "break",
             description = {
@@ -80,7 +80,7 @@ public final class LeaseCommand extends GroupCommand {
         }
     }
 
-    /** {@code raftkvctl lease show}. */
+    /** Implements {@code raftkvctl lease show}, which shows the holder of the operation lease. */
     @Command(
             name = "show",
             description = "Show who holds the operation lease, for what, and until when.",

@@ -30,7 +30,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkvctl op}. */
+/** Groups the {@code raftkvctl op} subcommands. */
 @Command(
         name = "op",
         description = {
@@ -41,7 +41,7 @@ import picocli.CommandLine.Parameters;
         },
         subcommands = {OpListCommand.class, OpShowCommand.class, OpResumeCommand.class, OpAbortCommand.class})
 public final class OpCommand extends GroupCommand {
-    /** A command that is about one operation. */
+    /** The base class for commands that take an operation ID. */
     abstract static class SingleOperationCommand extends CtlCommand {
         @Parameters(
                 paramLabel = "ID",
@@ -50,7 +50,7 @@ public final class OpCommand extends GroupCommand {
         String id;
     }
 
-    /** {@code raftkvctl op abort}. */
+    /** Implements {@code raftkvctl op abort}, which rolls back or abandons an interrupted operation. */
     @Command(
             name = "abort",
             description = {
@@ -117,7 +117,7 @@ public final class OpCommand extends GroupCommand {
         }
     }
 
-    /** {@code raftkvctl op list}. */
+    /** Implements {@code raftkvctl op list}, which lists the operations started on this machine. */
     @Command(
             name = "list",
             description = {
@@ -148,7 +148,7 @@ public final class OpCommand extends GroupCommand {
         }
     }
 
-    /** {@code raftkvctl op resume}. */
+    /** Implements {@code raftkvctl op resume}, which continues an interrupted operation. */
     @Command(
             name = "resume",
             description = {
@@ -192,7 +192,7 @@ public final class OpCommand extends GroupCommand {
         }
     }
 
-    /** {@code raftkvctl op show}. */
+    /** Implements {@code raftkvctl op show}, which shows an operation and its steps. */
     @Command(
             name = "show",
             description = "Show who started an operation, the state of each step, and how to continue.",
@@ -209,14 +209,14 @@ public final class OpCommand extends GroupCommand {
         }
     }
 
-    /** Ids of operations, for completion. */
+    /** Supplies operation IDs for shell completion. */
     static final class OperationIds implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {
             try {
                 return OperationRunner.store(System.getenv()).ids().iterator();
             } catch (IOException e) {
-                return List.<String>of().iterator(); // a TAB key is no place to complain about a directory
+                return List.<String>of().iterator(); // shell completion must not print errors
             }
         }
     }

@@ -19,7 +19,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 
-/** Operations as {@code op} prints them. */
+/** Formats operations for the {@code op} commands. */
 final class OperationReport {
     private OperationReport() {}
 
@@ -52,7 +52,7 @@ final class OperationReport {
     private record OperationDetails(
             Item operation, String program, Object parameters, String remark, List<StepItem> steps) {}
 
-    /** @param emptyMessage what it means when there are none */
+    /** @param emptyMessage the message to print if there are no operations */
     static CommandReport list(List<StoredOperation> stored, String emptyMessage) {
         List<Item> items = stored.stream().map(OperationReport::item).toList();
         Table table = Table.of(
@@ -128,7 +128,7 @@ final class OperationReport {
         return report;
     }
 
-    /** Of a damaged journal, little more than its id is known. */
+    /** Summarizes an operation. If its journal is corrupt, most fields other than the ID are {@code null}. */
     private static Item item(StoredOperation stored) {
         Optional<Operation> operation = stored.operation();
         Optional<Begun> begun = operation.map(Operation::begun);

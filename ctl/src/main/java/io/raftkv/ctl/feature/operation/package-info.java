@@ -1,4 +1,4 @@
 /**
- * Operations of several steps after they began: shown, resumed and rolled back; who holds the lease; who changed what.
+ * Commands that show, resume and roll back multi-step operations, manage the operation lease, and read the audit logs.
  */
 package io.raftkv.ctl.feature.operation;

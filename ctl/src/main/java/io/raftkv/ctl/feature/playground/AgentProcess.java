@@ -14,12 +14,12 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The operating system's process of one node: started, signalled, and known again by a later {@code raftkvctl}. */
+/** Starts and signals a playground node's process, and finds the process again in later {@code raftkvctl} runs. */
 final class AgentProcess {
     private static final long POLL_MILLIS = 20;
     /**
-     * Several agents share one machine for some minutes: code that is compiled at once and not twice, no collector
-     * threads. This halves the cost of a start. The user's JAVA_OPTS come later on the command line, and win.
+     * Several short-lived agents share one machine, so they use only the first JIT tier and no GC threads, which halves
+     * the startup cost. The user's JAVA_OPTS come later on the command line and take precedence.
      */
     private static final String FAST_START_OPTIONS = "-XX:TieredStopAtLevel=1";
 
@@ -31,19 +31,20 @@ final class AgentProcess {
         this.directory = directory;
     }
 
-    /** @return empty when it does not run */
+    /** @return the state, or empty if the process is not running */
     Optional<LiveProcessState> state() throws IOException {
         Optional<ProcessIdentity> identity = findProcess();
         return identity.isEmpty() ? Optional.empty() : identity.get().state();
     }
 
-    /** @return the pid, empty when it does not run */
+    /** @return the PID, or empty if the process is not running */
     Optional<Long> pid() throws IOException {
         return findProcess().map(ProcessIdentity::pid);
     }
 
     /**
-     * As recorded; else found by its command line, when a raftkvctl was killed after the start and before the record.
+     * Returns the recorded process. Falls back to a search by command line, in case raftkvctl was killed between
+     * starting the process and recording it.
      */
     private Optional<ProcessIdentity> findProcess() throws IOException {
         Optional<ProcessIdentity> recorded = directory.recordedProcess();
@@ -58,8 +59,8 @@ final class AgentProcess {
     }
 
     /**
-     * Starts the agent in a session of its own, so that neither Ctrl-C nor the end of this terminal reaches it, and
-     * with its own files alone: of the variables that configure an agent, it gets only those in its {@code raftkv.env}.
+     * Starts the agent in its own session, so that neither Ctrl-C nor closing the terminal affects it. Agent
+     * configuration variables are not inherited; only those in the node's {@code raftkv.env} apply.
      */
     void start(Path agent) throws IOException {
         List<String> command = new ArrayList<>(List.of(agent.toString()));
@@ -97,13 +98,13 @@ final class AgentProcess {
         signal("CONT");
     }
 
-    /** Asks the process to end; a paused one is woken, or it could not hear it. */
+    /** Sends SIGTERM, and resumes the process so that it can handle the signal if it was paused. */
     void terminate() throws IOException {
         signal("TERM");
         signal("CONT");
     }
 
-    /** @return whether the process has ended within that time */
+    /** @return whether the process exited within the timeout */
     boolean awaitExit(Duration timeout) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
         while (state().isPresent()) {
@@ -121,7 +122,7 @@ final class AgentProcess {
         if (pid.isEmpty()) {
             return;
         }
-        // The shell's own kill: a minimal system has no /bin/kill, and Java knows TERM and KILL only.
+        // Use the shell builtin: minimal systems lack /bin/kill, and Java can send only TERM and KILL.
         Process kill = new ProcessBuilder(
                         "sh",
                         "-c",

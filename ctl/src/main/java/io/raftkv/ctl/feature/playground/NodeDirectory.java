@@ -17,16 +17,22 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The files of one node: {@code config.yaml}, {@code data/}, {@code agent.log}, {@code agent.pid} while it runs, and
- * {@code program} once it was upgraded.
+ * Manages a playground node's files: {@code config.yaml}, {@code data/}, {@code agent.log}, {@code agent.pid} while it
+ * runs, and a file named "program" after an upgrade.
  */
 record NodeDirectory(Path path) {
     private static final int LOG_LINES_SHOWN = 15;
-    /** Whoever founds listens for three of them. A node alone has no leader to miss, on a machine however busy. */
+    /**
+     * A bootstrap node listens for three election timeouts. A short timeout is safe for a single node, even on a busy
+     * machine, because it has no leader to lose.
+     */
     private static final String SINGLE_NODE_ELECTION_TIMEOUT = "100ms";
 
     private static final String SERVER = "server:\n";
-    /** A web page reaches 127.0.0.1 too, under a name of its own. Versions 1.0 and 1.1 do not start with this line. */
+    /**
+     * Prevents DNS rebinding, by which a web page can reach 127.0.0.1 under its own host name. Versions 1.0 and 1.1 do
+     * not start with this setting.
+     */
     private static final String NAMES = "  names: [auto]\n";
 
     Path config() {
@@ -45,7 +51,7 @@ record NodeDirectory(Path path) {
         return path.resolve("agent.pid");
     }
 
-    /** Makes the directory and writes the node's configuration. */
+    /** Creates the directory and writes the node's configuration. */
     void create(PlaygroundNode node, PlaygroundSpec plan) throws IOException {
         Files.createDirectories(path);
         boolean bootstrap = node.equals(plan.nodes().get(0));
@@ -72,12 +78,15 @@ record NodeDirectory(Path path) {
         Files.write(config(), lines);
     }
 
-    /** From its next start on, the node answers only to its own names. */
+    /** Configures the node to accept only its own host names from its next start. */
     void restrictHostNames() throws IOException {
         Files.writeString(config(), Files.readString(config()).replace(SERVER, SERVER + NAMES));
     }
 
-    /** Its configuration as it would be without {@link #restrictHostNames}; empty if that is what it has. */
+    /**
+     * Returns the configuration without the setting that {@link #restrictHostNames} adds, or empty if the setting is
+     * absent.
+     */
     Optional<String> configWithoutNames() throws IOException {
         return Optional.of(Files.readString(config()))
                 .filter(text -> text.contains(NAMES))
@@ -91,7 +100,7 @@ record NodeDirectory(Path path) {
                     .settings()
                     .forEach(setting -> settings.put(setting.key(), setting.value()));
         } catch (IOException removed) {
-            // Then nothing answers there.
+            // The node was removed, so there is no agent to connect to.
         }
         return settings;
     }
@@ -100,7 +109,7 @@ record NodeDirectory(Path path) {
         return Optional.of("true").equals(settings().get("tls.enabled"));
     }
 
-    /** Whether it serves clients without TLS. */
+    /** Returns whether the node serves clients without TLS. */
     boolean acceptsPlaintext() {
         return !hasTls()
                 || settings()
@@ -109,7 +118,7 @@ record NodeDirectory(Path path) {
                         .isPresent();
     }
 
-    /** How the node is reached with the configuration that it has now: by TLS once it has been closed. */
+    /** Returns a context that matches the node's current configuration, using TLS if it is enabled. */
     Context contextOf(PlaygroundNode node) {
         Map<String, Optional<String>> settings = settings();
         if (!Optional.of("true").equals(settings.get("tls.enabled"))) {
@@ -122,7 +131,7 @@ record NodeDirectory(Path path) {
                         settings.get("tls.key").map(Path::of)));
     }
 
-    /** @return the process that was started last, whether or not it still runs; empty when that is not known */
+    /** Returns the most recently started process, which may have exited, or empty if none is recorded. */
     Optional<ProcessIdentity> recordedProcess() throws IOException {
         try {
             return Optional.of(ProcessIdentity.parse(Files.readString(pidFile())));
@@ -131,12 +140,12 @@ record NodeDirectory(Path path) {
         }
     }
 
-    /** The program that it runs instead of the one that the playground was started with. */
+    /** Returns the binary that overrides the playground's original binary, if any. */
     Optional<Path> binary() throws IOException {
         return readBinaryPath("program");
     }
 
-    /** The one that it ran before that. */
+    /** Returns the binary that the node ran before its last upgrade, if any. */
     Optional<Path> previousBinary() throws IOException {
         return readBinaryPath("program.before");
     }
@@ -147,7 +156,7 @@ record NodeDirectory(Path path) {
                 : Optional.empty();
     }
 
-    /** Back to the one before leaves nothing to go back to. */
+    /** Records a change of binary. Switching back to the previous binary leaves no further rollback target. */
     void switchBinary(Path current, Path next) throws IOException {
         if (!previousBinary().equals(Optional.of(next))) {
             Files.writeString(path.resolve("program.before"), current.toString());

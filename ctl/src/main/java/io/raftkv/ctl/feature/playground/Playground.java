@@ -10,9 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A cluster of agents on this machine, in one directory. Calls may come from any thread; they exclude each other. */
+/**
+ * A disposable cluster of agents on this machine, stored in one directory. Methods may be called from any thread;
+ * changes are serialized.
+ */
 final class Playground {
-    /** An agent that has not ended by then is killed: its data is durable in any case. */
+    /** An agent that has not exited within this time is killed, which is safe because its data is durable. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
     private static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
@@ -27,10 +30,10 @@ final class Playground {
     }
 
     /**
-     * Plans a new one; nothing runs yet.
+     * Creates a playground's files without starting any node.
      *
-     * @param directory absent or empty
-     * @throws PlaygroundException when the directory is not empty
+     * @param directory a nonexistent or empty directory
+     * @throws PlaygroundException if the directory is not empty
      */
     static Playground create(Path directory, String name, Path agent, int nodes) throws IOException {
         Path absolute = directory.toAbsolutePath().normalize();
@@ -47,18 +50,18 @@ final class Playground {
         return playground;
     }
 
-    /** @return empty when there is no playground in that directory */
+    /** Returns the playground in the directory, or empty if there is none. */
     static Optional<Playground> find(Path directory) throws IOException {
         Path absolute = directory.toAbsolutePath().normalize();
         return PlaygroundSpec.read(planFile(absolute)).map(plan -> new Playground(absolute, plan));
     }
 
     /**
-     * The playground that a node of an inventory belongs to, so that a procedure can start and stop it as it would a
+     * Finds the playground that an inventory node belongs to, so that operations can start and stop the node like a
      * service.
      *
-     * @param dataDirectory of the node, as its context names it
-     * @return empty for a node that is no playground's
+     * @param dataDirectory the node's data directory, as given in its context
+     * @return the playground, or empty if the node is not part of one
      */
     public static Optional<Playground> findByDataDirectory(Path dataDirectory) throws IOException {
         Path nodeDirectory = dataDirectory.toAbsolutePath().normalize().getParent();
@@ -79,7 +82,7 @@ final class Playground {
         return plan.nodes();
     }
 
-    /** @throws PlaygroundException when there is no such node, naming those that there are */
+    /** @throws PlaygroundException if there is no such node; the message lists the existing nodes */
     PlaygroundNode node(String id) {
         return plan.node(id)
                 .orElseThrow(() -> new PlaygroundException("this playground has no " + id + ", only "
@@ -111,7 +114,7 @@ final class Playground {
                 .orElse(PlaygroundNodeState.DOWN);
     }
 
-    /** Starts the process of a node that is down; does nothing for one that runs. */
+    /** Starts the node's process unless it is already running. */
     synchronized void start(PlaygroundNode node) throws IOException {
         if (closing) {
             throw new PlaygroundException("interrupted: " + node.id() + " was not started");
@@ -121,12 +124,12 @@ final class Playground {
         }
     }
 
-    /** Its own, once it was upgraded; else that of all. */
+    /** Returns the node's own binary if it was upgraded, and the playground's binary otherwise. */
     Path binaryOf(PlaygroundNode node) throws IOException {
         return filesOf(node).binary().orElse(Path.of(plan.agent()));
     }
 
-    /** Kills a node as a power cut would: it gets no time to do anything. */
+    /** Kills a node with SIGKILL to simulate a crash. */
     synchronized void kill(PlaygroundNode node) throws IOException, InterruptedException {
         AgentProcess process = processOf(node);
         process.kill();
@@ -141,7 +144,7 @@ final class Playground {
         processOf(node).resume();
     }
 
-    /** Stops these nodes together, gracefully; one that does not end in time is killed. */
+    /** Stops the nodes gracefully and concurrently, killing any that do not exit in time. */
     synchronized void stop(List<PlaygroundNode> nodes) throws IOException, InterruptedException {
         for (PlaygroundNode node : nodes) {
             processOf(node).terminate();
@@ -153,7 +156,7 @@ final class Playground {
         }
     }
 
-    /** Kills whatever runs and removes every file; no node can be started afterwards. */
+    /** Kills all nodes and deletes all files. No node can be started afterward. */
     synchronized void remove() throws IOException, InterruptedException {
         closing = true;
         for (PlaygroundNode node : plan.nodes()) {
@@ -175,7 +178,7 @@ final class Playground {
         return plan.nodes().stream().map(this::filesOf).anyMatch(NodeDirectory::hasTls);
     }
 
-    /** @return whether it is being removed, perhaps by another thread */
+    /** Returns whether the playground is being removed, possibly by another thread. */
     boolean isClosing() {
         return closing;
     }

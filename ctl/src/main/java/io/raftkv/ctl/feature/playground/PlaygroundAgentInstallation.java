@@ -16,7 +16,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** The program of one node of a playground. It runs where it lies on this machine, so its path is its mark. */
+/**
+ * Manages the agent binary of a playground node. The binary runs in place on this machine, so its path is its
+ * identifier.
+ */
 final class PlaygroundAgentInstallation implements AgentInstallation {
     private static final String EXAMINE = """
             "$1" --formats 2>/dev/null </dev/null || "$1" --version </dev/null
@@ -104,7 +107,7 @@ final class PlaygroundAgentInstallation implements AgentInstallation {
         }
     }
 
-    /** @return empty if it does not say what it is */
+    /** @return the binary's version and formats, or empty if it does not report them */
     static Optional<BinaryFormats> formatsOf(Path program) {
         try {
             return Optional.of(AgentBinaryReport.parse(Host.THIS_MACHINE, run(EXAMINE, program.toString(), ""))

@@ -19,6 +19,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** Groups the {@code raftkvctl playground} subcommands. */
 @Command(
         name = "playground",
         description = "Run a disposable cluster on this machine for testing and practice.",
@@ -144,7 +145,7 @@ public final class PlaygroundCommand extends GroupCommand {
         }
     }
 
-    /** A command that does one thing to the processes of some nodes. */
+    /** The base class for commands that send a signal to playground nodes. */
     abstract static class NodeSignalCommand extends CtlCommand {
         @Mixin
         private PlaygroundLocation location;
@@ -173,7 +174,7 @@ public final class PlaygroundCommand extends GroupCommand {
             return ExitCode.OK;
         }
 
-        /** @return what was done to it, in words */
+        /** @return a description of the action, such as "was killed" */
         abstract String signal(Playground playground, PlaygroundNode node) throws IOException, InterruptedException;
     }
 }

@@ -13,11 +13,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** The context through which all other commands reach a playground. */
+/** Maintains the context that other commands use to connect to a playground. */
 final class PlaygroundContext {
     private PlaygroundContext() {}
 
-    /** Adds the context, or updates it. Its token and its files for TLS stay, and so does the protocol that it speaks. */
+    /** Adds or updates the context, preserving its token, TLS files and URL scheme. */
     static void add(Playground playground, Invocation invocation) {
         ContextFile file = invocation.contextStore().writable();
         Optional<Context> existing = file.context(playground.name());
@@ -43,7 +43,10 @@ final class PlaygroundContext {
                 .save();
     }
 
-    /** A node that is being closed or opened takes both protocols. */
+    /**
+     * Returns the node's URL. An existing HTTP URL is kept during an access migration, when the node accepts both
+     * protocols.
+     */
     private static String url(Playground playground, PlaygroundNode node, Optional<Context> existing) {
         String configuredUrl =
                 playground.filesOf(node).contextOf(node).endpoints().get(0);
@@ -54,7 +57,7 @@ final class PlaygroundContext {
                 .orElse(configuredUrl);
     }
 
-    /** Takes the context away, if it is this playground's. */
+    /** Removes the context if it belongs to this playground. */
     static void remove(Playground playground, ContextStore store) {
         ContextFile file = store.writable();
         if (file.context(playground.name())
@@ -64,7 +67,7 @@ final class PlaygroundContext {
         }
     }
 
-    /** @throws CtlException when the name is taken by a context that no playground of that name made */
+    /** @throws CtlException if a context with this name exists and does not belong to a playground */
     static void requireNameAvailable(String name, ContextStore store) {
         Optional<Context> taken = store.contexts().stream()
                 .filter(context -> context.name().equals(name))

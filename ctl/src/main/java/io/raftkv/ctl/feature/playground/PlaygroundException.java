@@ -3,7 +3,7 @@ package io.raftkv.ctl.feature.playground;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 
-/** The playground cannot do what was asked; the message says why and what to do about it. */
+/** Thrown when a playground operation fails. The message gives the cause and a remedy. */
 final class PlaygroundException extends CtlException {
     private static final long serialVersionUID = 1L;
 

@@ -11,10 +11,10 @@ import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /**
- * Which playground: by its name, which is also that of its context.
+ * Command-line options that select a playground by name, which is also its context name.
  *
- * <p>Its files are in the user's state directory, or elsewhere with {@code --dir}; then a symbolic link in the state
- * directory leads there, so that later commands need only the name.
+ * <p>The files are in the user's state directory unless {@code --dir} is given. In that case, a symbolic link in the
+ * state directory points to them, so that later commands need only the name.
  */
 final class PlaygroundLocation {
     @Option(
@@ -45,7 +45,7 @@ final class PlaygroundLocation {
         return Playground.find(directory(environment));
     }
 
-    /** @throws CtlException when there is none */
+    /** @throws CtlException if the playground does not exist */
     Playground require(Map<String, String> environment) throws IOException {
         return find(environment)
                 .orElseThrow(() -> new CtlException(
@@ -54,7 +54,7 @@ final class PlaygroundLocation {
                         "raftkvctl playground start --name " + name()));
     }
 
-    /** Makes a playground outside the state directory known by its name. */
+    /** Links a playground outside the state directory so that it can be found by name. */
     void register(Map<String, String> environment) throws IOException {
         if (givenDirectory == null) {
             return;

@@ -1,6 +1,6 @@
 package io.raftkv.ctl.feature.playground;
 
-/** One node of a playground, as planned. */
+/** The ID and ports of a playground node. */
 record PlaygroundNode(String id, int httpPort, int raftPort) {
     private static final String LOOPBACK = "127.0.0.1";
 

@@ -3,7 +3,7 @@ package io.raftkv.ctl.feature.playground;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 
-/** What the operating system says of a node's process. */
+/** The state of a playground node's process, as reported by the operating system. */
 enum PlaygroundNodeState {
     RUNNING,
     PAUSED,

@@ -1,8 +1,8 @@
 package io.raftkv.ctl.feature.playground;
 
 /**
- * What a playground knows of one of its nodes without asking it.
+ * A playground node's process state, URL and paths, determined without contacting the agent.
  *
- * @param pid {@code null} when it does not run
+ * @param pid the process ID, or {@code null} if the node is not running
  */
 record PlaygroundNodeStatus(String id, PlaygroundNodeState state, String url, Long pid, String dataDir, String log) {}

@@ -8,7 +8,7 @@ import io.raftkv.ctl.base.output.TextStyle;
 import java.io.IOException;
 import java.util.List;
 
-/** What there is of a playground, for people and programs. */
+/** Builds the command result that lists a playground's nodes. */
 final class PlaygroundReport {
     private PlaygroundReport() {}
 

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** A node of a playground, so that every procedure for services can be rehearsed on it. */
+/** Presents a playground node as a service, so that any operation on services can be practiced on a playground. */
 public final class PlaygroundService implements HostService {
     private final Playground playground;
     private final PlaygroundNode node;
@@ -33,7 +33,7 @@ public final class PlaygroundService implements HostService {
         this.node = node;
     }
 
-    /** @return empty when the node is no playground's */
+    /** @return the service, or empty if the node is not part of a playground */
     public static Optional<HostService> of(NodeEntry entry) {
         Optional<Path> data = entry.isLocal() ? entry.dataDir() : Optional.empty();
         if (data.isEmpty()) {
@@ -60,7 +60,7 @@ public final class PlaygroundService implements HostService {
         }
     }
 
-    /** In the time that a playground gives to every node; then it is killed, as systemd would. */
+    /** Stops the node using the playground's fixed timeout, and then kills it, as systemd would. */
     @Override
     public void stop(Duration timeout) {
         try {
@@ -111,9 +111,12 @@ public final class PlaygroundService implements HostService {
         new AgentLog(node.id(), playground.filesOf(node).log()).read(query, lines);
     }
 
-    /** The log file that an agent of a playground writes to. */
+    /** Reads a playground agent's log file. */
     record AgentLog(String nodeId, Path file) {
-        /** What has no time of its own, a line of a stack trace, belongs to the line before it. */
+        /**
+         * Reads the matching lines. A line without a timestamp, such as part of a stack trace, belongs to the preceding
+         * line.
+         */
         void read(LogQuery query, Consumer<String> lines) {
             Optional<Instant> oldest = query.since().map(age -> Instant.now().minus(age));
             boolean[] recent = {oldest.isEmpty()};

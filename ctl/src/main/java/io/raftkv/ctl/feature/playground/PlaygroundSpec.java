@@ -11,16 +11,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a playground consists of; never changed once it is written.
+ * The stored definition of a playground, which never changes after it is written.
  *
- * @param agent the program that its nodes run
+ * @param agent the path of the agent binary
  */
 record PlaygroundSpec(String name, String agent, List<PlaygroundNode> nodes) {
     PlaygroundSpec {
         nodes = List.copyOf(nodes);
     }
 
-    /** Plans nodes {@code node1}, {@code node2}, … on ports that are free now. */
+    /** Creates a definition with nodes {@code node1}, {@code node2} and so on, using ports that are currently free. */
     static PlaygroundSpec of(String name, Path agent, int count) throws IOException {
         List<Integer> ports = FreePorts.choose(2 * count);
         List<PlaygroundNode> nodes = new ArrayList<>();
@@ -30,7 +30,7 @@ record PlaygroundSpec(String name, String agent, List<PlaygroundNode> nodes) {
         return new PlaygroundSpec(name, agent.toString(), nodes);
     }
 
-    /** @return empty when the file does not exist */
+    /** @return the definition, or empty if the file does not exist */
     static Optional<PlaygroundSpec> read(Path file) throws IOException {
         if (!Files.exists(file)) {
             return Optional.empty();

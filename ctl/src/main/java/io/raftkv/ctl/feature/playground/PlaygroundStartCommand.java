@@ -20,6 +20,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** Implements {@code raftkvctl playground start}, which creates a playground or starts its stopped nodes. */
 @Command(
         name = "start",
         description = {
@@ -84,7 +85,8 @@ final class PlaygroundStartCommand extends CtlCommand {
         PlaygroundContext.requireNameAvailable(location.name(), invocation.contextStore());
         Path agent = AgentBinaryLocator.find(environment);
         Optional<BinaryFormats> program =
-                PlaygroundAgentInstallation.formatsOf(agent); // if it does not run, its log will say why
+                // If the binary cannot run, the node's log reports the cause.
+                PlaygroundAgentInstallation.formatsOf(agent);
         if (access != null && access.isSecured()) {
             program.ifPresent(known -> InitialAccess.requireSecurable(known, "omit --access, or use a newer agent"));
         }
@@ -158,7 +160,7 @@ final class PlaygroundStartCommand extends CtlCommand {
         return readiness;
     }
 
-    /** Removes a playground that did not start, because an agent failed or somebody pressed Ctrl-C. */
+    /** Removes a playground whose startup did not complete because an agent failed or the user pressed Ctrl-C. */
     static final class FailedStartCleanup implements AutoCloseable {
         private final Playground playground;
         private final PlaygroundLocation location;
@@ -183,7 +185,7 @@ final class PlaygroundStartCommand extends CtlCommand {
             try {
                 Runtime.getRuntime().removeShutdownHook(shutdownHook);
             } catch (IllegalStateException exiting) {
-                return; // the hook runs already
+                return; // the hook is already running
             }
             removeUnlessFinished();
         }

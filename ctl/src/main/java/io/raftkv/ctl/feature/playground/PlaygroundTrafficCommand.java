@@ -23,6 +23,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+/**
+ * Implements {@code raftkvctl playground traffic}, which writes test keys and reports the longest gap between
+ * acknowledged writes.
+ */
 @Command(
         name = "traffic",
         description = {
@@ -116,9 +120,7 @@ final class PlaygroundTrafficCommand extends CtlCommand {
         invocation.output().console().out().flush();
     }
 
-    /**
-     * One client that writes numbered keys, each until it is acknowledged, whatever happens to the cluster meanwhile.
-     */
+    /** Writes numbered keys from a single client, retrying each through cluster failures until it is acknowledged. */
     static final class TrafficGenerator implements AutoCloseable {
         private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(20);
         private static final Duration MAX_OVERRUN = Duration.ofMinutes(2);
@@ -130,22 +132,26 @@ final class PlaygroundTrafficCommand extends CtlCommand {
             this.agents = agents;
         }
 
-        /** @param longestGap the longest time between two acknowledged writes that followed each other */
+        /**
+         * The statistics of a run.
+         *
+         * @param longestGap the longest time between two consecutive acknowledged writes
+         */
         record Result(long acknowledged, Duration longestGap) {}
 
-        /** @param requestTimeout how long to wait for one agent before the next is asked */
+        /** @param requestTimeout the time to wait for one agent before trying the next */
         static TrafficGenerator to(Context context, Optional<String> token, Duration requestTimeout) {
             return new TrafficGenerator(context.endpoints().stream()
                     .map(url -> AgentClient.of(context.withEndpoints(List.of(url)), token, requestTimeout))
                     .toList());
         }
 
-        /** @return how many writes were acknowledged so far; may be asked from any thread */
+        /** Returns the number of writes acknowledged so far. May be called from any thread. */
         long acknowledged() {
             return acknowledged;
         }
 
-        /** @throws CtlException when no agent knows a leader */
+        /** @throws CtlException if no agent reports a leader */
         String leader(Context context, Duration timeout) {
             try (AgentClient client = AgentClient.of(context, Optional.empty(), timeout)) {
                 return client.leader().leader();
@@ -153,10 +159,10 @@ final class PlaygroundTrafficCommand extends CtlCommand {
         }
 
         /**
-         * Repeating a write is harmless here: the same key gets the same value.
+         * Writes keys for the given duration. Retries are safe because a key always gets the same value.
          *
-         * @param canStop asked when the duration is over; while it says no, writing goes on for a bounded time: a
-         *     failover may take longer than the duration, and its end is what the caller wants to see
+         * @param canStop checked after the duration has elapsed; while it returns false, writing continues for a
+         *     bounded time, so that a failover that outlasts the duration can be measured
          */
         Result write(String prefix, Duration duration, BooleanSupplier canStop, Consumer<String> onAcknowledged) {
             Deadline end = Deadline.in(duration);
@@ -191,7 +197,7 @@ final class PlaygroundTrafficCommand extends CtlCommand {
         }
     }
 
-    /** Kills the leader of a playground while something else goes on, from a thread of its own. */
+    /** Kills a playground's leader from a background thread. */
     static final class LeaderKiller {
         private static final long POLL_MILLIS = 10;
 
@@ -203,10 +209,14 @@ final class PlaygroundTrafficCommand extends CtlCommand {
         private volatile Optional<KillResult> done = Optional.empty();
         private volatile Optional<Exception> failure = Optional.empty();
 
-        /** @param writesBefore how many writes had been acknowledged when the leader was dead */
+        /**
+         * Identifies the killed leader.
+         *
+         * @param writesBefore the number of writes acknowledged by the time the leader had exited
+         */
         record KillResult(String nodeId, long writesBefore) {}
 
-        /** @param killDelay how long writes go on undisturbed, from the first acknowledged one */
+        /** @param killDelay the delay between the first acknowledged write and the kill */
         LeaderKiller(Playground playground, Supplier<String> leader, LongSupplier acknowledged, Duration killDelay) {
             this.playground = playground;
             this.leader = leader;
@@ -219,7 +229,7 @@ final class PlaygroundTrafficCommand extends CtlCommand {
             thread.start();
         }
 
-        /** @throws CtlException when no leader was killed */
+        /** @throws CtlException if no leader was killed */
         KillResult await() throws IOException {
             try {
                 thread.join();
@@ -235,7 +245,7 @@ final class PlaygroundTrafficCommand extends CtlCommand {
                     new CtlException(ExitCode.FAILURE, "the leader was not killed, because no write was acknowledged"));
         }
 
-        /** Whether there is nothing more to wait for: a write succeeded after the kill, or the kill failed. */
+        /** Returns whether a write has succeeded since the kill, or the kill has failed. */
         boolean isComplete() {
             return failure.isPresent()
                     || done.filter(kill -> acknowledged.getAsLong() > kill.writesBefore())

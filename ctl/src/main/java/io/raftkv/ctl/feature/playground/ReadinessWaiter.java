@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Waits until agents answer on {@code /ready} that they serve. */
+/** Waits until playground agents report readiness on {@code /ready}. */
 final class ReadinessWaiter {
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
     private static final long POLL_MILLIS = 50;
@@ -23,28 +23,28 @@ final class ReadinessWaiter {
     private final Duration timeout;
     private final Deadline deadline;
 
-    /** @param timeout from now on, for all nodes together */
+    /** @param timeout the total timeout for all nodes, starting at construction */
     ReadinessWaiter(Playground playground, Duration timeout) {
         this.playground = playground;
         this.timeout = timeout;
         this.deadline = Deadline.in(timeout);
     }
 
-    /** @throws CtlException when the agent ended, or is not ready in time; with the end of its log */
+    /** @throws CtlException if the agent exits or is not ready in time; the message includes the tail of its log */
     void await(PlaygroundNode node) throws IOException {
         await(node, this::isReady);
     }
 
-    /** The same, for an agent that answers at all: without a majority none is ever ready. */
+    /** Waits only until the agent responds, because no agent becomes ready without quorum. */
     void awaitResponse(PlaygroundNode node) throws IOException {
         await(node, this::responds);
     }
 
     /**
-     * A node is ready to serve a moment before it may vote. Until all can vote, the playground does not survive the
-     * loss of a node, which is what many people will try first.
+     * Waits until all nodes are voters. A node is ready shortly before it is promoted, and until then the playground
+     * may not survive the loss of a node, which many users try first.
      *
-     * @param node one that is ready; it is asked about all
+     * @param node a ready node to query for the member list
      */
     void awaitAllVoting(PlaygroundNode node) throws IOException {
         await(node, this::reportsAllVoters);
@@ -79,7 +79,7 @@ final class ReadinessWaiter {
         return "; its log ends with\n" + playground.filesOf(node).logTail();
     }
 
-    /** @return empty as long as it does not answer */
+    /** @return the response, or empty if the agent does not respond yet */
     private <T> Optional<T> query(PlaygroundNode node, Function<AgentClient, T> request) {
         Context nodeContext = playground.filesOf(node).contextOf(node);
         try (AgentClient agent = AgentClient.of(nodeContext, Optional.empty(), RESPONSE_TIMEOUT)) {
@@ -93,7 +93,7 @@ final class ReadinessWaiter {
         return query(node, AgentClient::isReady).orElse(false);
     }
 
-    /** Why it will never be ready, however long anybody waits. */
+    /** Returns the reason that the node is fenced and will never become ready, if any. */
     private Optional<String> fenceReason(PlaygroundNode node) {
         return query(node, AgentClient::health).map(LegacyHealthParser::problems).orElse(List.of()).stream()
                 .filter(RejoinAdvice::isNeeded)

@@ -16,9 +16,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** {@code playground start --access closed}: what {@code cluster create} does on hosts, in the directories of the nodes. */
+/**
+ * Sets up TLS and authentication for {@code playground start --access secured}. It does in the node directories what
+ * {@code cluster create} does on hosts.
+ */
 record SecuredPlaygroundSetup(Invocation invocation, Playground playground) {
-    /** Before any node has run. */
+    /** Writes the certificates, secret and security settings. Must be called before any node has started. */
     void prepare() throws IOException {
         ClusterCertificates certificates = certificates();
         certificates.ensureAuthority();
@@ -48,7 +51,10 @@ record SecuredPlaygroundSetup(Invocation invocation, Playground playground) {
                 .collect(Collectors.joining(","));
     }
 
-    /** Once it serves, and has its context: that gets the CA and an administrator's token. */
+    /**
+     * Stores the CA and an administrator token in the context. The playground must be serving and its context must
+     * exist.
+     */
     void logIn() throws IOException {
         invocation.useContext(invocation.contextStore().require(playground.name()));
         invocation
@@ -57,7 +63,7 @@ record SecuredPlaygroundSetup(Invocation invocation, Playground playground) {
                         invocation.context(), playground.nodes().get(0).id()));
     }
 
-    /** What its context trusts. */
+    /** Returns the CA certificate that the playground's context trusts. */
     Path caFile() {
         return certificates().caFile();
     }

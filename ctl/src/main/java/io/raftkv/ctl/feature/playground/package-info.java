@@ -1,13 +1,14 @@
 /**
- * A cluster of real agents on this machine, in which an operator can rehearse every procedure.
+ * Runs a cluster of real agents on this machine, on which an operator can practice every procedure.
  *
- * <p>{@link io.raftkv.ctl.feature.playground.Playground} keeps everything in one directory: the plan ({@code playground.json},
- * written before the first process starts, so that whatever is interrupted can be found and stopped), and per node its
- * configuration, data, log and the identity of its process. Nothing runs in the background besides the agents.
+ * <p>{@link io.raftkv.ctl.feature.playground.Playground} keeps everything in one directory: {@code playground.json} and
+ * each node's configuration, data, log and process identity. {@code playground.json} is written before the first
+ * process starts, so that an interrupted start can be found and stopped. The agents are the only background processes.
  *
- * <p>Invariants: a process is signalled only when pid, start time and boot of the machine all agree, so a recycled pid
- * is never hit. A directory is deleted only when it holds a plan of ours, and only what we made in it. All ports are on
- * loopback. Neighbours: {@code command}, {@code hosts}, {@code offline}, {@code client}, {@code context}, {@code
- * process}, {@code output}; the agent is known as a program only.
+ * <p>Invariants: a process is signaled only if its PID, its start time and the host's boot all match, so a reused PID
+ * is never signaled. Files are deleted only from a directory that holds a playground definition, and only if the
+ * playground created them. All ports are bound to loopback. Related packages: {@code command}, {@code hosts},
+ * {@code offline}, {@code client}, {@code context}, {@code process} and {@code output}. The agent is used only as an
+ * executable.
  */
 package io.raftkv.ctl.feature.playground;

@@ -3,8 +3,8 @@ package io.raftkv.ctl.feature.report;
 import java.time.Instant;
 
 /**
- * A line of an audit trail.
+ * An entry of a node's audit log.
  *
- * @param denials how many requests were answered with 401 or 403; one line can stand for many
+ * @param denials the number of 401 and 403 responses; one entry can represent many requests
  */
 record AuditLogRequest(Instant time, String who, String address, String route, boolean succeeded, int denials) {}

@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads what a repository, and those that get its copies, hold of one cluster. */
+/** Summarizes one cluster's backups in a repository and in the repositories that receive its copies. */
 final class BackupInventory {
     private final Invocation invocation;
     private final Optional<String> cluster;
@@ -30,7 +30,11 @@ final class BackupInventory {
         this.maxAge = maxAge;
     }
 
-    /** @throws CtlException if the option names no repository */
+    /**
+     * Reads the repositories.
+     *
+     * @throws CtlException if the option names an unknown repository
+     */
     PartialResult<ClusterBackupSummary> collect(RepositoryOption option) {
         NamedRepository first;
         try {
@@ -63,7 +67,7 @@ final class BackupInventory {
         return new PartialResult<>(summaries, gaps, !gaps.isEmpty(), !summaries.isEmpty());
     }
 
-    /** Without the settings of its address. */
+    /** Returns the repository's {@code --repo} argument, without the settings in its address. */
     private String repoArgument(NamedRepository repository) {
         boolean named = invocation.contextStore().repositories().contains(repository);
         return named
@@ -71,7 +75,9 @@ final class BackupInventory {
                 : HostCommand.of(repository.address().key()).toShellLine();
     }
 
-    /** Why a run or a drill failed is left out: that may name a key. */
+    /**
+     * Summarizes one repository. Failure reasons of runs and drills are omitted, because they may contain key names.
+     */
     private ClusterBackupSummary read(NamedRepository location, String option, boolean copy) throws IOException {
         Repository repository = RepositoryOption.open(invocation, location);
         String id = cluster.orElseThrow();

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import java.time.Duration;
 import java.util.Locale;
 
-/** How often an item is looked at, and so for how long something that happened keeps it due. */
+/** The review interval of a checklist item, which is also how long an event keeps the item due. */
 enum Cadence {
     DAILY("Daily", 1),
     WEEKLY("Weekly", 7),

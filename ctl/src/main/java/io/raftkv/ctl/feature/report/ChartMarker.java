@@ -2,5 +2,5 @@ package io.raftkv.ctl.feature.report;
 
 import java.time.Instant;
 
-/** An event, shown above the lines. */
+/** An event marker that is drawn above a chart's lines. */
 record ChartMarker(Instant time, boolean trouble, String words) {}

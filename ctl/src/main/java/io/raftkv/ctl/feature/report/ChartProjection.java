@@ -2,5 +2,5 @@ package io.raftkv.ctl.feature.report;
 
 import java.time.Instant;
 
-/** When a series is expected to have fallen to {@code floor}: at the earliest, probably, and at the latest. */
+/** The earliest, most likely and latest times at which a series is forecast to fall to {@code floor}. */
 record ChartProjection(double floor, Instant earliest, Instant likely, Instant latest) {}

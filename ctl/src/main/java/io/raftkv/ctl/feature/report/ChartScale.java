@@ -4,9 +4,10 @@ import java.util.List;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
+/** The scale of a chart's value axis, which determines its ticks and labels. */
 enum ChartScale {
     NUMBER,
-    /** Of things that have no halves. */
+    /** Integer counts, with no fractional ticks. */
     WHOLE,
     PERCENT,
     BYTES,
@@ -22,7 +23,7 @@ enum ChartScale {
         };
     }
 
-    /** Round values, the first at the bottom and the last at the top, at equal distances. */
+    /** Returns round, evenly spaced tick values from bottom to top. */
     List<Double> ticks(double lowest, double highest) {
         if (this == MICROS) {
             int first = (int) Math.floor(Math.log10(lowest));

@@ -4,7 +4,11 @@ import java.time.Instant;
 import java.util.NavigableMap;
 import java.util.Optional;
 
-/** @param values a minute or hour that is missing here is a gap in the line */
+/**
+ * One named data series in a chart.
+ *
+ * @param values the samples; a missing minute or hour leaves a gap in the line
+ */
 record ChartSeries(
         String name, SeriesShape shape, NavigableMap<Instant, Double> values, Optional<ChartProjection> projection) {
     ChartSeries(String name, SeriesShape shape, NavigableMap<Instant, Double> values) {

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** The items of the maintenance lists, in the order in which they are shown. Their ids are promised. */
+/** The items of the maintenance checklist, in display order. Their IDs are a stable interface. */
 enum ChecklistItem {
     ALERTS(Cadence.DAILY, "Alerts", "health"),
     ERRORS(Cadence.DAILY, "Errors", "health"),
@@ -32,7 +32,11 @@ enum ChecklistItem {
         this.runbook = runbook;
     }
 
-    /** @throws IllegalArgumentException if no item has this id */
+    /**
+     * Returns the item with the given ID.
+     *
+     * @throws IllegalArgumentException if there is none
+     */
     static ChecklistItem fromId(String id) {
         return Stream.of(values())
                 .filter(checklistItem -> checklistItem.name().equalsIgnoreCase(id.strip()))
@@ -53,7 +57,7 @@ enum ChecklistItem {
         return this == DOCS || cadence == Cadence.QUARTERLY;
     }
 
-    /** As {@code runbook show} takes it. */
+    /** Returns the page name for {@code runbook show}. */
     String runbook() {
         return runbook;
     }

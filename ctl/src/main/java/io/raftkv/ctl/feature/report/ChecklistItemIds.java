@@ -4,7 +4,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** For help and completion. */
+/** Lists the checklist item IDs for help and shell completion. */
 final class ChecklistItemIds implements Iterable<String> {
     List<String> all() {
         return Stream.of(ChecklistItem.values()).map(ChecklistItem::toString).toList();

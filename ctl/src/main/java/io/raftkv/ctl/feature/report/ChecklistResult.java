@@ -3,16 +3,16 @@ package io.raftkv.ctl.feature.report;
 import java.util.List;
 
 /**
- * One item of the lists, looked at.
+ * The result of checking one maintenance checklist item.
  *
- * @param figure what was found; {@code null} if nothing could be looked at
+ * @param figure a summary of the findings, or {@code null} if nothing could be checked
  * @param trend {@code null} if there is nothing to compare with
- * @param next a task that is not due yet, with its date; {@code null} if there is none
- * @param reasons why it is due, then what is merely worth knowing
- * @param notSeen what could not be looked at, and why
- * @param actions commands that help
- * @param byHand whether only a person can do it
- * @param page of the runbook
+ * @param next an upcoming task with its due date, or {@code null}
+ * @param reasons the reasons why the item is due, followed by notes
+ * @param notSeen the parts that could not be checked, with reasons
+ * @param actions suggested commands
+ * @param byHand whether the item is a manual task
+ * @param page the runbook page
  */
 record ChecklistResult(
         ChecklistItem id,
@@ -28,7 +28,7 @@ record ChecklistResult(
         boolean byHand,
         String page) {
 
-    /** Whether a person has something to do, now or later. */
+    /** Returns whether the operator has a task, now or later, that needs the runbook. */
     boolean needsRunbook() {
         return verdict == ChecklistVerdict.DUE || byHand;
     }

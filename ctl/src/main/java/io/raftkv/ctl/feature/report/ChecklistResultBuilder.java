@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** An item while it is being looked at. Its verdict is the most urgent one that anything gave. */
+/** Accumulates the result for a checklist item. The most urgent reported verdict wins. */
 final class ChecklistResultBuilder {
     private final ChecklistItem checklistItem;
     private final List<String> summaries = new ArrayList<>();

@@ -3,15 +3,15 @@ package io.raftkv.ctl.feature.report;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 
-/** The most urgent first. */
+/** The status of a checklist item, in order of decreasing urgency. */
 enum ChecklistVerdict {
-    /** Somebody has to act. */
+    /** Action is required. */
     DUE,
-    /** Nothing that was seen is due, but not everything could be seen. */
+    /** Nothing is known to be due, but the check is incomplete. */
     UNKNOWN,
-    /** Worth knowing; nobody has to act. */
+    /** Informational; no action is required. */
     NOTE,
-    /** A task is waiting, but its time has not come. */
+    /** A task is pending but not yet due. */
     LATER,
     GOOD;
 

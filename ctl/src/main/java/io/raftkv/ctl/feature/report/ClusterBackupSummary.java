@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * This cluster's part of a repository.
+ * Summarizes this cluster's backups in one repository.
  *
- * @param option that names the repository in a command, with a blank before it; empty if none is needed
- * @param copy whether it only gets copies of another one
- * @param lost the id of the newest backup, if that cannot be restored
- * @param maxAge of the newest verified backup
+ * @param option the command-line option that selects the repository, with a leading space; empty if none is needed
+ * @param copy whether the repository only receives copies from another
+ * @param lost the newest backup's ID, if that backup cannot be restored
+ * @param maxAge the maximum acceptable age of the newest verified backup
  */
 record ClusterBackupSummary(
         String name,

@@ -17,9 +17,9 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
- * What all nodes remember of one stretch of time, seen together.
+ * The recorded metrics of all nodes over one time range.
  *
- * @param nodes the samples of each node, the oldest first
+ * @param nodes each node's samples, oldest first
  */
 record ClusterMetricsHistory(HistoryResolution step, SortedMap<String, List<HistorySample>> nodes) {
     static final List<HistoryMetric> REQUESTS =
@@ -32,7 +32,7 @@ record ClusterMetricsHistory(HistoryResolution step, SortedMap<String, List<Hist
         return new ClusterMetricsHistory(historyResolution, nodes);
     }
 
-    /** The samples that begin at this time or later. */
+    /** Returns the samples that begin at or after the given time. */
     ClusterMetricsHistory from(Instant time) {
         return filter(sample -> !sample.time().isBefore(time));
     }
@@ -56,12 +56,12 @@ record ClusterMetricsHistory(HistoryResolution step, SortedMap<String, List<Hist
         return sums(measures).values().stream().mapToLong(Long::longValue).sum();
     }
 
-    /** For each minute or hour in which any node ran, the sum over all nodes. */
+    /** Returns the sum across nodes for each minute or hour in which any node ran. */
     NavigableMap<Instant, Long> sums(List<HistoryMetric> measures) {
         return merged(sample -> measures.stream().mapToLong(sample::get).sum(), Long::sum);
     }
 
-    /** For each minute or hour in which any node ran, the highest figure of all nodes. */
+    /** Returns the maximum across nodes for each minute or hour in which any node ran. */
     NavigableMap<Instant, Long> highest(HistoryMetric historyMetric) {
         return merged(sample -> sample.get(historyMetric), Math::max);
     }
@@ -74,7 +74,7 @@ record ClusterMetricsHistory(HistoryResolution step, SortedMap<String, List<Hist
         return merged;
     }
 
-    /** The median of a time, over the minutes or hours in which there was something to measure; 0 without any. */
+    /** Returns a latency metric's median over the intervals that have measurements, or 0 if there are none. */
     long median(HistoryMetric time) {
         List<Long> sorted = highest(time).values().stream()
                 .filter(micros -> micros > 0)
@@ -89,7 +89,7 @@ record ClusterMetricsHistory(HistoryResolution step, SortedMap<String, List<Hist
                 .max(Map.Entry.comparingByValue());
     }
 
-    /** Each node counts the same change, unless it was down. */
+    /** Counts leader changes using the maximum across nodes, because every running node counts the same change. */
     long leaderChanges() {
         return highest(HistoryMetric.LEADER_CHANGES).values().stream()
                 .mapToLong(Long::longValue)
@@ -100,7 +100,7 @@ record ClusterMetricsHistory(HistoryResolution step, SortedMap<String, List<Hist
         return new ClusterMetricsHistory(step, new TreeMap<>(Map.of(id, nodes.getOrDefault(id, List.of()))));
     }
 
-    /** By how much a state has changed in a week, on average; empty for less than a day. */
+    /** Returns a gauge's average change per week, or empty with less than a day of data. */
     Optional<Long> changePerWeek(HistoryMetric gauge) {
         NavigableMap<Instant, Long> values = highest(gauge);
         long hours = values.isEmpty()

@@ -7,10 +7,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A command that ended well.
+ * A CLI command that completed successfully.
  *
  * @param name one of {@link #KNOWN}, without arguments
- * @param ours whether it was about this cluster
+ * @param ours whether it targeted this cluster
  */
 record CompletedCommand(Instant time, String name, boolean ours) {
     static final List<String> CHANGES = List.of(

@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.NavigableMap;
 
-/** Alerts, errors and disk space. */
+/** Runs the daily checks: alerts, errors and disk space. */
 final class DailyChecks extends MaintenanceChecks {
-    /** As in the alert {@code HighErrorRate}. */
+    /** Matches the threshold of the {@code HighErrorRate} alert. */
     private static final double ERROR_RATE_THRESHOLD = 0.05;
-    /** Fewer in an hour are what an ordinary change of leader costs. */
+    /** An ordinary leader change can account for fewer failures than this in an hour. */
     private static final int FAILURES_MIN = 100;
 
     DailyChecks(ReportData reportData) {
@@ -73,7 +73,7 @@ final class DailyChecks extends MaintenanceChecks {
     private ChecklistResult errors() {
         ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.ERRORS);
         reportEvent(item, ReportEventKind.FAULT);
-        // A node that died records that when it starts again.
+        // A node records a crash only when it restarts.
         item.unchecked(reportData.pasts().found().stream()
                 .filter(nodeHistory ->
                         !reportData.status().require(nodeHistory.id()).isUp())

@@ -3,11 +3,11 @@ package io.raftkv.ctl.feature.report;
 import io.raftkv.ctl.base.output.TerminalEscaper;
 import java.util.Locale;
 
-/** The two ways for a value to get into a page. */
+/** Escapes and formats values for an HTML page. */
 final class HtmlFormat {
     private HtmlFormat() {}
 
-    /** Stays text, also within an attribute in double quotes. */
+    /** Escapes text for element content or a double-quoted attribute. */
     static String text(String text) {
         return TerminalEscaper.escapeMessage(text)
                 .replace("&", "&amp;")
@@ -16,7 +16,7 @@ final class HtmlFormat {
                 .replace("\"", "&quot;");
     }
 
-    /** With a decimal point, whatever the user's language is. */
+    /** Formats markup with a decimal point, regardless of the user's locale. */
     @SuppressWarnings("AnnotateFormatMethod") // the annotation is not among our dependencies
     static String format(String markup, Object... values) {
         return String.format(Locale.ROOT, markup, values);

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The report as one HTML file that loads nothing and runs nothing. */
+/** Renders the maintenance report as one HTML file without scripts or external resources. */
 final class HtmlReportRenderer {
     private static final int EVENTS_MAX = 30;
 
@@ -37,7 +37,11 @@ final class HtmlReportRenderer {
         return htmlReportRenderer.html.toString();
     }
 
-    /** @param texts take the place of each {@code %s}, and stay text */
+    /**
+     * Appends markup.
+     *
+     * @param texts the values that are escaped and substituted for each {@code %s}
+     */
     private void add(String markup, Object... texts) {
         html.append(HtmlFormat.format(
                         markup,
@@ -135,7 +139,7 @@ final class HtmlReportRenderer {
         add("</div>");
     }
 
-    /** Where there are too many, trouble is kept before the rest, and the newer before the older. */
+    /** Appends the events. If there are too many, prefers problems, then newer events. */
     private void events(List<ReportEvent> events) {
         if (events.isEmpty()) {
             return;

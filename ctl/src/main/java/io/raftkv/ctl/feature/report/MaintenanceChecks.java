@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What the checks of the four lists share. */
+/** Base class for the daily, weekly, monthly and quarterly maintenance checks. */
 abstract class MaintenanceChecks {
     final ReportData reportData;
 
@@ -21,14 +21,14 @@ abstract class MaintenanceChecks {
         this.reportData = reportData;
     }
 
-    /** In the order of {@link ChecklistItem}. */
+    /** Returns the results in {@link ChecklistItem} order. */
     abstract List<ChecklistResult> items();
 
     static String signOffCommand(ChecklistItem checklistItem) {
         return "raftkvctl report --done " + checklistItem;
     }
 
-    /** Shows what happened around a time. */
+    /** Returns the command that shows the events around the given time. */
     static String timelineCommand(Instant time) {
         Instant hour = HistoryResolution.HOUR.startOf(time);
         return "raftkvctl timeline --since " + hour.minus(Duration.ofHours(1)) + " --until "
@@ -36,8 +36,8 @@ abstract class MaintenanceChecks {
     }
 
     /**
-     * Something that happened cannot be repaired, only looked into. So it is due for one round of its list or until it is
-     * signed off, and a note after that.
+     * Reports a past event. It can be investigated but not fixed, so it is due for one cadence interval or until it is
+     * signed off, and then becomes a note.
      */
     void reportEvent(ChecklistResultBuilder item, Instant time, String description, String command) {
         if (time.isBefore(reportData.openSince(item.checklistItem()))) {
@@ -47,7 +47,7 @@ abstract class MaintenanceChecks {
         }
     }
 
-    /** The start of the period, or of this round of the item's list if that is earlier. */
+    /** Returns the start of the report period, or of the item's current interval if that is earlier. */
     Instant lookbackStart(ChecklistItem checklistItem) {
         Instant open = reportData.openSince(checklistItem);
         return open.isBefore(reportData.period().since())
@@ -55,7 +55,7 @@ abstract class MaintenanceChecks {
                 : reportData.period().since();
     }
 
-    /** Each kind of event of each node once, with its last time. */
+    /** Reports each distinct event once per node, with its most recent time. */
     void reportEvent(ChecklistResultBuilder item, ReportEventKind kind) {
         Map<String, List<ReportEvent>> groups = reportData.events(lookbackStart(item.checklistItem())).stream()
                 .filter(each -> each.kind() == kind)
@@ -68,7 +68,7 @@ abstract class MaintenanceChecks {
         });
     }
 
-    /** Says so if the figures from the nodes' history are incomplete; false if there are none. */
+    /** Records any gaps in the node history, and returns whether the period has any history. */
     boolean hasHistory(ChecklistResultBuilder item) {
         item.unchecked(reportData.pasts().gaps());
         if (reportData.current().isEmpty() && reportData.pasts().gaps().isEmpty()) {
@@ -77,7 +77,7 @@ abstract class MaintenanceChecks {
         return !reportData.current().isEmpty();
     }
 
-    /** A count against that of the time before, for sources that are not the history. */
+    /** Adds the previous period's count as the trend, for sources other than the node history. */
     void addTrend(ChecklistResultBuilder item, String noun, List<Instant> times) {
         if (!reportData.clusterStart().isAfter(reportData.previousPeriodStart())) {
             TimeRange before = new TimeRange(
@@ -89,10 +89,10 @@ abstract class MaintenanceChecks {
     }
 
     /**
-     * For what only a person can do.
+     * Determines when a manual task was last done.
      *
-     * @param evidence when the product last saw it done
-     * @return when it was last done, by that or by somebody's word
+     * @param evidence the last time that the task was observed automatically
+     * @return the later of that time and the last sign-off
      */
     Optional<Instant> lastDone(ChecklistResultBuilder item, Optional<Instant> evidence) {
         Optional<SignOff> signed = Optional.ofNullable(reportData.signOffs().get(item.checklistItem()))
@@ -101,7 +101,7 @@ abstract class MaintenanceChecks {
         return signed.map(SignOff::time).or(() -> evidence);
     }
 
-    /** A person's task is due one round after it was last done, or after the cluster began. */
+    /** Schedules a manual task one interval after it was last done, or after the cluster was created. */
     void scheduleRecurring(ChecklistResultBuilder item, Optional<Instant> done, String task, String... commands) {
         if (done.isEmpty()) {
             item.later();
@@ -122,7 +122,7 @@ abstract class MaintenanceChecks {
         }
     }
 
-    /** A person's task that is due one round after something gave cause for it. */
+    /** Schedules a manual task one interval after the first event that triggered it. */
     void scheduleTriggered(ChecklistResultBuilder item, String noun, List<TaskTrigger> causes, String task) {
         Optional<Instant> done = lastDone(item, Optional.empty());
         List<TaskTrigger> open = causes.stream()

@@ -14,17 +14,21 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The lists, gone through.
+ * The results of the maintenance checklist.
  *
- * @param cluster name of the context
- * @param due how many items are
- * @param incomplete whether a source that should have answered did not
+ * @param cluster the context name
+ * @param due the number of items that are due
+ * @param incomplete whether a source that should have responded failed
  */
 record MaintenanceReport(
         String cluster, String since, String until, long due, boolean incomplete, List<ChecklistResult> items) {
     private static final int INDENT = 9;
 
-    /** @param options that the reader has to add to a command, each with a blank before it */
+    /**
+     * Runs all checks.
+     *
+     * @param options the options to append to suggested commands, each with a leading space
+     */
     static MaintenanceReport of(ReportData reportData, String options) {
         List<ChecklistResult> items = Stream.of(
                         new DailyChecks(reportData),
@@ -64,7 +68,7 @@ record MaintenanceReport(
                 .toList();
     }
 
-    /** The most urgent verdict that matters for the whole. */
+    /** Returns the report's overall verdict. */
     ChecklistVerdict overallVerdict() {
         if (due > 0) {
             return ChecklistVerdict.DUE;
@@ -118,7 +122,7 @@ record MaintenanceReport(
         details(checklistResult, (label, text) -> {
             Cell start = Cell.of(" ".repeat(INDENT) + label, TextStyle.FAINT);
             if (text.startsWith("raftkvctl ")) {
-                report.line(start, text); // to be copied whole
+                report.line(start, text); // not wrapped, so that it can be copied
             } else {
                 report.wrappedLine(INDENT + 2, start, text);
             }

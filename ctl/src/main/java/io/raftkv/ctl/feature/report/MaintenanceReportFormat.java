@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Figures as a report writes them. */
+/** Formats numbers, times and lists for the maintenance report. */
 final class MaintenanceReportFormat {
     private static final int LISTED_MAX = 5;
     private static final MathContext DIGITS = new MathContext(3);
@@ -23,7 +23,7 @@ final class MaintenanceReportFormat {
 
     private MaintenanceReportFormat() {}
 
-    /** Somebody else's message without secrets, and without the rights of a token, which name the beginnings of keys. */
+    /** Removes secrets from an external message, and also token grants, which contain key prefixes. */
     static String redact(String message) {
         return HostOutputRedactor.of(message.replaceFirst("(?s), but the token's role is .*", ""));
     }
@@ -32,12 +32,12 @@ final class MaintenanceReportFormat {
         return String.format(Locale.ROOT, "%,d", number);
     }
 
-    /** {@code no errors}, {@code 1 error}, {@code 1,200 errors}. */
+    /** Formats a count: {@code no errors}, {@code 1 error}, {@code 1,200 errors}. */
     static String count(long number, String noun) {
         return (number == 0 ? "no" : number(number)) + " " + noun + (number == 1 ? "" : "s");
     }
 
-    /** Three digits at most: {@code 0.25}, {@code 120}, {@code 1.5k}, {@code 20M}. */
+    /** Formats a value with at most three significant digits: {@code 0.25}, {@code 120}, {@code 1.5k}, {@code 20M}. */
     static String rounded(double value) {
         if (value >= 1e6) {
             return digits(value / 1e6) + "M";
@@ -61,7 +61,7 @@ final class MaintenanceReportFormat {
         return Math.round(100 * part / whole) + "%";
     }
 
-    /** {@code up 12%}, {@code down 3%}, {@code unchanged}. */
+    /** Formats a relative change: {@code up 12%}, {@code down 3%}, {@code unchanged}. */
     static String change(long before, long now) {
         if (before == 0 && now != 0) {
             return "up from zero";
@@ -78,13 +78,13 @@ final class MaintenanceReportFormat {
         return MINUTE.format(time.atZone(zone));
     }
 
-    /** The first few, and how many more there are. */
+    /** Lists the first few names and counts the rest. */
     static String truncatedList(Collection<String> names) {
         String first = names.stream().limit(LISTED_MAX).collect(Collectors.joining(", "));
         return names.size() > LISTED_MAX ? first + " and " + number(names.size() - LISTED_MAX) + " more" : first;
     }
 
-    /** The most frequent first: {@code ada (12 times), bob}. */
+    /** Lists names by descending frequency: {@code ada (12 times), bob}. */
     static String byFrequency(Stream<String> names) {
         Map<String, Long> counts =
                 names.collect(Collectors.groupingBy(name -> name, TreeMap::new, Collectors.counting()));

@@ -18,15 +18,15 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Audit trails, tokens, documentation, test restores and capacity. */
+/** Runs the monthly checks: audit logs, tokens, documentation, drills and capacity. */
 final class MonthlyChecks extends MaintenanceChecks {
-    /** The alert {@code AuthFailures} takes one a second for ten minutes. */
+    /** The {@code AuthFailures} alert fires at one failure per second for ten minutes. */
     private static final int HOURLY_DENIAL_THRESHOLD = 600;
-    /** As in the alert {@code TokenExpiresSoon}. */
+    /** Matches the threshold of the {@code TokenExpiresSoon} alert. */
     private static final Duration TOKEN_NOTICE = Duration.ofDays(14);
-    /** What a token lives by default. */
+    /** The default token TTL. */
     private static final Duration SECRET_AGE_MAX = Duration.ofDays(366);
-    /** As in the alert {@code DrillTooOld}. */
+    /** Matches the threshold of the {@code DrillTooOld} alert. */
     private static final Duration DRILL_AGE_MAX = Duration.ofDays(35);
 
     private static final Duration PLANNING_HORIZON = Duration.ofDays(180);
@@ -142,7 +142,7 @@ final class MonthlyChecks extends MaintenanceChecks {
                 .and(token -> token.end()
                         .filter(reportData.now().plus(TOKEN_NOTICE)::isAfter)
                         .isPresent());
-        // One that was made for a few days is meant to end.
+        // A token that was issued for only a few days is meant to expire.
         Predicate<TokenUsageSummary> longLived = token ->
                 token.end().filter(token.renewed().plus(TOKEN_NOTICE)::isAfter).isEmpty();
         Predicate<TokenUsageSummary> old = expired.negate()

@@ -4,5 +4,5 @@ import io.raftkv.ctl.base.client.CertificateExpiry;
 import io.raftkv.ctl.service.credentials.SecurityMode;
 import java.util.List;
 
-/** What protects one node. */
+/** A node's security mode and certificates. */
 record NodeSecuritySummary(String node, SecurityMode protection, List<CertificateExpiry> certificates) {}

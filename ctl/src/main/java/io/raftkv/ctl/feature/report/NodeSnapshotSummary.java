@@ -3,5 +3,9 @@ package io.raftkv.ctl.feature.report;
 import java.time.Instant;
 import java.util.Optional;
 
-/** @param logEntries since the newest snapshot */
+/**
+ * A node's snapshot status.
+ *
+ * @param logEntries the number of entries since the newest snapshot
+ */
 record NodeSnapshotSummary(String node, Optional<Instant> newest, long logEntries) {}

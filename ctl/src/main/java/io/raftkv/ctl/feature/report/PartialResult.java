@@ -7,11 +7,12 @@ import java.util.Map;
 import java.util.SortedMap;
 
 /**
- * What could be learnt from some sources, such as the nodes.
+ * Data collected from several sources, such as the nodes, some of which may have been unavailable.
  *
- * @param gaps why a source told nothing, or not everything
- * @param failed whether one of those should have answered; one that was never set up, or is too old, has not failed
- * @param answered whether any source did
+ * @param gaps the reasons for missing or incomplete data
+ * @param failed whether a source that should have responded did not; an unconfigured or outdated source is not a
+ *     failure
+ * @param answered whether any source responded
  */
 record PartialResult<T>(List<T> found, List<String> gaps, boolean failed, boolean answered) {
     static <T> PartialResult<T> of(List<T> found) {
@@ -26,7 +27,7 @@ record PartialResult<T>(List<T> found, List<String> gaps, boolean failed, boolea
         return new PartialResult<>(List.of(), List.of(reason), true, false);
     }
 
-    /** Nodes that told nothing for the same reason share one gap. */
+    /** Merges per-node results. Nodes with the same reason for missing data share one gap. */
     static <T> PartialResult<T> ofNodes(SortedMap<String, PartialResult<T>> nodes) {
         Map<String, List<String>> nodesByReason = new LinkedHashMap<>();
         nodes.forEach((id, partialResult) -> partialResult.gaps.forEach(reason -> nodesByReason
@@ -43,12 +44,12 @@ record PartialResult<T>(List<T> found, List<String> gaps, boolean failed, boolea
                 nodes.values().stream().anyMatch(PartialResult::answered));
     }
 
-    /** The same gaps, with what was made of the findings. */
+    /** Returns a result with the given values and the same gaps. */
     <R> PartialResult<R> withValues(List<R> values) {
         return new PartialResult<>(values, gaps, failed, answered);
     }
 
-    /** Whether it is not even known that there is nothing. */
+    /** Returns whether no source responded, in which case an empty result is inconclusive. */
     boolean isBlind() {
         return !answered;
     }

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** The four tasks that need a person, each with what the cluster can contribute. */
+/** Reports the four manual quarterly tasks, each with supporting data from the cluster. */
 final class QuarterlyChecks extends MaintenanceChecks {
     QuarterlyChecks(ReportData reportData) {
         super(reportData);
@@ -73,7 +73,10 @@ final class QuarterlyChecks extends MaintenanceChecks {
                 .toList();
     }
 
-    /** A fresh short-lived certificate must not hide a long-lived one that is due. */
+    /**
+     * Orders certificates by urgency, so that a fresh short-lived certificate does not hide a long-lived one that is
+     * due.
+     */
     private Comparator<CertificateExpiry> mostUrgentFirst() {
         return Comparator.comparing((CertificateExpiry each) ->
                         !each.isWithin(CertificateExpiryThreshold.WARNING, reportData.now()))
@@ -126,7 +129,7 @@ final class QuarterlyChecks extends MaintenanceChecks {
                 .orElse(0L);
     }
 
-    /** Nobody rehearses on the cluster itself, so any cluster counts. */
+    /** Checks for a recovery rehearsal. Any cluster counts, because rehearsals do not run on the production cluster. */
     private ChecklistResult recovery() {
         ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.RECOVERY);
         Optional<Instant> rehearsed =

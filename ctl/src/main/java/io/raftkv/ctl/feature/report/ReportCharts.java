@@ -14,9 +14,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Which plots a page has, and what is in them. */
+/** Defines and renders the charts of the HTML report. */
 final class ReportCharts {
-    /** The forecast adds this fraction of the time that is shown. */
+    /** A forecast extends the time axis by its length divided by this value. */
     private static final int FORECAST_DIVISOR = 2;
 
     private final ReportData reportData;
@@ -27,7 +27,7 @@ final class ReportCharts {
         this.history = reportData.current();
     }
 
-    /** They begin where the history does, so that a young cluster fills them too. */
+    /** Renders the charts. The axis starts with the first sample, so that a new cluster's data fills the width. */
     String html(List<ChartMarker> marks) {
         Instant start = history.highest(HistoryMetric.SECONDS).firstKey();
         Instant end = Collections.max(

@@ -51,9 +51,12 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
-/** Collects the {@link ReportData}. A source that does not answer is a gap in them, never an error. */
+/**
+ * Collects the {@link ReportData} for a maintenance report. An unavailable source is recorded as a gap and never causes
+ * an error.
+ */
 final class ReportCollector {
-    /** Up to this length a period is shown by the minute. */
+    /** The longest period that is shown at one-minute resolution. */
     private static final Duration MINUTE_RESOLUTION_MAX = Duration.ofDays(3);
     /** Two quarters, which is also enough for a forecast. */
     private static final Duration LOOKBACK = Cadence.QUARTERLY.length().multipliedBy(2);
@@ -75,7 +78,11 @@ final class ReportCollector {
                 Collections.min(List.of(previousPeriodStart, period.until().minus(LOOKBACK))));
     }
 
-    /** @param hosts whether to read the history of a node that is down from its machine */
+    /**
+     * Queries all sources.
+     *
+     * @param hosts whether to read a stopped node's history from its host
+     */
     ReportData collect(
             boolean hosts,
             Optional<PrometheusEndpoint> prometheus,
@@ -108,7 +115,7 @@ final class ReportCollector {
     private PartialResult<NodeHistory> histories(
             HistoryClient historyClient, List<NodeStatus> nodes, HistoryResolution historyResolution, Instant since) {
         SortedMap<String, PartialResult<NodeHistory>> results = new TreeMap<>();
-        // A node whose clock is ahead has its newest samples in our future.
+        // If a node's clock is ahead, its newest samples have future timestamps.
         NodeHistoryQuery query = new NodeHistoryQuery(
                 historyResolution,
                 historyResolution.startOf(since),
@@ -126,7 +133,7 @@ final class ReportCollector {
         return PartialResult.ofNodes(results);
     }
 
-    /** By the minute also for a long period, if the cluster is young. */
+    /** Returns per-minute samples if the period is short or the cluster is new, and hourly samples otherwise. */
     private ClusterMetricsHistory detail(HistoryClient historyClient, List<NodeHistory> hours) {
         Instant recently = period.until().minus(MINUTE_RESOLUTION_MAX);
         boolean young = hours.stream()
@@ -187,7 +194,7 @@ final class ReportCollector {
                 denied ? 1 + Objects.requireNonNullElse(row.suppressed(), 0) : 0);
     }
 
-    /** This trail has names of keys, so nothing is taken from it but the names of a few commands. */
+    /** Reads only the names of a few commands from the local audit log, because that log contains key names. */
     private PartialResult<CompletedCommand> commands() {
         try {
             List<CompletedCommand> runs = new ArrayList<>();
@@ -222,7 +229,7 @@ final class ReportCollector {
         return PartialResult.of(List.of(new NodeSecuritySummary(id, securityMode, certificates)));
     }
 
-    /** Each node knows all tokens, but only their use on itself. */
+    /** Merges the nodes' token lists. Each node knows all tokens, but tracks only local use. */
     private PartialResult<TokenUsageSummary> tokens() {
         PartialResult<TokensResponse> responses =
                 queryAgents((id, agent) -> PartialResult.of(List.of(agent.tokens(true))));

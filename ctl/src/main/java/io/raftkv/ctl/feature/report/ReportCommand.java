@@ -34,7 +34,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code raftkvctl report}. */
+/** Implements {@code raftkvctl report}. */
 @Command(
         name = "report",
         description = {
@@ -147,7 +147,7 @@ public final class ReportCommand extends CtlCommand {
         return maintenanceReport.exitCode();
     }
 
-    /** Nothing is remembered of a time before the oldest history. */
+    /** Returns the report period, limited to the node history's retention. */
     private TimeRange period() {
         Instant now = Instant.now();
         TimeRange requested = TimeRange.parse(since, null, DEFAULT_PERIOD, now, ZoneId.systemDefault());
@@ -155,7 +155,7 @@ public final class ReportCommand extends CtlCommand {
                 Collections.max(List.of(requested.since(), now.minus(HistoryResolution.HOUR.retention()))), now);
     }
 
-    /** The file that is replaced: a link stays a link, and a device stays a device. */
+    /** Resolves the file to replace, so that symbolic links and devices are never overwritten. */
     private static Path target(Path given) {
         Path file = given.toAbsolutePath();
         if (given.toString().equals("-") || (Files.exists(file) && !Files.isRegularFile(file))) {

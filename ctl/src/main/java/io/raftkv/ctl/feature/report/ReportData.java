@@ -21,13 +21,14 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * All that a report is made from. It holds no secret, no value and no name of a key, so no form of the report can.
+ * The input data of a maintenance report. It contains no secrets, values or key names, so no report format can leak
+ * them.
  *
- * @param period that the figures are about; it ends now
- * @param pasts by the hour, and far enough back for every comparison
- * @param detail the period and as much time before it, by the minute if it is short
- * @param requests from the nodes' audit trails
- * @param commands that this user ran on this machine
+ * @param period the report period, which ends at the current time
+ * @param pasts the hourly node histories, long enough for every comparison
+ * @param detail the samples for this period and the previous one, per minute if the period is short
+ * @param requests the entries of the nodes' audit logs
+ * @param commands the commands that this user ran on this machine
  */
 record ReportData(
         TimeRange period,
@@ -48,7 +49,7 @@ record ReportData(
         return period.until();
     }
 
-    /** The start of the equally long time before the period. */
+    /** Returns the start of the previous period of equal length. */
     Instant previousPeriodStart() {
         return period.since().minus(period.length());
     }
@@ -61,7 +62,7 @@ record ReportData(
         return detail.from(detail.step().startOf(period.since()));
     }
 
-    /** The equally long time before the period, if the nodes remember all of it. */
+    /** Returns the previous period's history, if the nodes have recorded all of it. */
     Optional<ClusterMetricsHistory> previousPeriod() {
         return oldest().filter(oldest -> !oldest.isAfter(previousPeriodStart()))
                 .map(oldest -> detail.from(detail.step().startOf(previousPeriodStart()))
@@ -75,7 +76,7 @@ record ReportData(
                 .min(Comparator.naturalOrder());
     }
 
-    /** The cluster is at least as old as this. */
+    /** Returns the earliest time at which the cluster is known to have existed. */
     Instant clusterStart() {
         return Stream.concat(
                         oldest().stream(),
@@ -87,14 +88,16 @@ record ReportData(
                 .orElse(now());
     }
 
-    /** What happened before this does not make the item due: it is too long ago, or somebody has signed it off. */
+    /**
+     * Returns the time before which events do not make the item due, because they are too old or have been signed off.
+     */
     Instant openSince(ChecklistItem checklistItem) {
         Instant intervalStart = now().minus(checklistItem.cadence().length());
         SignOff last = signOffs.get(checklistItem);
         return last != null && last.time().isAfter(intervalStart) ? last.time() : intervalStart;
     }
 
-    /** Of all nodes, the oldest first. */
+    /** Returns the events of all nodes, oldest first. */
     List<ReportEvent> events(Instant since) {
         return pasts.found().stream()
                 .flatMap(nodeHistory -> ReportEvent.of(nodeHistory).stream())
@@ -103,7 +106,7 @@ record ReportData(
                 .toList();
     }
 
-    /** Of each node that remembers anything. */
+    /** Returns a forecast for each node that has any history. */
     SortedMap<String, CapacityForecast> diskForecasts() {
         SortedMap<String, CapacityForecast> forecasts = new TreeMap<>();
         pasts.found()
@@ -123,7 +126,7 @@ record ReportData(
                 .orElse(0L);
     }
 
-    /** Whether a source that should have answered did not. */
+    /** Returns whether a source that should have responded failed. */
     boolean isIncomplete() {
         return Stream.of(pasts, alerts, requests, commands, snapshots, guards, tokens, shelves)
                 .anyMatch(PartialResult::failed);

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
- * An event of a node that matters to a report.
+ * A node event that is relevant to a maintenance report.
  *
- * @param words begin with the node's id
+ * @param words the description, which begins with the node ID
  */
 record ReportEvent(Instant time, String node, ReportEventKind kind, String words) {
 
@@ -41,7 +41,7 @@ record ReportEvent(Instant time, String node, ReportEventKind kind, String words
                 case HistoryEvent.SNAPSHOT_FAILED -> add.accept(ReportEventKind.SNAPSHOT, " could not take a snapshot");
                 case HistoryEvent.SNAPSHOT_DAMAGED ->
                     add.accept(ReportEventKind.SNAPSHOT, " detected a corrupt snapshot");
-                default -> {} // the timeline has them all
+                default -> {} // other events appear only in the timeline
             }
         }
         return all;

@@ -1,5 +1,6 @@
 package io.raftkv.ctl.feature.report;
 
+/** The categories of node events in a maintenance report. */
 enum ReportEventKind {
     START,
     UPGRADE,

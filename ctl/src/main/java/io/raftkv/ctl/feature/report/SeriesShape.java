@@ -1,6 +1,6 @@
 package io.raftkv.ctl.feature.report;
 
-/** How a series is drawn, and which value is kept where several fall into one column. */
+/** The drawing style of a series, which also selects the value to keep when several fall into one column. */
 enum SeriesShape {
     PEAKS,
     TROUGHS,

@@ -13,12 +13,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Who last said that an item is done: one small file for each, in this user's state directory. */
+/** Stores the last sign-off of each checklist item, as one small file per item in the user's state directory. */
 final class SignOffStore {
     private final Disk disk = new LocalDisk();
     private final Path directory;
 
-    /** By the cluster's id, which outlives a restore and is the same under every name of a context. */
+    /** Creates a store keyed by cluster ID, which survives a restore and is independent of context names. */
     SignOffStore(Map<String, String> environment, String clusterId) {
         directory = StateDirectory.of(environment).resolve("sign-offs").resolve(clusterId.replaceAll("[^\\w-]", "_"));
     }
@@ -28,7 +28,11 @@ final class SignOffStore {
         file(checklistItem).write(Json.mapper().writeValueAsBytes(signOff));
     }
 
-    /** @param warn is told of a file that cannot be read; its item counts as never signed off */
+    /**
+     * Reads all sign-offs.
+     *
+     * @param warn receives a warning for each unreadable file, whose item counts as never signed off
+     */
     Map<ChecklistItem, SignOff> read(Consumer<String> warn) {
         Map<ChecklistItem, SignOff> all = new EnumMap<>(ChecklistItem.class);
         for (ChecklistItem checklistItem : ChecklistItem.values()) {

@@ -12,12 +12,13 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * One plot, as SVG. Its lines stretch to any width and its labels keep their size, so it needs no script to fit a phone.
+ * A time series chart that is rendered as SVG. Lines scale to any width while labels keep their size, so the chart fits
+ * a phone without scripts.
  *
- * @param about what the figures are, with their unit
+ * @param about a description of the values and their unit
  */
 record SvgChart(String title, String about, ChartScale scale, List<ChartSeries> series) {
-    /** However long the time is, a line has no more points than this. */
+    /** The maximum number of points per line, regardless of the time range. */
     static final int COLUMNS = 400;
 
     private static final int WIDTH = 1000;
@@ -25,7 +26,11 @@ record SvgChart(String title, String about, ChartScale scale, List<ChartSeries> 
     private static final int COLORS = 7;
     static final int GRID_LINES_MAX = 4;
 
-    /** @param joined whether the line comes to it without a gap */
+    /**
+     * A downsampled data point.
+     *
+     * @param joined whether it connects to the previous point without a gap
+     */
     private record Point(int column, Instant time, double value, boolean joined) {}
 
     boolean hasForecast() {
@@ -70,7 +75,7 @@ record SvgChart(String title, String about, ChartScale scale, List<ChartSeries> 
         return html + "</svg></svg></div>\n<p class=\"legend\">" + legend + "</p></figure>\n";
     }
 
-    /** Events that would cover each other become one mark, trouble first. */
+    /** Renders the event markers. Overlapping markers are merged, and problems take precedence. */
     private static String marks(TimeAxis axis, List<ChartMarker> marks) {
         Map<Long, ChartMarker> byPosition = new TreeMap<>();
         marks.forEach(mark -> byPosition.merge(

@@ -15,9 +15,9 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The time that a plot shows, with labels at round times of the reader's zone. */
+/** A chart's time axis, with labels at round times in the reader's time zone. */
 record TimeAxis(Instant start, Instant end, ZoneId zone) {
-    /** As many as fit on a phone. */
+    /** The number of labels that fit on a phone. */
     private static final int TICKS_MAX = 5;
 
     private static final List<TickInterval> TICK_INTERVALS = Stream.of(
@@ -28,7 +28,7 @@ record TimeAxis(Instant start, Instant end, ZoneId zone) {
             .flatMap(List::stream)
             .toList();
 
-    /** A tick stands where {@code field} is a multiple of {@code every}. */
+    /** Places a tick wherever {@code field} is a multiple of {@code every}. */
     private record TickInterval(ChronoUnit unit, ChronoField field, String pattern, int every) {
         static List<TickInterval> of(ChronoUnit unit, ChronoField field, String pattern, int... every) {
             return IntStream.of(every)
@@ -37,7 +37,7 @@ record TimeAxis(Instant start, Instant end, ZoneId zone) {
         }
     }
 
-    /** From 0 at the left edge to 1 at the right one. */
+    /** Returns the horizontal position, from 0 at the left edge to 1 at the right edge. */
     double position(Instant time) {
         double fraction = (double) Duration.between(start, time).toSeconds()
                 / Math.max(1, Duration.between(start, end).toSeconds());

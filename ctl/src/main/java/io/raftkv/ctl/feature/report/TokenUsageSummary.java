@@ -4,10 +4,10 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A token, as one node knows it.
+ * A token's metadata, as reported by one node.
  *
- * @param renewed when it got its secret
- * @param forBackups whether that is all it may do, as with the token of a schedule
+ * @param renewed the time at which its current secret was issued
+ * @param forBackups whether it permits only backups, like a schedule's token
  */
 record TokenUsageSummary(
         String name, Instant renewed, Optional<Instant> end, boolean used, boolean admin, boolean forBackups) {}

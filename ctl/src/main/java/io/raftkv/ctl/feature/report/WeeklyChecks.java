@@ -7,15 +7,15 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Speed, backups and snapshots. */
+/** Runs the weekly checks: latency, backups and snapshots. */
 final class WeeklyChecks extends MaintenanceChecks {
-    /** As in the alert {@code HighWriteLatency}. */
+    /** Matches the threshold of the {@code HighWriteLatency} alert. */
     private static final long SLOW_MICROS = 100_000;
-    /** Nobody notices that a shorter time has doubled. */
+    /** A doubling of latency is insignificant below this value. */
     private static final long SIGNIFICANT_MICROS = 10_000;
-    /** As in the alert {@code RaftLogGrowing}. */
+    /** Matches the threshold of the {@code RaftLogGrowing} alert. */
     private static final long LOG_ENTRIES_MAX = 50_000;
-    /** The first minutes of an agent are slow, and say nothing of its usual speed. */
+    /** The minimum history, because an agent's slow first minutes are not representative. */
     private static final int HOURS_MIN = 6;
 
     WeeklyChecks(ReportData reportData) {
@@ -158,7 +158,7 @@ final class WeeklyChecks extends MaintenanceChecks {
         return item.build();
     }
 
-    /** A new snapshot ends every trouble with the ones before. */
+    /** Checks one node's snapshots. A new snapshot resolves all earlier snapshot problems. */
     private void snapshots(ChecklistResultBuilder item, NodeSnapshotSummary node, List<ReportEvent> problems) {
         String remedy = "raftkvctl snapshot create --node " + node.node();
         if (node.logEntries() > LOG_ENTRIES_MAX) {

@@ -1,5 +1,6 @@
 /**
- * {@code raftkvctl report}: the regular maintenance of a cluster. {@link io.raftkv.ctl.feature.report.ReportCollector} collects the facts, the
- * checks judge them, and the result is printed or drawn. Only the first step asks anybody or reads a clock.
+ * Implements {@code raftkvctl report}, the routine maintenance checklist.
+ * {@link io.raftkv.ctl.feature.report.ReportCollector} collects the data, the checks evaluate it, and the result is
+ * rendered as text or HTML. Only collection queries external sources or reads a clock.
  */
 package io.raftkv.ctl.feature.report;

@@ -10,15 +10,18 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * A name that was given, and under which there was nothing then and is nothing now.
+ * A requested key or prefix that exists neither at the restore point nor in the live cluster.
  *
- * @param meant the name that there was, if only the way of typing or pasting it makes the difference; or else {@code
- *     null}
+ * @param meant a name that did exist and differs only by a typing or pasting error, or {@code null}
  */
 record AbsentKey(String key, String meant) {
     private static final String WILDCARD = "*";
 
-    /** @param existed whether there was a key of that name */
+    /**
+     * Looks for a similar name to suggest.
+     *
+     * @param existed tests whether a key existed at the restore point
+     */
     static AbsentKey of(String key, Predicate<String> existed) {
         String clean = Normalizer.normalize(stripPasteArtifacts(key).replaceFirst("^/+", ""), Form.NFC);
         Optional<String> meant = Stream.of(
@@ -42,7 +45,9 @@ record AbsentKey(String key, String meant) {
                 key, list ? key.replace(",", " ").replaceAll("\\s+", " ").strip() : meant.orElse(null));
     }
 
-    /** Blanks, line ends of Windows and quotes belong to a list, seldom to a key. */
+    /**
+     * Strips whitespace, Windows line endings and quotes, which usually come from a pasted list rather than the key.
+     */
     private static String stripPasteArtifacts(String key) {
         String bare = key.strip().replaceFirst("^\uFEFF", "");
         boolean quoted = bare.length() > 1 && bare.charAt(0) == bare.charAt(bare.length() - 1);

@@ -4,10 +4,10 @@ import io.raftkv.ctl.service.config.NodeJoinSettings;
 import java.util.Optional;
 
 /**
- * What a node is told for its next start.
+ * The bootstrap settings that a node will use at its next start.
  *
- * @param joiner what it would do if another one founds
- * @param raftEnabled empty when it could not be read, like {@code bootstrap}
+ * @param joiner the join configuration that applies if another node bootstraps
+ * @param raftEnabled empty if it could not be read, as is {@code bootstrap}
  */
 record BootstrapCandidate(NodeJoinSettings joiner, Optional<Boolean> raftEnabled, Optional<Boolean> bootstrap) {
     boolean bootstraps() {

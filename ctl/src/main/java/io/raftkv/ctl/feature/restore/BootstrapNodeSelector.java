@@ -7,17 +7,17 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Which node founds the restored cluster. The nodes' own configurations decide, and if something is missing there,
- * it is better to know before the cluster is stopped.
+ * Selects the restored cluster's bootstrap node from the nodes' configurations, so that missing settings are reported
+ * before the cluster is stopped.
  */
 final class BootstrapNodeSelector {
     private BootstrapNodeSelector() {}
 
     /**
-     * The founder first, then the others in the order in which they can join it.
+     * Returns the bootstrap node, followed by the other nodes in join order.
      *
-     * @param excluded URLs of nodes that are not restored
-     * @throws CtlException naming the line that a configuration lacks
+     * @param excluded the URLs of nodes that are not restored
+     * @throws CtlException if a configuration lacks a setting, which the exception names
      */
     public static List<String> order(List<BootstrapCandidate> nodes, Set<String> excluded) {
         BootstrapCandidate bootstrapNode = nodes.stream()

@@ -3,8 +3,8 @@ package io.raftkv.ctl.feature.restore;
 import java.util.Set;
 
 /**
- * What the operator gave up, as far as it was said.
+ * The data loss that the operator has accepted.
  *
- * @param clusterId {@code null} when nothing was accepted
+ * @param clusterId {@code null} if the operator has not confirmed the loss
  */
 record DataLossConsent(Set<String> lost, String clusterId) {}

@@ -23,12 +23,12 @@ import java.util.Optional;
 import java.util.function.IntConsumer;
 
 /**
- * On the host of a node: the archive is copied there, and the agent's own program unpacks it. An encrypted one is
- * decrypted on the way, so that its key never leaves this machine. The copy lies in the staging directory, and goes
- * with it whatever happens.
+ * Copies archives to a node's host and unpacks them there with the agent binary. Encrypted archives are decrypted while
+ * they are copied, so the key never leaves this machine. The copies are in the staging directory and are always removed
+ * with it.
  *
- * @param verified what the archives were found to hold already, if they were read before
- * @param key of encrypted archives
+ * @param verified the archives' contents, if they have already been verified
+ * @param key the key for encrypted archives
  */
 record HostUnpacker(Host host, OfflineAgentRunner agent, Optional<RestorePoint> verified, Optional<BackupKey> key)
         implements Unpacker {
@@ -36,7 +36,7 @@ record HostUnpacker(Host host, OfflineAgentRunner agent, Optional<RestorePoint> 
 
     @Override
     public void unpack(RestoreParameters parameters, Path directory, ProgressListener listener) throws IOException {
-        // Before the long way to the host: a damaged archive is not worth it.
+        // Verify first, to avoid the slow transfer of a corrupt archive.
         RestorePoint point =
                 parameters.requireSamePoint(verified.isPresent() ? verified.get() : read(parameters, listener));
         Path copies = directory.resolveSibling(COPIES);
@@ -55,7 +55,7 @@ record HostUnpacker(Host host, OfflineAgentRunner agent, Optional<RestorePoint> 
         parameters.newCluster().ifPresent(id -> command.addAll(List.of("--new-cluster-id", id.toString())));
         command.add("--");
         long[] doneBytes = {0};
-        long totalBytes = 2 * sizeOf(archives); // read for their hashes, and read again to be sent
+        long totalBytes = 2 * sizeOf(archives); // read once for hashing and once for sending
         for (int i = 0; i < archives.size(); i++) {
             Path copy = copies.resolve((i + 1) + ".tar.gz");
             copy(archives.get(i), copy, count -> {
@@ -66,8 +66,8 @@ record HostUnpacker(Host host, OfflineAgentRunner agent, Optional<RestorePoint> 
         }
         command.add(directory.toString());
         listener.note("unpacking on " + host.node());
-        // It ends when this process does: else it would go on in a directory that is taken back, or unpacked into
-        // anew.
+        // The command must exit with this process, or it could keep writing to a directory that is rolled back or
+        // unpacked again.
         agent.exitWithParent().run(command, line -> {});
         host.require(host.privileged("rm", "-r", "--", copies.toString()).withTimeout(HostCommand.NO_LIMIT));
     }

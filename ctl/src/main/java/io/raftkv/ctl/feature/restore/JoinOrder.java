@@ -9,19 +9,20 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The order in which empty nodes can join the one that serves: each asks only the nodes that its configuration names.
+ * Computes the order in which empty nodes can join the serving node. Each node contacts only the addresses in its
+ * configuration.
  */
 final class JoinOrder {
     private JoinOrder() {}
 
     /**
-     * A URL that belongs to no node of the inventory counts as one that leads there: it may be another name of a node,
-     * or a balancer's.
+     * Returns the nodes in join order. A URL outside the inventory is assumed to reach the cluster, because it may be a
+     * node's alias or a load balancer.
      *
-     * @param serving URL of the node that the cluster goes on from
-     * @param lost URLs at which nobody will answer
-     * @throws CtlException naming a node that would never find the cluster, or would found a second one, and what its
-     *     configuration has to say
+     * @param serving the URL of the node from which the cluster is rebuilt
+     * @param lost the URLs that will not respond
+     * @throws CtlException if a node would never find the cluster or would bootstrap a second one; names the required
+     *     setting
      */
     public static List<String> of(String serving, List<NodeJoinSettings> joiners, Set<String> lost) {
         Set<String> unavailable = new HashSet<>(lost);

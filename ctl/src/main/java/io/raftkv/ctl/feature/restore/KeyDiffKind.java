@@ -1,6 +1,6 @@
 package io.raftkv.ctl.feature.restore;
 
-/** What has happened to a key since. */
+/** The way in which a key has changed since the restore point. */
 enum KeyDiffKind {
     DELETED,
     CHANGED,

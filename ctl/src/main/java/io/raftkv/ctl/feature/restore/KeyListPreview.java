@@ -3,7 +3,11 @@ package io.raftkv.ctl.feature.restore;
 import java.util.ArrayList;
 import java.util.List;
 
-/** @param shown the first ones, as text */
+/**
+ * A count of keys with a sample for display.
+ *
+ * @param shown the first keys, as text
+ */
 record KeyListPreview(long count, List<String> shown) {
     static final KeyListPreview NONE = new KeyListPreview(0, List.of());
 

@@ -32,15 +32,15 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * What has to be written so that keys are again as they were. Both sides list their keys in the same order, so that
- * nothing is held in memory but what is shown; the changes lie in a file. Each names the revision that the key had when
- * both were compared: if it has another one by the time it is written, it is left alone.
+ * The writes needed to return keys to their state at a restore point. Both sides list keys in the same order and the
+ * changes are spooled to a file, so only the displayed keys are held in memory. Each write is conditional on the key's
+ * revision at comparison time, and is skipped if the key has changed since.
  *
- * <p>A key that belongs to a session, then or now, is no change at all: brought back, it would speak for an owner who may
- * be gone; overwritten or deleted, it would let a lock have two holders.
+ * <p>Keys attached to a session on either side are excluded. Restoring such a key would represent an owner that may be
+ * gone, and overwriting or deleting it could give a lock two holders.
  */
 final class KeyRestoreDiff {
-    /** How many of each kind are named. */
+    /** The maximum number of keys listed per kind. */
     static final int SHOWN_MAX = 1_000;
 
     private static final int BATCH_MAX = 200;
@@ -57,7 +57,11 @@ final class KeyRestoreDiff {
         this.file = file;
     }
 
-    /** @param file empty; afterwards it has the changes, one on each line */
+    /**
+     * Compares the keys at the restore point with the live keys.
+     *
+     * @param file an empty file that receives the changes, one per line
+     */
     static KeyRestoreDiff compare(
             AgentClient restored, AgentClient live, List<String> prefixes, List<String> keys, Path file)
             throws IOException {
@@ -104,8 +108,10 @@ final class KeyRestoreDiff {
     }
 
     /**
-     * @param restored gives the keys in their order, and then nothing; so does {@code live}
-     * @return whether there is any
+     * Compares two sorted key sequences.
+     *
+     * @param restored supplies keys in order and then empty, as does {@code live}
+     * @return whether either side has any key
      */
     private boolean compare(
             Supplier<Optional<KeyRecord>> restored, Supplier<Optional<KeyRecord>> live, BufferedWriter writer)
@@ -137,13 +143,17 @@ final class KeyRestoreDiff {
         return any;
     }
 
-    /** Time passing is no change; that a key has got a ttl, or has lost it, is one. */
+    /** Compares the values and the presence of a TTL. The remaining TTL is ignored. */
     private static boolean differ(KeyRecord restored, KeyRecord live) {
         return !Arrays.equals(restored.value(), live.value())
                 || restored.life().ttl().isPresent() != live.life().ttl().isPresent();
     }
 
-    /** @param revision that the key has now; 0 where there is none */
+    /**
+     * Records a change.
+     *
+     * @param revision the key's current revision, or 0 if it does not exist
+     */
     private void add(KeyDiffKind kind, KeyRecord record, long revision, BufferedWriter writer) throws IOException {
         KeyTtl keyTtl = kind == KeyDiffKind.CREATED ? KeyTtl.PERMANENT : record.life();
         if (keyTtl.ttl().isPresent()) {
@@ -167,25 +177,25 @@ final class KeyRestoreDiff {
         return changed.getOrDefault(kind, KeyListPreview.NONE);
     }
 
-    /** Keys that belong to a session, then or now. */
+    /** Returns the keys that are attached to a session on either side. */
     KeyListPreview sessionKeys() {
         return sessionKeys;
     }
 
-    /** One of the keys of these kinds that would come back with a ttl. */
+    /** Returns any key of the given kinds that would be restored with a TTL. */
     Optional<byte[]> anyKeyWithTtl(Predicate<KeyDiffKind> filter) {
         return firstKeyWithTtl.keySet().stream().filter(filter).findFirst().map(firstKeyWithTtl::get);
     }
 
-    /** What was asked for, and was there neither then nor is now. */
+    /** Returns the requested keys and prefixes that exist on neither side. */
     List<AbsentKey> absent() {
         return List.copyOf(absent);
     }
 
     /**
-     * Writes those of these kinds. To go on after an interruption, both sides have to be compared again.
+     * Writes the changes of the given kinds. Resuming after an interruption requires a new comparison.
      *
-     * @param beforeEach request; throws when no more shall be sent
+     * @param beforeEach runs before each request, and throws to stop
      */
     KeyRestoreResult write(AgentClient cluster, Predicate<KeyDiffKind> filter, Runnable beforeEach) throws IOException {
         ChangeWriter changeWriter = new ChangeWriter(cluster, beforeEach);
@@ -211,7 +221,11 @@ final class KeyRestoreDiff {
         return new KeyRestoreResult(changeWriter.count, changeWriter.skipped);
     }
 
-    /** @param record the key with its value and its time left of then, and its revision of now */
+    /**
+     * One conditional write.
+     *
+     * @param record the key with its value and remaining TTL at the restore point, and its current revision
+     */
     private record Change(KeyDiffKind kind, KeyRecord record) {
         WriteCondition condition() {
             return record.revision() == 0 ? WriteCondition.IF_ABSENT : WriteCondition.ifRevision(record.revision());
@@ -242,7 +256,7 @@ final class KeyRestoreDiff {
             this.beforeEach = beforeEach;
         }
 
-        /** Together if none of them was changed meanwhile, otherwise one by one. */
+        /** Writes the changes as one batch, or individually if any key has changed in the meantime. */
         void write(List<Change> changes) throws IOException {
             if (changes.size() > 1) {
                 ObjectNode body = Json.mapper().createObjectNode();

@@ -1,8 +1,8 @@
 package io.raftkv.ctl.feature.restore;
 
 /**
- * What became of the changes.
+ * The result of writing restored keys.
  *
- * @param leftAlone keys that somebody has changed since they were compared
+ * @param leftAlone the keys that were skipped because they changed after the comparison
  */
 record KeyRestoreResult(long count, KeyListPreview leftAlone) {}

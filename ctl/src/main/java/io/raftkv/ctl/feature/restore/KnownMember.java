@@ -1,4 +1,8 @@
 package io.raftkv.ctl.feature.restore;
 
-/** @param name its id; the address where no record names it */
+/**
+ * A cluster member as known to a survivor.
+ *
+ * @param name the node ID, or the address if no ID is recorded
+ */
 record KnownMember(String name, boolean voter) {}

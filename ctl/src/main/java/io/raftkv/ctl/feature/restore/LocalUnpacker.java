@@ -10,10 +10,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * On this machine.
+ * Unpacks archives on the local machine.
  *
- * @param verified what the archives were found to hold already, if they were read before
- * @param key of encrypted archives
+ * @param verified the archives' contents, if they have already been verified
+ * @param key the key for encrypted archives
  */
 record LocalUnpacker(Optional<RestorePoint> verified, Optional<BackupKey> key) implements Unpacker {
     @Override

@@ -17,12 +17,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The nodes of a cluster that goes on in a new epoch, as they come up: one founds it, the others join it as new ones.
+ * Starts a cluster's nodes in a new epoch: one node bootstraps the cluster, and the others join as new members.
  *
- * @param places in the order of the nodes
+ * @param places the data locations, in node order
  */
 record NewEpochStarter(NodeGroup nodes, List<DataLocation> places) {
-    /** Number of the node that founds it; those that join have the numbers after it. */
+    /** The bootstrap node's index. The joining nodes follow it. */
     static final int BOOTSTRAP_INDEX = 0;
 
     NewEpochStarter {
@@ -54,7 +54,8 @@ record NewEpochStarter(NodeGroup nodes, List<DataLocation> places) {
     }
 
     /**
-     * Also starts nodes that joined before an interruption: they have votes, and the founder cannot serve without them.
+     * Starts the bootstrap node and any nodes that joined before an interruption, because their votes are needed for
+     * quorum.
      */
     private void bootstrap(ProgressListener listener) {
         ManagedNode bootstrapNode = nodes.bootstrapNode();
@@ -86,7 +87,10 @@ record NewEpochStarter(NodeGroup nodes, List<DataLocation> places) {
         }
     }
 
-    /** A host that is away must not hold up the others: it may not be needed, and has a step of its own. */
+    /**
+     * Returns whether the node has joined. An unreachable host must not block the others: it may not be needed, and has
+     * its own step.
+     */
     private boolean hasJoined(int index, ProgressListener listener) {
         try {
             return data(index).wasOpenedAfterSetAside();
@@ -97,9 +101,11 @@ record NewEpochStarter(NodeGroup nodes, List<DataLocation> places) {
     }
 
     /**
-     * More than the start of the process: a founder replays its whole log and leads; a joiner is let in.
+     * Waits until the node serves clients, which requires the bootstrap node to replay its log and become leader, and a
+     * joining node to be admitted.
      *
-     * @param joins whether any answer counts as progress: a joining node does not tell how much it has received
+     * @param joins whether any response counts as progress, because a joining node does not report how much it has
+     *     received
      */
     private void awaitServing(ManagedNode node, boolean joins, ProgressListener listener) {
         long[] responses = {0};

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 /**
  * Nodes of one cluster that are stopped and started together.
  *
- * @param all the founder first: its configuration says {@code raft.bootstrap: true}
+ * @param all the nodes, beginning with the bootstrap node, which has {@code raft.bootstrap: true}
  */
 record NodeGroup(Cluster cluster, List<ManagedNode> all) {
     NodeGroup {
@@ -26,7 +26,7 @@ record NodeGroup(Cluster cluster, List<ManagedNode> all) {
         Check.argument(!all.isEmpty(), "a cluster must have at least one node");
     }
 
-    /** Of the inventory. */
+    /** Looks up the nodes in the inventory. */
     static NodeGroup of(Invocation invocation, Collection<String> ids) {
         Cluster cluster = invocation.cluster();
         return new NodeGroup(
@@ -37,9 +37,9 @@ record NodeGroup(Cluster cluster, List<ManagedNode> all) {
     }
 
     /**
-     * Those that an operation started with.
+     * Looks up the nodes that an operation started with.
      *
-     * @throws CtlException if a name now stands for another node in the inventory
+     * @throws CtlException if an ID no longer refers to the same node in the inventory
      */
     static NodeGroup of(Invocation invocation, List<RestoreDestination> places) {
         Cluster cluster = invocation.cluster();
@@ -71,12 +71,12 @@ record NodeGroup(Cluster cluster, List<ManagedNode> all) {
         return all.stream().allMatch(node -> node.service().status().isDown());
     }
 
-    /** Stops them at the same time: one after the other, the last ones would wait for a majority that is gone. */
+    /** Stops the nodes in parallel. If they were stopped sequentially, the last nodes would wait for a lost quorum. */
     void stop() {
         inParallel(all, service -> service.stop(cluster.timeouts().stop()));
     }
 
-    /** Starts some of them at the same time: a member alone has no majority, and would not serve. */
+    /** Starts the given nodes in parallel, because a single member has no quorum and would not become ready. */
     void start(Collection<String> ids) {
         inParallel(
                 all.stream().filter(node -> ids.contains(node.id())).toList(),

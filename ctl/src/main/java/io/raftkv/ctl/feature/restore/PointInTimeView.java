@@ -23,8 +23,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * All keys as they were at one moment, read through an agent that has them to itself: on this machine, on loopback, and
- * gone with its data when this is closed.
+ * A view of all keys at a restore point, served by a private local agent on loopback. Closing the view stops the agent
+ * and deletes its data.
  */
 final class PointInTimeView implements AutoCloseable {
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(10);
@@ -39,7 +39,11 @@ final class PointInTimeView implements AutoCloseable {
         this.point = point;
     }
 
-    /** @param directory with room for all the data of the backup */
+    /**
+     * Unpacks the backup and starts the agent.
+     *
+     * @param directory a directory with space for all of the backup's data
+     */
     static PointInTimeView open(Invocation invocation, RestoreSelection selection, Path directory) throws IOException {
         Path binary = AgentBinaryLocator.find(invocation.environment());
         Output output = invocation.output();
@@ -67,7 +71,10 @@ final class PointInTimeView implements AutoCloseable {
         }
     }
 
-    /** While this is open, nobody deletes the archives. Those of a remote repository were copied here already. */
+    /**
+     * Protects the archives from deletion until the result is closed. A remote repository's archives have already been
+     * downloaded.
+     */
     private static Closeable archiveLock(RestoreSelection selection, Output output) throws IOException {
         Optional<Repository> shared =
                 selection.repository().filter(each -> each.directory().isPresent());
@@ -103,12 +110,16 @@ final class PointInTimeView implements AutoCloseable {
         return point;
     }
 
-    /** @throws io.raftkv.ctl.base.output.CtlException once Ctrl-C was pressed */
+    /**
+     * Checks for an interruption.
+     *
+     * @throws io.raftkv.ctl.base.output.CtlException if Ctrl-C was pressed
+     */
     void requireUninterrupted() {
         workspace.requireUninterrupted();
     }
 
-    /** A new file that goes with the rest. Only this user can read it. */
+    /** Creates a file that only this user can read, and that is deleted on close. */
     Path createFile(String name) throws IOException {
         return Files.createFile(workspace.path().resolve(name));
     }

@@ -36,9 +36,10 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
- * A restore that has been checked and can be carried out: of one data directory, or of a whole cluster.
+ * A validated restore of one data directory or a whole cluster, ready to run.
  *
- * @param otherCluster that is there, when the backup is of another one and clients would lose all they have in it
+ * @param otherCluster the existing cluster's ID, if the backup is from a different cluster and all existing client data
+ *     would be lost
  */
 record PreparedRestore(
         RestoreSelection selection,
@@ -50,11 +51,11 @@ record PreparedRestore(
         Closeable lock)
         implements Closeable {
     /**
-     * Finds out what the archives hold and where they would go. Changes nothing, but locks the repository against
-     * deletions until {@link #close}.
+     * Inspects the archives and the destination. Changes nothing, but locks the repository against deletions until
+     * {@link #close}.
      *
-     * @param verify read every byte now, also where a manifest says enough for a plan, and the restore itself verifies.
-     *     For a remote repository, what the catalogue says is enough
+     * @param verify whether to read every byte up front, even if a manifest suffices for the plan; the restore itself
+     *     always verifies. For a remote repository, the catalog suffices
      */
     static PreparedRestore prepare(Invocation invocation, RestoreOptions options, boolean verify) throws IOException {
         invocation.allowAnyCluster();
@@ -112,7 +113,7 @@ record PreparedRestore(
         List<String> notes = new ArrayList<>(selection.notes());
         notes.addAll(replaced.notes());
         String source = subject.point().clusterId();
-        // Where nobody answers, these may be new machines beside a living cluster.
+        // If no node responds, these may be new machines while the source cluster is still running.
         if (parameters.newCluster().isEmpty() && !source.equals(status.clusterId())) {
             notes.add("if the backup's source cluster, " + source
                     + ", is still running elsewhere, add --new-cluster-id so that both clusters can run;"
@@ -147,8 +148,8 @@ record PreparedRestore(
     }
 
     /**
-     * If this machine cannot write to the repository, it cannot prune it either; after a disaster it may be read-only.
-     * Archives of a remote repository are copied here before anything is stopped.
+     * Locks a writable local repository. A repository may be read-only after a disaster, but then this machine cannot
+     * prune it either. A remote repository's archives are downloaded before anything is stopped.
      */
     private static Closeable lock(Invocation invocation, RestoreSelection selection) throws IOException {
         Optional<Repository> repository = selection
@@ -188,7 +189,8 @@ record PreparedRestore(
     }
 
     /**
-     * The lock in the directory is the reliable check; this one comes before a long verification and names the node.
+     * Fails early if a running node uses the directory. The directory lock is the authoritative check, but this one
+     * precedes the slow verification and names the node.
      */
     private static void requireNotRunning(Invocation invocation, Path directory) {
         for (NodeEntry node : invocation.context().nodes()) {
@@ -223,8 +225,8 @@ record PreparedRestore(
     }
 
     /**
-     * Finds the nodes of a restore, and everything that would keep one of them from coming back afterwards: their
-     * hosts, what their configurations tell them, and members that would go on beside them. Changes nothing.
+     * Selects the nodes to restore and checks, without changing anything, that they can start afterward. Checks their
+     * hosts, their configurations, and any members that would keep running alongside them.
      */
     static final class RestoreNodeSelector {
         private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(3);
@@ -238,8 +240,10 @@ record PreparedRestore(
         }
 
         /**
-         * @return the founder first
-         * @throws CtlException with the remedy, when the restore would not end well
+         * Selects and validates the nodes.
+         *
+         * @return the nodes, with the bootstrap node first
+         * @throws CtlException with a remedy, if the restore would fail
          */
         NodeGroup select(RestoreNodeOptions selection) {
             if (context.nodes().isEmpty()) {
@@ -300,7 +304,7 @@ record PreparedRestore(
             }
         }
 
-        /** That the inventory has no host for it may be a mistake. */
+        /** Builds the error for a node without an SSH host, which may be an omission in the inventory. */
         private CtlException notManageable(NodeEntry node, HostException cause) {
             return new CtlException(
                     ExitCode.USAGE,
@@ -310,7 +314,7 @@ record PreparedRestore(
                     cause);
         }
 
-        /** A live member that is left out would keep running with the old data beside the restored nodes. */
+        /** Rejects excluding a live member, which would keep serving the old data alongside the restored nodes. */
         private void requireNotLiveMember(NodeEntry other, List<NodeEntry> chosen) {
             List<String> members;
             try {

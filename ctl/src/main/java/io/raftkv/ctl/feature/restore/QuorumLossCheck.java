@@ -10,15 +10,15 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Whether a majority is lost, from what was seen of each node. Says no whenever there is a better way than to give data
- * up.
+ * Checks from each node's observed state that quorum is permanently lost. Rejects recovery whenever there is a better
+ * option than discarding data.
  *
- * @param survivors members with data on a host that can be reached
- * @param down survivors whose service does not run
- * @param members of whom the survivors know
+ * @param survivors the members with data on a reachable host
+ * @param down the survivors whose service is not running
+ * @param members the members known to the survivors
  */
 record QuorumLossCheck(List<Survivor> survivors, Set<String> down, List<KnownMember> members) {
-    /** The epoch of a running survivor that keeps its figures to itself. */
+    /** The epoch of a running survivor that does not report its statistics. */
     private static final long UNKNOWN_EPOCH = 0;
 
     public QuorumLossCheck {
@@ -27,7 +27,11 @@ record QuorumLossCheck(List<Survivor> survivors, Set<String> down, List<KnownMem
         members = List.copyOf(members);
     }
 
-    /** @throws CtlException with the better way, when there is one */
+    /**
+     * Checks that recovery is necessary and possible.
+     *
+     * @throws CtlException suggesting the better option, if there is one
+     */
     public void require() {
         if (survivors.isEmpty()) {
             throw new CtlException(
@@ -60,7 +64,10 @@ record QuorumLossCheck(List<Survivor> survivors, Set<String> down, List<KnownMem
         }
     }
 
-    /** Who heard of a higher epoch than any survivor is in knows that somebody else has newer data. */
+    /**
+     * Rejects recovery if a survivor has seen a higher epoch than any survivor's own, because another node then has
+     * newer data.
+     */
     private void requireNoNewerEpoch() {
         long highest = highestEpoch();
         for (Survivor each : survivors) {
@@ -75,7 +82,10 @@ record QuorumLossCheck(List<Survivor> survivors, Set<String> down, List<KnownMem
         }
     }
 
-    /** Who has its data counts, running or not; that of an earlier epoch counts for nothing in this one. */
+    /**
+     * Rejects recovery if a quorum of voters still has its data, running or not. Data from an earlier epoch does not
+     * count.
+     */
     private void requireNoMajority() {
         long highest = highestEpoch();
         Set<String> voters = members.stream()
@@ -106,7 +116,7 @@ record QuorumLossCheck(List<Survivor> survivors, Set<String> down, List<KnownMem
                                         .collect(Collectors.joining("; ")));
     }
 
-    /** Members that are not among the survivors, in the order of the configuration. */
+    /** Returns the members that are not survivors, in configuration order. */
     public List<String> missing() {
         Set<String> surviving = survivors.stream().map(Survivor::node).collect(Collectors.toSet());
         return members.stream()
@@ -116,10 +126,10 @@ record QuorumLossCheck(List<Survivor> survivors, Set<String> down, List<KnownMem
     }
 
     /**
-     * Holds what an operator said against what was seen.
+     * Validates the operator's list of lost members against the observed state.
      *
-     * @param declared the ids that the operator gave up
-     * @throws CtlException when one of them is there, or never was
+     * @param declared the IDs that the operator declared lost
+     * @throws CtlException if one of them has survived or is not a member
      */
     public void requireLost(Set<String> declared) {
         for (Survivor each : survivors) {

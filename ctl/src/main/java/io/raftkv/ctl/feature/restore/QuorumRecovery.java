@@ -18,14 +18,13 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A recovery that has been checked and can be carried out.
+ * A quorum recovery that has been validated and is ready to run.
  *
- * <p>Agents that run keep their files to themselves. They are stopped before the journal begins, so that the plan in it
- * is made of what the files say; a cluster without a majority loses nothing by that, and whatever goes wrong meanwhile
- * starts them again.
+ * <p>A running agent locks its files, so agents are stopped before the journal begins, and the journaled plan is based
+ * on the files. Stopping costs nothing in a cluster without quorum, and the agents are restarted if this phase fails.
  */
 final class QuorumRecovery {
-    /** How often a node may come up again while it is to be read. */
+    /** The maximum number of extra stop attempts for nodes that start again before their files are read. */
     private static final int STOP_RETRIES_MAX = 3;
 
     private final Invocation invocation;
@@ -57,9 +56,9 @@ final class QuorumRecovery {
     }
 
     /**
-     * Checks everything and changes nothing.
+     * Validates and plans the recovery without changing anything.
      *
-     * @throws CtlException when there is a better way, or no way
+     * @throws CtlException if recovery is unnecessary or impossible
      */
     static QuorumRecovery prepare(
             Invocation invocation, DataLossConsent consent, Optional<String> use, RepositoryOption repository)
@@ -75,7 +74,7 @@ final class QuorumRecovery {
         return new QuorumRecovery(invocation, planner, consent, observed, planner.parameters(observed, List.of()));
     }
 
-    /** With what only this command knows: why members count as lost. */
+    /** Returns the plan, including the reasons why members are treated as lost, which only this command knows. */
     Plan plan() {
         Plan plan = Plan.of(kind.procedure(parameters, id));
         List<String> remarks = new ArrayList<>(plan.consequences());
@@ -88,7 +87,7 @@ final class QuorumRecovery {
         return new Plan(plan.title(), plan.steps(), remarks);
     }
 
-    /** For a dry run: the same, and the command that would carry it out. */
+    /** Returns the plan for a dry run, including the command that executes it. */
     Plan dryRunPlan() {
         Plan plan = plan();
         List<String> remarks = new ArrayList<>(plan.consequences());
@@ -96,7 +95,7 @@ final class QuorumRecovery {
         return new Plan(plan.title(), plan.steps(), remarks);
     }
 
-    /** The command to copy, which names everything that is given up. */
+    /** Returns the command line that confirms the entire data loss. */
     private String confirmationCommand() {
         String cluster = parameters.clusterId() == null ? "CLUSTER_ID" : parameters.clusterId();
         String lost = parameters.lost().isEmpty() ? "" : " --lost " + String.join(",", parameters.lost());
@@ -105,12 +104,16 @@ final class QuorumRecovery {
                 + cluster;
     }
 
-    /** @throws CtlException when not everything that is given up was named; its remedy ends with the cluster's id */
+    /**
+     * Checks the operator's confirmation.
+     *
+     * @throws CtlException if it is incomplete; the remedy ends with the cluster ID
+     */
     void requireConsent() {
         String accepted = consent.clusterId();
         List<String> unconfirmed = new ArrayList<>(parameters.lost());
         unconfirmed.removeAll(consent.lost());
-        boolean known = parameters.clusterId() != null; // else no agent answers, and the files will say it
+        boolean known = parameters.clusterId() != null; // unknown if no agent responds; the files will provide it
         if (accepted != null && known && !accepted.equals(parameters.clusterId())) {
             throw new CtlException(
                     ExitCode.REFUSED,
@@ -149,7 +152,7 @@ final class QuorumRecovery {
             return execute(exact);
         } catch (IOException | RuntimeException e) {
             if (!operationRunner.store().ids().contains(id)) {
-                restart(stopped, e); // no journal tells of it: nobody else would
+                restart(stopped, e); // without a journal, nothing else would restart them
             }
             throw e;
         }
@@ -171,14 +174,15 @@ final class QuorumRecovery {
     }
 
     /**
-     * Asks for confirmation again if the files differ from what the agents reported.
+     * Stops the agents and replans from their files. Asks for confirmation again if the files differ from what the
+     * agents reported.
      *
-     * @param stopped is told who else was stopped for it
+     * @param stopped receives any additional nodes that were stopped
      */
     private RecoveryParameters replanFromFiles(Set<String> stopped, Confirmation confirmation) throws IOException {
         SurvivorProbeResult read = stopAndProbe(observed.running());
         for (int retries = 0; !read.isExact(); retries++) {
-            // A machine that was given up came back meanwhile, or something starts agents again that are stopped.
+            // A machine that was declared lost has returned, or something restarts stopped agents.
             if (retries == STOP_RETRIES_MAX) {
                 throw new CtlException(
                         ExitCode.REFUSED,

@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code raftkvctl recover}. */
+/** Implements the {@code raftkvctl recover} command group. */
 @Command(
         name = "recover",
         description = {
@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
         },
         subcommands = RecoverQuorumCommand.class)
 public final class RecoverCommand extends GroupCommand {
-    /** {@code raftkvctl recover quorum}. */
+    /** Implements {@code raftkvctl recover quorum}. */
     @Command(
             name = "quorum",
             description = {

@@ -17,7 +17,7 @@ import io.raftkv.ctl.cli.UpdateInventoryStep;
 import java.util.ArrayList;
 import java.util.List;
 
-/** {@code recover quorum}: a cluster that goes on from one member. */
+/** Defines the {@code recover quorum} operation, which rebuilds a cluster from one member. */
 public final class RecoverOperation implements OperationKind {
     private final Invocation invocation;
 
@@ -67,20 +67,23 @@ public final class RecoverOperation implements OperationKind {
                 consequences(parameters));
     }
 
-    /** From the moment that the chosen member serves: before that, nobody can give a lease. */
+    /** Requires the lease only once the selected member is serving, because no node can grant one earlier. */
     @Override
     public LeasePolicy lease(JsonNode parameters) {
         return new LeasePolicy(step -> step > RecoverySteps.START_SURVIVOR_STEP, true, false);
     }
 
-    /** Until the chosen member is started nothing has changed for anybody else. */
+    /**
+     * Allows automatic rollback until the selected member is started, because no change is externally visible before
+     * then.
+     */
     @Override
     public boolean rollsBackOnFailure(Operation operation, int step) {
         return step < RecoverySteps.START_SURVIVOR_STEP
                 && !operation.steps().get(RecoverySteps.START_SURVIVOR_STEP - 1).isBegun();
     }
 
-    /** They were, to be read, before it began. */
+    /** Returns true, because the nodes were stopped to read their files before the operation began. */
     @Override
     public boolean hasStoppedNodes(Operation now) {
         return true;

@@ -3,14 +3,14 @@ package io.raftkv.ctl.feature.restore;
 import java.util.List;
 
 /**
- * Everything that defines one recovery, as stored in its journal.
+ * The parameters of a quorum recovery, as stored in its journal.
  *
- * @param cluster name of the context
- * @param clusterId {@code null} in an estimate for which no agent answered
- * @param epoch of the chosen member before the recovery
- * @param places the chosen member first, which keeps its data, the others in the order in which they join
- * @param lost members that are given up
- * @param remarks what the choice costs
+ * @param cluster the context name
+ * @param clusterId {@code null} in an estimate for which no agent responded
+ * @param epoch the selected member's epoch before the recovery
+ * @param places the selected member, which keeps its data, followed by the others in join order
+ * @param lost the members declared lost
+ * @param remarks the consequences of the selection
  */
 record RecoveryParameters(
         String cluster,

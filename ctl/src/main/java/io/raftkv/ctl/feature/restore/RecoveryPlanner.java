@@ -23,12 +23,17 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Plans a recovery from what was found: which member to continue from, who joins in which order, and better options.
+ * Plans a quorum recovery from the observed state: selects the survivor, orders the joining nodes and reports better
+ * alternatives.
  *
- * @param use the member to go on from, where the operator chose one
+ * @param use the survivor that the operator selected, if any
  */
 record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOption repository) {
-    /** @param previouslyRunning those that ran until they were stopped to be read */
+    /**
+     * Builds the recovery's parameters.
+     *
+     * @param previouslyRunning the nodes that were running until they were stopped to read their files
+     */
     RecoveryParameters parameters(SurvivorProbeResult observed, List<String> previouslyRunning) throws IOException {
         SurvivorSelection choice = SurvivorSelection.select(observed.survivors(), use);
         Survivor chosen = choice.chosen();
@@ -56,7 +61,7 @@ record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOp
                 remarks);
     }
 
-    /** @return {@code null} while no survivor tells it */
+    /** Returns the cluster ID, or {@code null} if no survivor has reported it. */
     private static String clusterId(SurvivorProbeResult observed) {
         return observed.survivors().stream()
                 .map(Survivor::clusterId)
@@ -96,7 +101,7 @@ record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOp
         return JoinOrder.of(NodeStartupConfig.url(entry(chosen.node())), joiners, lost);
     }
 
-    /** A backup that holds more than any survivor is the better thing to go on from. */
+    /** Suggests a restore instead if a backup has newer data than the selected survivor. */
     private Optional<String> newerBackupHint(Survivor chosen) throws IOException {
         Repository opened;
         try {
@@ -108,7 +113,7 @@ record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOp
             boolean none = e instanceof CtlException known
                     && known.exitCode() == ExitCode.USAGE
                     && invocation.contextStore().repositories().isEmpty();
-            return none // that must not stop anybody
+            return none // an unavailable repository must not block the recovery
                     ? Optional.empty()
                     : Optional.of("UNKNOWN: whether a backup has newer data, because " + ErrorMessages.of(e));
         }

@@ -16,20 +16,23 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The steps of a recovery, made from its parameters alone.
+ * Builds the steps of a quorum recovery from its parameters alone.
  *
- * <p>The others keep their data until the chosen member serves: should it not come up, the next one can be chosen.
+ * <p>The other survivors keep their data until the selected member is serving, so that another can be selected if it
+ * fails to start.
  */
 final class RecoverySteps {
-    /** Number of the step that starts the chosen member: once it has begun, no rollback is possible. */
+    /** The number of the step that starts the selected member. Rollback is impossible once this step has begun. */
     public static final int START_SURVIVOR_STEP = 3;
 
     private RecoverySteps() {}
 
     /**
-     * @param operation its id
-     * @param nodes in the order of the parameters
-     * @param chosen the member that the cluster continues from
+     * Builds the steps.
+     *
+     * @param operation the operation ID
+     * @param nodes the nodes, in the order of the parameters
+     * @param chosen the member that the cluster is recovered from
      */
     static List<Step> of(RecoveryParameters parameters, String operation, NodeGroup nodes, StoppedMember chosen) {
         ManagedNode first = nodes.bootstrapNode();
@@ -83,14 +86,17 @@ final class RecoverySteps {
     }
 
     /**
-     * Makes the chosen member the only voter of a new epoch, by running the agent's program on its files.
+     * Makes the selected member the only voter of a new epoch by running the agent binary on its files.
      *
-     * @param epochBefore of the member; a higher one is the proof
+     * @param epochBefore the member's previous epoch; a higher epoch shows that the step is complete
      */
     record OpenEpochStep(
             String name, String clusterId, long epochBefore, ManagedNode node, StoppedMember member, Timeouts patience)
             implements Step {
-        /** From the files of a stopped node, else from its agent, which may just be starting. */
+        /**
+         * Reads the epoch from the files if the node is stopped, and otherwise from its agent, which may still be
+         * starting.
+         */
         @Override
         public boolean isComplete() {
             long epoch = patience.poll(
@@ -113,8 +119,8 @@ final class RecoverySteps {
         }
 
         /**
-         * Possible only before the member was started: then nobody knows of the new epoch, and nothing was written in
-         * it.
+         * Reverts the epoch. This is possible only before the member has started, while the new epoch is unknown to
+         * other nodes and has no writes.
          */
         @Override
         public UndoResult undo(ProgressListener listener) {

@@ -33,18 +33,18 @@ import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
 /**
- * What a restore takes the place of.
+ * Describes the cluster that a restore would overwrite.
  *
- * @param notes for its plan: what is lost
- * @param other id of the cluster there, when the backup is of another one: where clients have data in it, or the
- *     context names it
+ * @param notes descriptions of the data loss, for the plan
+ * @param other the existing cluster's ID if it differs from the backup's and the cluster has client data or is pinned
+ *     by the context
  */
 record ReplacedCluster(List<String> notes, Optional<String> other) {
     ReplacedCluster {
         notes = List.copyOf(notes);
     }
 
-    /** As its agents tell it, or its files where they are on this machine, and as the context names it. */
+    /** Describes the cluster from its agents, its local files and the context. */
     static ReplacedCluster of(Invocation invocation, NodeGroup nodes, ClusterStatus status, RestorePreview subject) {
         Map<String, Path> local = invocation.context().nodes().stream()
                 .filter(node -> node.isLocal() && nodes.ids().contains(node.id()))
@@ -77,11 +77,11 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
                     .filter(LegacyHealthParser::hasUsedTtl)
                     .isPresent();
         } catch (CtlException unreachable) {
-            return false; // a remark must not prevent the restore
+            return false; // a failed advisory check must not prevent the restore
         }
     }
 
-    /** One data directory: what is in it, whatever else of its cluster lives. */
+    /** Describes one data directory's contents, regardless of the rest of its cluster. */
     static ReplacedCluster ofDirectory(RestoreParameters parameters, ClusterStatus status, RestorePreview subject) {
         Path directory = Path.of(parameters.places().get(0).data());
         Optional<ReplacedState> stored = ReplacedState.fromDirectory(
@@ -89,8 +89,7 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
         if (stored.isPresent()) {
             return withConfirmationNote(stored.get().describeLoss(subject), other(stored.get(), subject.point()));
         }
-        // Nothing is replaced here; but an agent that founds a cluster on this data ends the cluster that it comes
-        // from.
+        // Nothing is overwritten, but bootstrapping from this data supersedes the source cluster.
         List<String> notes = ReplacedState.fromAgents(status, Instant.now())
                 .filter(state -> parameters.newCluster().isEmpty() && !state.isOfAnotherCluster(subject.point()))
                 .map(state -> state.describeLoss(subject))
@@ -111,21 +110,21 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
     }
 
     /**
-     * The state that exists before a restore and is replaced by it.
+     * The existing state that a restore replaces.
      *
-     * @param epoch of the last entry; {@code null} where nobody told it
-     * @param operations of clients after the point of the restore, where a log on this machine has them all
-     * @param holdsKeys whether clients have stored anything there; true where that is not known
-     * @param words how far it reaches, and who says so
+     * @param epoch the last entry's epoch, or {@code null} if unknown
+     * @param operations the number of client operations after the restore point, if a local log contains them all
+     * @param holdsKeys whether clients have stored any data; true if unknown
+     * @param words a description of the log position and its source
      */
     record ReplacedState(
             String clusterId, Long epoch, long lastIndex, OptionalLong operations, boolean holdsKeys, String words) {
         /**
-         * A cluster that answers, or else the data that reaches furthest of its nodes on this machine.
+         * Returns the state of a responding cluster, or else of its most advanced local node.
          *
-         * @param local data directories on this machine by the ids of their nodes
-         * @param after the entry that the restore ends with
-         * @return empty when no node answers and no data can be read here
+         * @param local the local data directories by node ID
+         * @param after the last index that is restored
+         * @return empty if no node responds and no local data is readable
          */
         static Optional<ReplacedState> ofCluster(
                 ClusterStatus status, Map<String, Path> local, long after, Instant at) {
@@ -138,7 +137,7 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
                     .max(Comparator.comparing(ReplacedState::epoch).thenComparing(ReplacedState::lastIndex));
         }
 
-        /** What agents tell; they count no operations. */
+        /** Returns the state that the agents report, without an operation count. */
         static Optional<ReplacedState> fromAgents(ClusterStatus status, Instant at) {
             OptionalLong applied = status.nodes().stream()
                     .map(NodeStatus::appliedIndex)
@@ -160,7 +159,11 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
                     "the cluster is at index " + applied.getAsLong() + " now, " + at.truncatedTo(ChronoUnit.SECONDS)));
         }
 
-        /** @return empty where nothing is, or nothing that this user can read */
+        /**
+         * Reads the state from a directory.
+         *
+         * @return empty if there is no data that this user can read
+         */
         static Optional<ReplacedState> fromDirectory(String source, Path directory, long after) {
             return read(directory, after, Long.MAX_VALUE)
                     .map(log -> new ReplacedState(
@@ -181,13 +184,12 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
             try {
                 return StoredLog.read(directory, after, upTo);
             } catch (IOException | RuntimeException unreadable) {
-                // This user may not read it, or it is damaged. The plan then says what it can; that must not
-                // prevent the restore.
+                // The log is inaccessible or corrupt. The plan is then less detailed, but the restore must proceed.
                 return Optional.empty();
             }
         }
 
-        /** A running agent's log can be read up to what it has applied. */
+        /** Adds the operation count. A running agent's log can be read up to its applied index. */
         private ReplacedState withOperationCount(Map<String, Path> local, long after) {
             OptionalLong withOperationCount = local.values().stream()
                     .flatMap(directory -> read(directory, after, lastIndex).stream())
@@ -203,7 +205,7 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
             return !clusterId.equals(point.clusterId());
         }
 
-        /** For the operator, before it is done. */
+        /** Describes the data loss for the plan. */
         List<String> describeLoss(RestorePreview subject) {
             RestorePointSummary point = subject.point();
             if (isOfAnotherCluster(point)) {
@@ -232,15 +234,15 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
     }
 
     /**
-     * How far the data in a directory of this machine reaches, by its newest snapshot and its log. Read without the
-     * agent's program, and without changing anything.
+     * Summarizes a local data directory from its newest snapshot and its WAL. Reading does not use the agent binary and
+     * changes nothing.
      *
-     * @param epoch of the last entry
-     * @param lastStampMillis leader's time there, milliseconds since 1970; 0 when no entry carries one
-     * @param isWhole false where a fault in the log hides what stands after it
-     * @param operations of clients after the entry that was asked for: puts and deletes, each of a batch by itself,
-     *     also those whose condition did not hold. Empty where the log does not reach back that far or is not understood
-     * @param holdsKeys whether clients have ever stored anything there, as far as it can be told
+     * @param epoch the last entry's epoch
+     * @param lastStampMillis the leader's time at that entry in Unix milliseconds, or 0 if no entry has a timestamp
+     * @param isWhole false if corruption hides later entries
+     * @param operations the number of client puts and deletes after the requested index, counting each operation in a
+     *     batch and those whose condition failed; empty if the log starts too late or cannot be decoded
+     * @param holdsKeys whether clients have ever stored data, as far as can be determined
      */
     public record StoredLog(
             String clusterId,
@@ -251,9 +253,11 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
             OptionalLong operations,
             boolean holdsKeys) {
         /**
-         * @param after operations up to this entry do not count
-         * @param upTo what an agent that runs there says it has applied; {@code Long.MAX_VALUE} for a stopped one
-         * @return empty where there is no data
+         * Reads a data directory.
+         *
+         * @param after the index after which operations are counted
+         * @param upTo the running agent's applied index, or {@code Long.MAX_VALUE} if the agent is stopped
+         * @return empty if there is no data
          */
         public static Optional<StoredLog> read(Path directory, long after, long upTo) throws IOException {
             LocalDisk disk = new LocalDisk();
@@ -270,7 +274,7 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
             boolean holdsKeys = count.all > 0
                     || count.undecodable
                     || snapshot.filter(manifest -> manifest.keyCount() > 0).isPresent();
-            // A log that was cut at a snapshot has no entry of its own yet.
+            // A log that was truncated at a snapshot has no entries yet.
             if (segments.isEmpty()
                     || snapshot.filter(manifest -> manifest.index() > log.lastIndex())
                             .isPresent()) {

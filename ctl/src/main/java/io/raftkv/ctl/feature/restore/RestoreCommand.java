@@ -14,13 +14,13 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code raftkvctl restore}. */
+/** Implements the {@code raftkvctl restore} command group. */
 @Command(
         name = "restore",
         description = "Restore a cluster, a stopped node or selected keys from a backup.",
         subcommands = {RestorePlanCommand.class, RestoreRunCommand.class, RestoreKeysCommand.class})
 public final class RestoreCommand extends GroupCommand {
-    /** {@code raftkvctl restore plan}. */
+    /** Implements {@code raftkvctl restore plan}. */
     @Command(
             name = "plan",
             description = {
@@ -46,7 +46,7 @@ public final class RestoreCommand extends GroupCommand {
         }
     }
 
-    /** {@code raftkvctl restore run}. */
+    /** Implements {@code raftkvctl restore run}. */
     @Command(
             name = "run",
             description = {
@@ -86,7 +86,9 @@ public final class RestoreCommand extends GroupCommand {
             return ExitCode.OK;
         }
 
-        /** Replacing another cluster's data takes more than a yes: the cluster's id, which nobody types by habit. */
+        /**
+         * Asks for confirmation. Overwriting a different cluster requires its ID, which cannot be typed out of habit.
+         */
         private boolean isPermitted(Invocation invocation, PreparedRestore restore) throws IOException {
             Confirmation confirmation = new Confirmation(invocation, change).showConsequences();
             Optional<String> other = restore.otherCluster();

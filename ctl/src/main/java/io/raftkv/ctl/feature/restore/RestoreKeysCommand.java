@@ -28,7 +28,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkvctl restore keys}. */
+/** Implements {@code raftkvctl restore keys}. */
 @Command(
         name = "keys",
         description = {
@@ -92,9 +92,11 @@ final class RestoreKeysCommand extends CtlCommand {
     private ChangeOptions change;
 
     /**
-     * @param leftAlone changed by somebody else in the meantime
-     * @param ofSessions left alone because they belong to a session, then or now
-     * @param absent names that were given, and mean no key
+     * The command's structured output.
+     *
+     * @param leftAlone keys skipped because of a concurrent change
+     * @param ofSessions keys skipped because they are attached to a session in the backup or the cluster
+     * @param absent requested names that match no key
      */
     private record KeysRestored(
             String cluster,
@@ -163,7 +165,7 @@ final class RestoreKeysCommand extends CtlCommand {
         return count;
     }
 
-    /** What was written since the last backup lies in the log of the nodes, until it is backed up. */
+    /** Selects the backups. If the target is after the last backup, first backs up the nodes' newer log entries. */
     private RestoreSelection selection(Invocation invocation, Optional<String> liveClusterId) throws IOException {
         try {
             return RestoreSelection.of(invocation, point, liveClusterId);
@@ -187,7 +189,9 @@ final class RestoreKeysCommand extends CtlCommand {
                 .isPresent();
     }
 
-    /** If nothing was written since the time that is meant, the state of now is that of then. */
+    /**
+     * Selects the backups again. If nothing was written after the target time, the latest state is the requested state.
+     */
     private RestoreSelection selectionAfterBackup(Invocation invocation, Optional<String> liveClusterId)
             throws IOException {
         try {
@@ -256,7 +260,7 @@ final class RestoreKeysCommand extends CtlCommand {
         return lines;
     }
 
-    /** For example {@code 2 deleted keys: app/a, app/b}. */
+    /** Formats a group of keys, such as {@code 2 deleted keys: app/a, app/b}. */
     private static String describe(KeyDiffKind kind, KeyListPreview preview) {
         String adjective = kind == KeyDiffKind.CREATED ? "new" : kind.name().toLowerCase(Locale.ROOT);
         return preview.count() + " " + adjective + (preview.count() == 1 ? " key: " : " keys: ") + names(preview);

@@ -3,7 +3,7 @@ package io.raftkv.ctl.feature.restore;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** Which nodes of the context a restore is for; without any of this, all. */
+/** Command-line options that select which of the context's nodes to restore. The default is all nodes. */
 final class RestoreNodeOptions {
     @Option(
             names = "--node",
@@ -20,7 +20,7 @@ final class RestoreNodeOptions {
                     + " fenced: they reject client requests.")
     private List<String> without = List.of();
 
-    /** {@code null} for a cluster */
+    /** Returns the single node to restore, or {@code null} for a cluster. */
     String node() {
         return node;
     }

@@ -30,7 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code restore}: of one data directory, or of a whole cluster. */
+/** Defines the {@code restore} operation, for one data directory or a whole cluster. */
 public final class RestoreOperation implements OperationKind {
     private final Invocation invocation;
 
@@ -62,12 +62,14 @@ public final class RestoreOperation implements OperationKind {
     }
 
     /**
-     * @param verified what the archives were found to hold already, if they were read before
-     * @param notes what else an operator should read before saying yes
+     * Builds the restore procedure.
+     *
+     * @param verified the archives' contents, if they have already been verified
+     * @param notes additional information to show before confirmation
      */
     Procedure procedure(RestoreParameters parameters, String id, Optional<RestorePoint> verified, List<String> notes)
             throws IOException {
-        // Read when it is needed: an operation can be taken back, or gone on with after the unpacking, without the key.
+        // Read the key lazily, so that rolling back, or resuming after unpacking, works without it.
         Unpacker unpacker = (current, directory, listener) -> unpacker(parameters, verified, key(keyFile(parameters)))
                 .unpack(withLocalArchives(current), directory, listener);
         RestoreSteps restore = new RestoreSteps(parameters, id, unpacker, verifier(parameters));
@@ -94,7 +96,7 @@ public final class RestoreOperation implements OperationKind {
         return restore.ofCluster(nodes, new TokenCarryOver(invocation, nodes)::writeTo);
     }
 
-    /** Copies of remote archives go with the process that fetched them, so whoever resumes fetches them again. */
+    /** Downloads remote archives again on resume, because local copies are deleted when their process exits. */
     private RestoreParameters withLocalArchives(RestoreParameters parameters) throws IOException {
         if (parameters.repository() == null || parameters.archives().stream().allMatch(Files::exists)) {
             return parameters;
@@ -115,7 +117,7 @@ public final class RestoreOperation implements OperationKind {
                         : " and the " + (before == 1 ? "one" : before + " backups") + " that it depends on");
     }
 
-    /** The node whose host unpacks the archive; empty where this machine does, with the rights of this user. */
+    /** Returns the node whose host unpacks the archive, or empty if it is unpacked locally as the current user. */
     private Optional<NodeEntry> unpackingHost(RestoreParameters parameters) {
         return Optional.ofNullable(parameters.places().get(0).node())
                 .map(id -> NodeArgument.entry(invocation.context(), id))
@@ -129,7 +131,10 @@ public final class RestoreOperation implements OperationKind {
                 .orElseGet(() -> new LocalUnpacker(verified, key));
     }
 
-    /** Every host of a node has the agent's program; a machine where only a directory is restored need not. */
+    /**
+     * Returns the agent that verifies the restored state. Every node's host has the binary, but a machine that only
+     * restores a directory may not.
+     */
     private Optional<OfflineAgentRunner> verifier(RestoreParameters parameters) {
         Optional<NodeEntry> host = unpackingHost(parameters);
         if (host.isPresent()) {
@@ -142,7 +147,7 @@ public final class RestoreOperation implements OperationKind {
         return Optional.of(new OfflineAgentRunner(invocation.hosts().thisMachine(), program, false));
     }
 
-    /** Why the restored keys cannot be compared with what the archive says; empty if they are compared. */
+    /** Returns the reason why the restored keys cannot be verified against the archive, or empty if they can. */
     Optional<String> unverifiableReason(RestoreParameters parameters) {
         if (unpackingHost(parameters).isPresent()) {
             return Optional.empty();
@@ -156,8 +161,9 @@ public final class RestoreOperation implements OperationKind {
     }
 
     /**
-     * For one directory, no step needs the lease: its agent is stopped, and the lock in it keeps others out. For a
-     * cluster, the steps until it is stopped need it, and again those from the moment that the founder serves.
+     * Returns the steps that need the lease. A directory restore needs none, because the agent is stopped and the
+     * directory has its own lock. A cluster restore needs it until the cluster is stopped, and again once the bootstrap
+     * node is serving.
      */
     @Override
     public LeasePolicy lease(JsonNode parameters) {
@@ -169,7 +175,7 @@ public final class RestoreOperation implements OperationKind {
                 step -> step <= RestoreSteps.STOP || step > restoreParameters.bootstrapStep(), true, false);
     }
 
-    /** Until the founder serves, nobody can have written anything: putting the old data back loses nothing. */
+    /** Allows automatic rollback until the bootstrap node can serve, because no writes can be lost before then. */
     @Override
     public boolean rollsBackOnFailure(Operation operation, int step) {
         RestoreParameters restoreParameters = operation.parameters(RestoreParameters.class);
@@ -185,7 +191,10 @@ public final class RestoreOperation implements OperationKind {
                 && now.steps().get(RestoreSteps.STOP - 1).mayHaveActed();
     }
 
-    /** Once the archive is in its place, a machine that boots founds the cluster by itself. */
+    /**
+     * Returns the step that moves the restored data into place. After it, a host reboot would bootstrap the cluster
+     * automatically.
+     */
     private static StepState installStep(RestoreParameters restoreParameters, Operation operation) {
         return operation.steps().get(restoreParameters.bootstrapStep() - 2);
     }
@@ -243,7 +252,7 @@ public final class RestoreOperation implements OperationKind {
                 + (point.logEntries() == 1 ? "log entry" : point.logEntries() + " log entries") + " written after it";
     }
 
-    /** Those of the inventory that this restore does not touch. */
+    /** Describes the inventory nodes that are excluded from this restore. */
     private Optional<String> excludedNodesNote(RestoreParameters parameters) {
         List<String> others = invocation.context().nodes().stream()
                 .map(NodeEntry::id)

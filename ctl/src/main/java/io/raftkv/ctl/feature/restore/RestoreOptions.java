@@ -9,7 +9,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** What is restored, up to which instant, and where to. */
+/** Command-line options for a restore's source, point in time and destination. */
 final class RestoreOptions {
     @Parameters(
             arity = "0..*",
@@ -50,7 +50,7 @@ final class RestoreOptions {
         return newClusterId ? Optional.of(UUID.randomUUID()) : Optional.empty();
     }
 
-    /** {@code null} for the whole cluster */
+    /** Returns the data directory, or {@code null} to restore the whole cluster. */
     Path dataDirectory() {
         return dataDirectory == null ? null : dataDirectory.toAbsolutePath().normalize();
     }

@@ -11,19 +11,17 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * Everything that defines one restore, as stored in its journal.
+ * The parameters of a restore, as stored in its journal.
  *
- * @param archive the last one that is read, its absolute path
- * @param continued those that it continues, oldest first, their absolute paths; none for a backup that stands alone,
- *     and in journals of programs that knew no others
- * @param keyFile of encrypted archives, its absolute path; {@code null} otherwise. Never the key itself
- * @param newClusterId that the restored data belongs to from then on; {@code null} when it stays the cluster that it
- *     was
- * @param cluster name of the cluster that is restored as a whole; {@code null} for one data directory
- * @param places the founder's first
- * @param contentBytes that the restored data needs at most; 0 in journals of programs that did not ask
- * @param repository the remote one that the archives were brought from, as {@code --repo} takes it; {@code null} when
- *     they lie on this machine
+ * @param archive the last archive's absolute path
+ * @param continued the absolute paths of its ancestors, oldest first; empty for a full backup and in journals from
+ *     versions without incremental backups
+ * @param keyFile the key file's absolute path, or {@code null} without encryption; the key itself is never stored
+ * @param newClusterId the ID assigned to the restored data, or {@code null} to keep the original
+ * @param cluster the name of the cluster to restore, or {@code null} for one data directory
+ * @param places the data locations, with the bootstrap node's first
+ * @param contentBytes the maximum size of the restored data; 0 in journals from older versions
+ * @param repository the remote source repository as a {@code --repo} argument, or {@code null} for local archives
  */
 record RestoreParameters(
         String archive,
@@ -40,14 +38,14 @@ record RestoreParameters(
         places = List.copyOf(places);
     }
 
-    /** In the order in which they are read. */
+    /** Returns the archives in read order. */
     public List<Path> archives() {
         return Stream.concat(continued.stream(), Stream.of(archive))
                 .map(Path::of)
                 .toList();
     }
 
-    /** The same archives, in other files. */
+    /** Returns a copy with new paths for the same archives. */
     RestoreParameters withArchives(List<Path> files) {
         List<String> paths = files.stream().map(Path::toString).toList();
         int last = paths.size() - 1;
@@ -63,14 +61,14 @@ record RestoreParameters(
                 repository);
     }
 
-    /** For people: where the last archive is. */
+    /** Returns the last archive's location for display. */
     String displayLocation() {
         return repository == null
                 ? archive
                 : repository + "/" + Path.of(archive).getFileName();
     }
 
-    /** What has to be found in them again. */
+    /** Returns the target to locate in the archives. */
     public RestoreTarget target() {
         return new RestoreTarget.AtIndex(point.index());
     }
@@ -79,7 +77,7 @@ record RestoreParameters(
         return Optional.ofNullable(newClusterId).map(UUID::fromString);
     }
 
-    /** Number of the step after which a cluster serves again. */
+    /** Returns the number of the step after which the cluster serves clients again. */
     public int bootstrapStep() {
         long setAside = places.stream()
                 .skip(1)
@@ -88,12 +86,16 @@ record RestoreParameters(
         return RestoreSteps.STOP + 1 + (int) setAside + 1;
     }
 
-    /** Ids of the nodes of a cluster, the founder first. */
+    /** Returns the node IDs, with the bootstrap node first. */
     public List<String> nodes() {
         return places.stream().map(RestoreDestination::node).toList();
     }
 
-    /** @throws CtlException when these are other archives than those that the restore began with */
+    /**
+     * Checks that the archives are unchanged.
+     *
+     * @throws CtlException if they are not the archives that the restore started with
+     */
     RestorePoint requireSamePoint(RestorePoint actual) {
         if (!RestorePointSummary.of(actual).equals(point)) {
             throw new CtlException(

@@ -18,9 +18,9 @@ import java.util.Optional;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Up to which instant something is restored, and where its backups are. */
+/** Command-line options that select a restore point and the location of its backups. */
 final class RestorePointOptions {
-    /** An age, such as {@code 2h ago}, is counted from here, however long it takes until it is used. */
+    /** The fixed reference for relative times such as {@code 2h ago}, regardless of when they are evaluated. */
     private final Instant startedAt = Instant.now();
 
     private List<String> sources = List.of();
@@ -47,13 +47,17 @@ final class RestorePointOptions {
     @Mixin
     private KeyFileOption keyFile;
 
-    /** @param backups as they were named: an id, latest, or files; none for any of the repository */
+    /**
+     * Sets the backups to restore from.
+     *
+     * @param backups an ID, {@code latest} or file paths; empty for any backup in the repository
+     */
     RestorePointOptions withBackups(List<String> backups) {
         sources = List.copyOf(backups);
         return this;
     }
 
-    /** The instant that is asked for; empty for the end of what was named. */
+    /** Returns the requested target, or empty for the end of the named backup. */
     Optional<RestoreTarget> target() {
         if ((toIndex == null ? 0 : 1) + (toTime == null ? 0 : 1) + (latest ? 1 : 0) > 1) {
             throw new CtlException(ExitCode.USAGE, "specify only one of --to-index, --to-time and --latest");
@@ -68,7 +72,7 @@ final class RestorePointOptions {
         return latest ? Optional.of(RestoreTarget.LATEST) : Optional.empty();
     }
 
-    /** The same, up to the end of what is there. */
+    /** Returns a copy of these options that targets the latest available entry. */
     RestorePointOptions latest() {
         RestorePointOptions last = new RestorePointOptions();
         last.sources = sources;
@@ -78,7 +82,7 @@ final class RestorePointOptions {
         return last;
     }
 
-    /** Archives that were named by their paths; none when a repository is asked. */
+    /** Returns the archives given by path, or an empty list if a repository is used. */
     List<Path> files() {
         return isInRepository()
                 ? List.of()
@@ -93,7 +97,7 @@ final class RestorePointOptions {
                 || sources.stream().anyMatch(each -> each.equals(Repository.LATEST) || BackupId.isReference(each));
     }
 
-    /** The backup of a repository that was named; empty for any. */
+    /** Returns the requested backup ID, or empty for any backup. */
     Optional<String> id() {
         if (sources.size() > 1) {
             throw new CtlException(
@@ -104,7 +108,7 @@ final class RestorePointOptions {
         return sources.stream().filter(each -> !each.equals(Repository.LATEST)).findFirst();
     }
 
-    /** Whether it was said what to restore at all. */
+    /** Returns whether neither a backup nor a target was specified. */
     boolean isUnspecified() {
         return sources.isEmpty() && toIndex == null && toTime == null && !latest;
     }

@@ -9,10 +9,10 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * What the archives bring back: tells them from others that were put at their paths since.
+ * Summarizes the state that the archives restore, so that archives replaced at the same paths are detected.
  *
- * @param stateHash of the last state before the point that the archives know, like {@code keyCount}
- * @param logEntries between that state and the point
+ * @param stateHash the hash of the last recorded state up to the restore point, to which {@code keyCount} also refers
+ * @param logEntries the number of entries between that state and the restore point
  */
 record RestorePointSummary(
         String clusterId,
@@ -27,7 +27,7 @@ record RestorePointSummary(
         warnings = List.copyOf(warnings);
     }
 
-    /** What a manifest says, the same as of the archive once that was verified. */
+    /** Creates a summary from a manifest. It equals the summary of the verified archive. */
     public static RestorePointSummary of(BackupManifest manifest, ArchivedState state) {
         return new RestorePointSummary(
                 manifest.clusterId().toString(),
@@ -40,7 +40,7 @@ record RestorePointSummary(
                 List.of());
     }
 
-    /** The end of a chain whose last state is known, as its catalogue says. */
+    /** Creates a summary from the catalog, for the end of a chain whose final state is recorded. */
     static RestorePointSummary of(BackupChain chain) {
         CatalogEntry end = chain.end();
         return new RestorePointSummary(

@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a restore would bring back, as an operator is told before saying yes.
+ * Describes the data that a restore would produce, for display before confirmation.
  *
- * @param epoch of the last entry
- * @param contentBytes that it needs at most
- * @param verified empty where an archive only says so, and is verified while it is unpacked
+ * @param epoch the last entry's epoch
+ * @param contentBytes the maximum disk space needed
+ * @param verified empty if the description comes from metadata and the archives are verified during unpacking
  */
 record RestorePreview(
         List<Path> archives,
@@ -38,10 +38,11 @@ record RestorePreview(
     }
 
     /**
-     * By the catalogue of a remote repository, where that is enough: nobody wants to wait for all archives to read a plan.
-     * They are verified while they are unpacked.
+     * Builds the description from a remote repository's catalog if that suffices, so that planning needs no download.
+     * The archives are verified during unpacking.
      *
-     * @return empty also if the key does not open them, which reading them explains
+     * @return empty if the catalog is insufficient, or if the key does not match, which reading the archives then
+     *     reports
      */
     static Optional<RestorePreview> fromCatalog(RestoreSelection selection, Optional<BackupKey> key) {
         Optional<String> keyId = key.map(BackupKey::id);
@@ -61,7 +62,7 @@ record RestorePreview(
                         Optional.empty()));
     }
 
-    /** By the manifest of the archive alone, where that is enough: the end of one archive of ours is wanted. */
+    /** Builds the description from the manifest alone, if the target is the end of a single archive that has one. */
     static Optional<RestorePreview> fromManifest(RestoreSelection selection, Optional<BackupKey> key)
             throws IOException {
         if (selection.archives().size() != 1) {

@@ -24,15 +24,15 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The archives that a restore reads, chosen without opening any.
+ * The archives that a restore reads, selected without opening any of them.
  *
- * @param archives one that stands alone, then those that continue it; those of a remote repository are there once they
- *     were fetched
- * @param target instant in them
- * @param keyFile of encrypted ones
- * @param repository that they lie in, when it was asked
- * @param chain what its catalogue says of them
- * @param notes what was decided on the way and could have been decided otherwise
+ * @param archives a full backup followed by its incremental backups; a remote repository's files exist only after they
+ *     are fetched
+ * @param target the point to restore
+ * @param keyFile the key file for encrypted archives
+ * @param repository the source repository, if one was used
+ * @param chain the archives' catalog entries
+ * @param notes explanations of choices that had alternatives
  */
 record RestoreSelection(
         List<Path> archives,
@@ -42,7 +42,11 @@ record RestoreSelection(
         Optional<BackupChain> chain,
         List<String> notes) {
 
-    /** @param liveClusterId id of the cluster that is to be replaced, where it answers: its backups are preferred */
+    /**
+     * Selects the archives.
+     *
+     * @param liveClusterId the target cluster's ID, if it responds; its backups are preferred
+     */
     static RestoreSelection of(Invocation invocation, RestorePointOptions options, Optional<String> liveClusterId)
             throws IOException {
         if (options.isUnspecified()) {
@@ -87,7 +91,7 @@ record RestoreSelection(
                 notes);
     }
 
-    /** Brings the archives of a remote repository to this machine. Does nothing when they are here. */
+    /** Downloads a remote repository's archives unless they are already local. */
     void fetch() throws IOException {
         if (isRemote()) {
             for (CatalogEntry entry : chain.orElseThrow().archives()) {
@@ -114,7 +118,7 @@ record RestoreSelection(
         }
     }
 
-    /** A time is said back in UTC: it may have been meant in another zone. */
+    /** Echoes the requested time in UTC, in case another time zone was intended. */
     private static List<String> requestedTimeNote(Optional<RestoreTarget> target) {
         return target.filter(RestoreTarget.AtTime.class::isInstance)
                 .map(time -> List.of("the requested time is " + time))
@@ -160,9 +164,9 @@ record RestoreSelection(
     }
 
     /**
-     * Those of this cluster. Where there are none, or no node tells which it is, those of the only cluster that has
-     * any, unless the context names another one. A cluster that was founded a moment ago in the place of a lost one may
-     * have backups by now, with nothing in them: they are not meant where others hold keys.
+     * Returns the target cluster's backups. If there are none or the cluster is unknown, returns the backups of the
+     * repository's only cluster, unless the context pins a different cluster. A newly bootstrapped replacement for a
+     * lost cluster may already have empty backups; these are not selected if other backups contain keys.
      */
     private static List<CatalogEntry> candidates(
             Repository repository,
@@ -199,7 +203,9 @@ record RestoreSelection(
                                 .collect(Collectors.joining(", ")));
     }
 
-    /** Where this cluster has backups, another one's never take their place unless they are named. */
+    /**
+     * Selects a chain. If the target cluster has backups, another cluster's backup is used only when named explicitly.
+     */
     private static ChainSelection choose(
             BackupChains own, List<CatalogEntry> available, RestoreTarget target, String location) {
         try {

@@ -7,13 +7,17 @@ import io.raftkv.datadir.FileView;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Checks, before anything is stopped, that there is room for the restored data beside the current data. */
+/** Checks, before any node is stopped, that there is disk space for the restored data alongside the current data. */
 final class RestoreSpaceCheck {
     private static final long OVERHEAD_BYTES = 16L << 20;
 
     private RestoreSpaceCheck() {}
 
-    /** @throws CtlException {@link ExitCode#NO_ROOM} when there is too little */
+    /**
+     * Checks one node's free space.
+     *
+     * @throws CtlException {@link ExitCode#NO_ROOM} if it is insufficient
+     */
     static void require(String node, FileView files, Path directory, long contentBytes) throws IOException {
         long usable = files.usableBytes(directory);
         long needed = contentBytes + OVERHEAD_BYTES;

@@ -27,20 +27,20 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The steps of a restore, made from its parameters alone.
+ * Builds the steps of a restore from its parameters alone.
  *
- * <p>Of a cluster: unpack beside the founder's data while everything still serves, stop, swap, start the founder, which
- * founds a new epoch from the archive, then the others with empty directories; seeding all of them would make as many
- * clusters.
+ * <p>A cluster restore unpacks next to the bootstrap node's data while the cluster still serves, stops all nodes and
+ * swaps the directories. It then starts the bootstrap node in a new epoch, followed by the other nodes with empty
+ * directories. Seeding every node would create a separate cluster on each.
  *
- * @param prover the agent's program, where there is one, for the {@link RestoredStateVerifier}
+ * @param prover the agent binary for the {@link RestoredStateVerifier}, if available
  */
 record RestoreSteps(
         RestoreParameters parameters, String operation, Unpacker unpacker, Optional<OfflineAgentRunner> prover) {
-    /** Number of the step that stops a cluster. */
+    /** The number of the step that stops the cluster. */
     public static final int STOP = 2;
 
-    /** Of one data directory on this machine, whose agent an operator has stopped and will start. */
+    /** Returns the steps for one local data directory, whose agent the operator stops and starts. */
     public List<Step> ofDirectory() {
         MovableDataDirectory data = NodeFiles.LOCAL.data(place(0));
         Precondition unused = () -> data.move(DataMove.REQUIRE_UNUSED);
@@ -54,7 +54,11 @@ record RestoreSteps(
                 new SwapDataStep(swap, data, unused, () -> {}));
     }
 
-    /** @param beforeStop is given the directory that was unpacked, while the cluster still runs */
+    /**
+     * Returns the steps for a whole cluster.
+     *
+     * @param beforeStop called with the unpacked directory while the cluster is still running
+     */
     public List<Step> ofCluster(NodeGroup nodes, Consumer<Path> beforeStop) {
         Cluster cluster = nodes.cluster();
         List<RestoreDestination> places = parameters.places();
@@ -83,7 +87,7 @@ record RestoreSteps(
                 false,
                 () -> isSwapped(epoch),
                 () -> beforeStop.accept(place(0).unpacked())));
-        // Before the founder has anything to found with: the old ones would hear of it, and be fenced for good.
+        // Do this before the bootstrap node has its data: old nodes that learn of the new epoch are fenced permanently.
         for (int i = 1; i < places.size(); i++) {
             if (place(i).aside().isPresent()) {
                 steps.add(new SetAsideStep(
@@ -111,13 +115,16 @@ record RestoreSteps(
         return steps;
     }
 
-    /** A restore or a recovery is over when the cluster is as strong as before. */
+    /** Returns the final step of a restore or recovery, which waits until all nodes are voters and have caught up. */
     static Step awaitVotersStep(Cluster cluster, List<String> ids) {
         return new AwaitVotersStep(
                 "wait until all " + ids.size() + " nodes have a vote and have caught up", cluster, ids);
     }
 
-    /** Each of them receives all data; one that could not would be noticed when the cluster is down already. */
+    /**
+     * Checks that each joining node has space for all data. Otherwise, a shortage would appear only after the cluster
+     * is stopped.
+     */
     private void requireSpaceOnJoiners(NodeGroup nodes) throws IOException {
         for (int i = 1; i < parameters.places().size(); i++) {
             ManagedNode joiner = nodes.all().get(i);
@@ -135,7 +142,7 @@ record RestoreSteps(
         return epoch.data(NewEpochStarter.BOOTSTRAP_INDEX).isInstalled();
     }
 
-    /** Of the archives that this restore began with; every byte is verified. */
+    /** Unpacks and fully verifies the archives that this restore started with. */
     private void unpack(Path directory, ProgressListener listener) throws IOException {
         if (prover.isEmpty()) {
             unpacker.unpack(parameters, directory, listener);
@@ -152,7 +159,7 @@ record RestoreSteps(
         return parameters.places().get(index).forOperation(operation);
     }
 
-    /** Fails where something does not hold that must, before it is worth beginning. */
+    /** A check that throws if a step must not start. */
     interface Precondition {
         void check() throws IOException;
     }
@@ -189,9 +196,9 @@ record RestoreSteps(
     }
 
     /**
-     * Two renames: sets the old data aside, and puts the new data in its place.
+     * Sets the old data aside and moves the new data into place, using two renames.
      *
-     * @param stop ends the agent, whoever has started it since
+     * @param stop stops the agent, in case it has been started again
      */
     record SwapDataStep(String name, MovableDataDirectory data, Precondition requirement, Runnable stop)
             implements Step {
@@ -219,15 +226,19 @@ record RestoreSteps(
     }
 
     /**
-     * Proves that the unpacked data is the state that was backed up: the agent's program rebuilds it and hashes every
-     * key, while the old cluster still serves and before any client can write to the new one. Created before the
-     * unpacking begins, so that the program has started by the time that ends.
+     * Verifies that the unpacked data matches the backed-up state. The agent binary rebuilds the state and hashes every
+     * key while the old cluster still serves, before any client can write to the new one. The verifier is created
+     * before unpacking, so that the agent's startup overlaps with it.
      */
     static final class RestoredStateVerifier implements Closeable {
         private final RestorePointSummary point;
         private final PrestartedCommand hash;
 
-        /** @param directory that {@code point} will have been unpacked into */
+        /**
+         * Starts the hashing process.
+         *
+         * @param directory the directory that {@code point} will be unpacked into
+         */
         RestoredStateVerifier(OfflineAgentRunner agent, RestorePointSummary point, Path directory) {
             this.point = point;
             this.hash = agent.prepare(List.of(
@@ -242,7 +253,11 @@ record RestoreSteps(
                     directory.toString()));
         }
 
-        /** @throws CtlException {@link ExitCode#DAMAGED} when it is another state */
+        /**
+         * Compares the state hash and key count.
+         *
+         * @throws CtlException {@link ExitCode#DAMAGED} if they differ
+         */
         void verify() throws IOException {
             JsonNode result = Json.mapper().readTree(hash.execute());
             String stateHash = result.path("state_hash").asText();

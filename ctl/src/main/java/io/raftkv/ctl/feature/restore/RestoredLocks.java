@@ -15,10 +15,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The locks and other session keys that a restore or recovery has brought back. A client may have released one after the backup,
- * and then holds it again without knowing, for as long as it renews its session.
+ * The locks and other session keys that a restore or recovery has reinstated. A client that released such a lock after
+ * the backup unknowingly holds it again, for as long as it renews its session.
  *
- * @param incomplete why the list may lack some keys
+ * @param incomplete the reason why the list may be incomplete
  */
 record RestoredLocks(List<RestoredLock> locks, Optional<String> incomplete) {
     static final RestoredLocks NONE = new RestoredLocks(List.of(), Optional.empty());

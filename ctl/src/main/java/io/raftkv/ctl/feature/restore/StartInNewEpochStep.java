@@ -9,9 +9,9 @@ import io.raftkv.datadir.DataMove;
 import java.io.IOException;
 
 /**
- * Starts one node on its new directory, and waits until it is ready to serve clients.
+ * Starts one node on its new data directory and waits until it is ready to serve clients.
  *
- * @param node its number
+ * @param node the node's index
  */
 record StartInNewEpochStep(String name, NewEpochStarter epoch, int node) implements Step {
     @Override

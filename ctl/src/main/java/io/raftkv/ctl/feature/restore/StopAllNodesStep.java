@@ -9,10 +9,10 @@ import java.util.List;
 /**
  * Stops all nodes, so that two epochs never run at the same time.
  *
- * @param ran those that ran before the operation
- * @param early whether they were stopped before it began, so that a rollback starts them in any case
- * @param over whether a later step was done: then this one was, too, whatever runs now
- * @param before the last thing to do while they run
+ * @param ran the nodes that were running before the operation
+ * @param early whether they were stopped before the operation began, so that a rollback must always start them
+ * @param over tests whether a later step is complete, which implies that this step is, even if nodes are running
+ * @param before the last action to perform while the nodes are running
  */
 record StopAllNodesStep(
         String name,

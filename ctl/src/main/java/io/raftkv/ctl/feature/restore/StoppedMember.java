@@ -13,13 +13,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What the agent's own program says of a stopped node's data, and does with it. */
+/** Inspects and recovers a stopped node's data by running the agent binary's offline commands. */
 final class StoppedMember {
     private final String node;
     private final OfflineAgentRunner agent;
     private final String directory;
 
-    /** On the machine of this node. */
+    /** Creates an instance that runs commands on the node's host. */
     StoppedMember(Invocation invocation, NodeEntry entry) {
         this.node = entry.id();
         this.directory = entry.dataDirectory().toString();
@@ -29,10 +29,10 @@ final class StoppedMember {
     private record CommandOutput(ExitCode exitCode, JsonNode json) {}
 
     /**
-     * Reads every byte that the member needs, which can take long.
+     * Reads and verifies all data that the member needs, which can be slow.
      *
-     * @return empty when there is no data of a member
-     * @throws CtlException {@link ExitCode#LOCKED} while an agent uses it
+     * @return empty if there is no member data
+     * @throws CtlException {@link ExitCode#LOCKED} if an agent is using the directory
      */
     public Optional<Survivor> read() {
         Optional<JsonNode> inspection = inspect();
@@ -57,12 +57,16 @@ final class StoppedMember {
                 });
     }
 
-    /** The epoch that it belongs to; 0 when there is no data of a member. */
+    /** Returns the member's epoch, or 0 if there is no member data. */
     public long epoch() {
         return inspect().map(report -> report.path("epoch").asLong()).orElse(0L);
     }
 
-    /** @return empty if the directory never held a member's data, or has been emptied since */
+    /**
+     * Inspects the directory.
+     *
+     * @return empty if it never held a member's data or has been emptied
+     */
     private Optional<JsonNode> inspect() {
         try {
             JsonNode report = run("inspect").json();
@@ -70,7 +74,7 @@ final class StoppedMember {
                     !report.hasNonNull("epoch") && report.path("start").asText().equals("ok");
             return notMember ? Optional.empty() : Optional.of(report);
         } catch (CtlException e) {
-            // A host without the agent's program says nothing of its data.
+            // A missing agent binary does not imply that the data is missing.
             if (e.exitCode() == ExitCode.NOT_FOUND && !(e instanceof HostException)) {
                 return Optional.empty();
             }
@@ -106,7 +110,7 @@ final class StoppedMember {
                 continue;
             }
             committed = snapshot.path("index").asLong();
-            // A log that was cut at a snapshot has no entry of its own yet that could tell the term.
+            // A log that was truncated at a snapshot has no entry yet to provide the term.
             if (committed >= index) {
                 term = snapshot.path("term").asLong();
                 index = committed;
@@ -132,15 +136,14 @@ final class StoppedMember {
     }
 
     /**
-     * Makes it the only voter of a new epoch; does nothing if it already is. The program ends with this process, even
-     * if that is killed: otherwise an abort could find nothing to roll back, and the new epoch would be opened after
-     * it.
+     * Makes the member the only voter of a new epoch, unless it already is. The agent command exits with this process,
+     * even after a kill. Otherwise, an abort could find nothing to roll back, and the epoch would be opened afterward.
      */
     public void recover(String clusterId) {
         run(agent.exitWithParent(), "recover", "--accept-data-loss=" + clusterId);
     }
 
-    /** Undoes that, as long as the agent was not started on it since. */
+    /** Undoes {@link #recover}, provided that the agent has not been started since. */
     public void rollBack() {
         run("recover", "--take-back");
     }

@@ -5,11 +5,11 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * A member whose data is there, and how far it reaches.
+ * A member whose data still exists, with its log position and health.
  *
- * @param supersededBy the epoch that the cluster went on under without it; 0 for none that it heard of
- * @param problem what is wrong with it, for people; {@code null} when it is whole
- * @param members that it knows
+ * @param supersededBy a later epoch that the member knows the cluster entered without it, or 0
+ * @param problem a description of its problem, or {@code null} if it is intact
+ * @param members the membership known to this member
  */
 record Survivor(
         String node,
@@ -21,7 +21,7 @@ record Survivor(
         String problem,
         List<KnownMember> members) {
     /**
-     * Raft §5.4.1: of two logs, the one whose last entry has the later term reaches further, then the longer one.
+     * Raft §5.4.1: the log whose last entry has the later term is more up to date; with equal terms, the longer log is.
      */
     static final Comparator<Survivor> BY_LOG_POSITION = Comparator.comparingLong(Survivor::epoch)
             .thenComparing(survivor -> survivor.extent().last());
@@ -39,15 +39,15 @@ record Survivor(
     }
 
     /**
-     * Whether something else that ends there reaches further. While this member's term is not known, the index
-     * decides.
+     * Returns whether the given position is more up to date than this member. If this member's term is unknown, the
+     * index decides.
      */
     public boolean isBehind(long otherEpoch, LogPosition otherLast) {
         LogPosition last = extent.term() == 0 ? new LogPosition(otherLast.term(), extent.index()) : extent.last();
         return otherEpoch > epoch || otherEpoch == epoch && otherLast.compareTo(last) > 0;
     }
 
-    /** E.g. {@code index 1234 of term 5, 2026-12-17T03:10:00Z}. */
+    /** Formats the log position, such as {@code index 1234 of term 5, 2026-12-17T03:10:00Z}. */
     public String describePosition() {
         return "index " + extent.index() + (extent.term() == 0 ? "" : " of term " + extent.term())
                 + (extent.stamp() == null ? "" : ", " + extent.stamp());

@@ -1,10 +1,10 @@
 package io.raftkv.ctl.feature.restore;
 
-/** What can be done with its files. */
+/** The condition of a survivor's files. */
 enum SurvivorHealth {
     WHOLE,
-    /** Something is damaged that it does not need. */
+    /** Some data is corrupt, but the member does not need it. */
     DEGRADED,
-    /** No agent can continue with it: it is damaged, or fenced by the others. */
+    /** No agent can use the data, because it is corrupt or the member is fenced. */
     UNUSABLE
 }

@@ -1,11 +1,11 @@
 package io.raftkv.ctl.feature.restore;
 
 /**
- * How far the chosen member reaches.
+ * The log position of the survivor that a cluster is recovered from.
  *
- * @param exact whether its files were read, rather than its running agent asked
- * @param reach in words
- * @param keyCount {@code null} when not known
- * @param uncertain entries from here on were never known to be committed; {@code null} for none, or when not known
+ * @param exact whether the values come from its files rather than its running agent
+ * @param reach the position formatted for display
+ * @param keyCount {@code null} if unknown
+ * @param uncertain the first index not known to be committed; {@code null} if there is none or it is unknown
  */
 record SurvivorPosition(boolean exact, long index, String reach, Long keyCount, Long uncertain) {}

@@ -26,15 +26,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What is left of a cluster without a majority: asked of the agents, of the hosts, and of the files of stopped nodes.
+ * Finds the survivors of a cluster without quorum by querying agents and hosts and reading the files of stopped nodes.
  */
 final class SurvivorProbe {
     private static final Duration RESPONSE_TIMEOUT = Duration.ofMillis(2500);
-    /** Several default election timeouts: a node that follows a leader for longer than this still hears from it. */
+    /** Several default election timeouts. A node that follows a leader for longer is still receiving its heartbeats. */
     private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration INTERVAL = Duration.ofMillis(500);
-    /** In {@code /stats}: a member that has no vote, and is as good a survivor as any. */
+    /** The state of a nonvoter in {@code /stats}. A nonvoter is a valid survivor. */
     private static final String LEARNER = "Learner";
 
     private final Invocation invocation;
@@ -51,7 +51,7 @@ final class SurvivorProbe {
         }
     }
 
-    /** What may pass by itself within seconds. */
+    /** Thrown for a condition that may clear within seconds. */
     private static final class NotSettledException extends CtlException {
         private static final long serialVersionUID = 1L;
 
@@ -61,7 +61,8 @@ final class SurvivorProbe {
     }
 
     /**
-     * A leader that this machine cannot reach may still reach the others: if they keep following it, it has a majority.
+     * Builds the error for a leader that is unreachable from this machine. If other nodes keep following it, it still
+     * has quorum.
      */
     private static NotSettledException leaderFollowed(String subject, String leader) {
         return new NotSettledException(
@@ -73,10 +74,10 @@ final class SurvivorProbe {
     }
 
     /**
-     * Waits until nodes stop following a leader that has just died, and until services that are starting either answer
-     * or have failed.
+     * Probes the nodes, waiting until they stop following a leader that has just failed and until starting services
+     * respond or fail.
      *
-     * @throws CtlException when a node leads: then nothing is lost
+     * @throws CtlException if there is a leader, because quorum is then not lost
      */
     SurvivorProbeResult probe() {
         Deadline deadline = Deadline.in(invocation
@@ -96,7 +97,11 @@ final class SurvivorProbe {
         }
     }
 
-    /** @param canRetry whether there is time left to look again */
+    /**
+     * Probes the nodes once.
+     *
+     * @param canRetry whether there is time left to retry
+     */
     private SurvivorProbeResult probeOnce(boolean canRetry) {
         if (context.nodes().isEmpty()) {
             throw new CtlException(
@@ -133,14 +138,13 @@ final class SurvivorProbe {
             }
         }
         if (!running.isEmpty()) {
-            // Agents do not report the term of their last entry, so their figures cannot be compared with those of
-            // files.
+            // Agents do not report their last entry's term, so terms that were read from files cannot be compared.
             survivors.replaceAll(SurvivorProbe::withoutTerm);
         }
         return new SurvivorProbeResult(survivors, running, gone, members(survivors, clusterStatus));
     }
 
-    /** As known by the survivor with the newest data; otherwise, as known by the agents that answer. */
+    /** Returns the membership known to the survivor with the newest data, or else to the responding agents. */
     private List<KnownMember> members(List<Survivor> survivors, ClusterStatus clusterStatus) {
         return survivors.stream()
                 .filter(each -> !each.members().isEmpty())
@@ -151,7 +155,7 @@ final class SurvivorProbe {
                 .orElseGet(() -> membersOf(clusterStatus));
     }
 
-    /** If no agent reports them, the inventory is used until files are read. */
+    /** Returns the members that agents report, falling back to the inventory until files are read. */
     private List<KnownMember> membersOf(ClusterStatus clusterStatus) {
         List<KnownMember> reported = clusterStatus.members().stream()
                 .map(node -> new KnownMember(node.id(), node.isVoter()))
@@ -164,8 +168,8 @@ final class SurvivorProbe {
     }
 
     /**
-     * An agent reports the members as of the last entry that it knows to be committed. After a restart without a
-     * leader, it may know only itself. The inventory is used then, until files are read.
+     * Adds the inventory's nodes until files are read. An agent reports the membership as of its last known committed
+     * entry, so after a restart without a leader it may know only itself.
      */
     private List<KnownMember> withInventory(List<KnownMember> reported) {
         List<KnownMember> members = new ArrayList<>(reported);
@@ -191,7 +195,7 @@ final class SurvivorProbe {
                         .orElseGet(() -> ProbeResult.gone("there is no data in " + node.dataDirectory()));
             }
         } catch (CtlException e) {
-            // An agent that refuses its data is started again and again, and locks the directory each time.
+            // An agent that rejects its data is restarted repeatedly, and locks the directory each time.
             boolean startedMeanwhile = starting && e.exitCode() == ExitCode.LOCKED;
             if (responding.isEmpty() && isUnreachable(e)) {
                 return ProbeResult.gone(e.getMessage());
@@ -210,12 +214,16 @@ final class SurvivorProbe {
         return new ProbeResult(Optional.of(reported(node, clusterStatus)), true, null);
     }
 
-    /** Whether the host is gone. One that refuses the login is not: it only needs the right key. */
+    /**
+     * Returns whether the host is unreachable. A rejected login does not count, because it only needs the right key.
+     */
     private static boolean isUnreachable(CtlException e) {
         return e.exitCode() == ExitCode.UNREACHABLE || e.exitCode() == ExitCode.TIMEOUT;
     }
 
-    /** What a running agent says; one that does not answer can still be stopped and read. */
+    /**
+     * Builds a survivor from a running agent's report. An unresponsive agent can still be stopped to read its files.
+     */
     private Survivor reported(NodeEntry node, ClusterStatus clusterStatus) {
         String cluster = null;
         long epoch = 0;
@@ -236,7 +244,7 @@ final class SurvivorProbe {
             }
             fenceReason = fenceReason(agent.health(), stats);
         } catch (CtlException noStats) {
-            // It counts as one that holds nothing, until its files are read.
+            // The node counts as empty until its files are read.
         }
         if (leader != null && !leader.isEmpty()) {
             throw leaderFollowed(node.id() + " follows", leader);
@@ -246,8 +254,8 @@ final class SurvivorProbe {
     }
 
     /**
-     * Why a running node will never vote again, such as one that was put back to an old copy of its data: it answers,
-     * and still cannot help to elect anybody. The agent's own remedy is left out, for this command is one.
+     * Returns the reason why a running node will never vote again, such as a stale data directory. Such a node responds
+     * but cannot help elect a leader. The agent's suggested remedy is omitted, because this command is itself a remedy.
      */
     private static Optional<String> fenceReason(HealthResponse health, StatsResponse stats) {
         boolean votes = !Boolean.FALSE.equals(health.votes());

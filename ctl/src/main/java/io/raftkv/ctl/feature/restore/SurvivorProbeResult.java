@@ -5,9 +5,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * @param running survivors whose service runs; while there are any, how far they reach is only what their agents
- *     say
- * @param gone why other nodes of the inventory are no survivors, by id
+ * The observed state of a cluster that has lost quorum.
+ *
+ * @param running the survivors whose service is running; if there are any, log positions are estimates from the agents
+ * @param gone the reason why each other inventory node is not a survivor, by ID
  */
 record SurvivorProbeResult(
         List<Survivor> survivors, List<String> running, Map<String, String> gone, List<KnownMember> members) {

@@ -9,12 +9,12 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The survivor that a cluster goes on from.
+ * The survivor that is selected for a quorum recovery.
  *
- * @param remarks what this choice costs, and what else an operator should know of it
+ * @param remarks the consequences of the selection and other notes for the operator
  */
 record SurvivorSelection(Survivor chosen, List<String> remarks) {
-    /** If two hold the same, the one without damage; then by name, so that the choice is always the same. */
+    /** Orders by newest data, then by least corruption, then by name so that the selection is deterministic. */
     private static final Comparator<Survivor> ORDER =
             Survivor.BY_LOG_POSITION.reversed().thenComparing(Survivor::health).thenComparing(Survivor::node);
 
@@ -23,10 +23,10 @@ record SurvivorSelection(Survivor chosen, List<String> remarks) {
     }
 
     /**
-     * The usable one that reaches furthest.
+     * Selects the usable survivor with the newest data.
      *
-     * @param requested by the operator, whatever the others hold
-     * @throws CtlException when none can go on, or not the wanted one
+     * @param requested the operator's choice, which overrides the comparison
+     * @throws CtlException if no survivor is usable, or the requested one is not
      */
     public static SurvivorSelection select(List<Survivor> survivors, Optional<String> requested) {
         List<Survivor> usable =

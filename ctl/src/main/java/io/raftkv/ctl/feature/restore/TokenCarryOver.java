@@ -16,8 +16,9 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * Takes the tokens of a running cluster through its restore. Those of the backup would let revoked ones in again, and lock out
- * newer ones, perhaps that of the restore itself. The founder finds their hashes beside its data.
+ * Preserves a running cluster's tokens across a restore. The backup's tokens would reinstate revoked tokens and lock
+ * out newer ones, possibly including the restore's own. The bootstrap node reads the token hashes from a file next to
+ * its data.
  */
 record TokenCarryOver(Invocation invocation, NodeGroup nodes) {
     static final String CONSEQUENCE =
@@ -25,7 +26,11 @@ record TokenCarryOver(Invocation invocation, NodeGroup nodes) {
                     + " tokens are restored: check raftkvctl token list afterward, and run raftkvctl login --host"
                     + " NODE if your token is rejected";
 
-    /** @param unpacked the founder's next data directory */
+    /**
+     * Writes the newest available token list.
+     *
+     * @param unpacked the bootstrap node's future data directory
+     */
     void writeTo(Path unpacked) {
         if (!invocation.hasToken()) {
             return;

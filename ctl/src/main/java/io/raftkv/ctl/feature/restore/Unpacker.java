@@ -4,12 +4,14 @@ import io.raftkv.ctl.base.journal.ProgressListener;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Brings the archives of a restore into a new directory, verified, on the machine where the data directory lies. */
+/** Verifies a restore's archives and unpacks them into a new directory on the data directory's host. */
 @FunctionalInterface
 interface Unpacker {
     /**
-     * @param directory does not exist, and may be left half made by a failure
-     * @throws io.raftkv.ctl.base.output.CtlException when these are other archives than those that the restore began with
+     * Unpacks the archives.
+     *
+     * @param directory a directory that does not exist yet; a failure may leave it incomplete
+     * @throws io.raftkv.ctl.base.output.CtlException if the archives are not the ones that the restore started with
      */
     void unpack(RestoreParameters parameters, Path directory, ProgressListener listener) throws IOException;
 }

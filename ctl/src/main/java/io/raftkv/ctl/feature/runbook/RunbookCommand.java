@@ -22,13 +22,13 @@ import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkvctl runbook}. */
+/** Implements the {@code raftkvctl runbook} command group. */
 @Command(
         name = "runbook",
         description = "Read the built-in runbooks for procedures and alerts.",
         subcommands = {RunbookListCommand.class, RunbookShowCommand.class})
 public final class RunbookCommand extends GroupCommand {
-    /** {@code raftkvctl runbook list}. */
+    /** Implements {@code raftkvctl runbook list}. */
     @Command(name = "list", description = "List the runbooks.", footer = "raftkvctl runbook list")
     static final class RunbookListCommand extends CtlCommand {
         private record PageList(List<RunbookPage> pages) {}
@@ -48,7 +48,7 @@ public final class RunbookCommand extends GroupCommand {
         }
     }
 
-    /** {@code raftkvctl runbook show}. */
+    /** Implements {@code raftkvctl runbook show}. */
     @Command(
             name = "show",
             description = {"Print a runbook.", "Exits with code 4 if the runbook does not exist."},
@@ -59,7 +59,7 @@ public final class RunbookCommand extends GroupCommand {
         private static final Pattern CELL_BORDER = Pattern.compile(" *\\| *");
         private static final int TABLE_COLUMNS_MAX = 120;
 
-        /** Stars for emphasis, or a piece of code, in which a star is a star. */
+        /** Matches emphasis asterisks, or a code span, in which asterisks are literal. */
         private static final Pattern EMPHASIS =
                 Pattern.compile("(`[^`]*`)|\\*\\*|(?<!\\*)\\*(?!\\*)(?=\\S)|(?<=\\S)\\*(?!\\*)");
 
@@ -107,7 +107,10 @@ public final class RunbookCommand extends GroupCommand {
             return ExitCode.OK;
         }
 
-        /** Whether a line belongs to the paragraph before it: it begins neither an item, a row nor a heading. */
+        /**
+         * Returns whether a line continues the previous paragraph instead of starting a list item, table row or
+         * heading.
+         */
         private static boolean continuesParagraph(String line) {
             return !line.isBlank() && !line.matches("(#|\\||\\s*(- |\\d+\\. )).*");
         }
@@ -124,7 +127,7 @@ public final class RunbookCommand extends GroupCommand {
             paragraph.clear();
         }
 
-        /** In columns if those fit on a page; otherwise each row is a paragraph. */
+        /** Prints the rows as a table if it fits the page width, and otherwise as one paragraph per row. */
         private static void flushTable(List<String> rows, CommandReport report) {
             List<String[]> cells = rows.stream()
                     .map(row -> CELL_BORDER.split(plain(row).replace("`", "").replaceAll("^\\| *| *\\|$", ""), -1))
@@ -166,7 +169,7 @@ public final class RunbookCommand extends GroupCommand {
         }
     }
 
-    /** Names of pages, for completion. */
+    /** Lists the runbook names for shell completion. */
     static final class PageNames implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {

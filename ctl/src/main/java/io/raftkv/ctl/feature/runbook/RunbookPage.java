@@ -1,6 +1,10 @@
 package io.raftkv.ctl.feature.runbook;
 
-/** @param about what it is for; for an alert its severity */
+/**
+ * One built-in runbook page.
+ *
+ * @param about the page's purpose, or an alert's severity
+ */
 record RunbookPage(String name, String about, String file) {
     String text() {
         return RunbookPages.read(file).orElseThrow();

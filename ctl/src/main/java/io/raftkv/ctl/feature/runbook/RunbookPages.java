@@ -14,10 +14,10 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** All pages that the two indexes name, each called as its file is. */
+/** Provides the runbook pages that the two indexes list. Each page is named after its file. */
 final class RunbookPages {
     private static final List<String> INDEXES = List.of("README.md", "alerts/README.md");
-    /** A row of an index: what a page is for, and its link. */
+    /** Matches an index row with a page's purpose and link. */
     private static final Pattern ROW =
             Pattern.compile("(?m)^\\| ([^|\\[]*?)(?: \\| )?\\[([\\w-]+)(?:\\.md)?]\\(\\2\\.md\\) \\|(.*)$");
 
@@ -51,7 +51,11 @@ final class RunbookPages {
         return pages;
     }
 
-    /** @param name in any case, with or without {@code .md} and directories */
+    /**
+     * Looks up a page.
+     *
+     * @param name the case-insensitive name, with optional directories and {@code .md} suffix
+     */
     static RunbookPage find(String name) {
         String typed = name.replaceFirst(".*/", "").replaceFirst("\\.md$", "");
         String wanted = RENAMED.getOrDefault(typed.toLowerCase(Locale.ROOT), typed);

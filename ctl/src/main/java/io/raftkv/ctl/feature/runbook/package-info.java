@@ -1,2 +1,2 @@
-/** The pages of {@code runbooks/}, for a terminal. The build puts them into the jar. */
+/** Displays the pages of {@code runbooks/} in a terminal. The build packages them in the jar. */
 package io.raftkv.ctl.feature.runbook;

@@ -20,7 +20,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Certificates and tokens that end soon, from the agents' metrics. They leave the verdict as it is. */
+/**
+ * Warns about certificates and tokens that expire soon, based on the agents' metrics. The warnings do not affect the
+ * health verdict.
+ */
 final class ExpiryWarnings {
     private static final String TOKEN_EXPIRY_METRIC = "raftkv_token_expiry_timestamp_seconds";
     private static final Duration TOKEN_WARNING_PERIOD = Duration.ofDays(14);

@@ -18,11 +18,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Dates the findings of a status. Without a finding that the past can date, no node is asked anything. */
+/**
+ * Adds start times to a status's findings, using the node history. No node is queried unless the history can date at
+ * least one finding.
+ */
 final class FindingStartTimes {
     private static final Map<HistoryResolution, Duration> LOOKBACK =
             Map.of(HistoryResolution.MINUTE, Duration.ofDays(2), HistoryResolution.HOUR, Duration.ofDays(30));
-    /** An answer may take this long, so a smaller difference says nothing about the node's clock. */
+    /** A response can take this long, so a smaller time difference does not indicate clock skew. */
     private static final Duration CLOCK_TOLERANCE = Duration.ofSeconds(2);
 
     private final Map<FindingKey, Optional<Instant>> startTimes = new HashMap<>();
@@ -45,7 +48,7 @@ final class FindingStartTimes {
         }
     }
 
-    /** Whether it was made for the same findings. */
+    /** Returns whether this instance was created for the same findings as the given status has. */
     boolean matches(ClusterStatus status) {
         List<ClusterFinding> findings = dateable(status);
         return findings.size() == startTimes.size()
@@ -79,7 +82,10 @@ final class FindingStartTimes {
                 : List.of();
     }
 
-    /** One question with little patience, unlike {@link io.raftkv.ctl.service.history.HistoryClient}: the status must not wait for it. */
+    /**
+     * Fetches a node's history. Unlike {@link io.raftkv.ctl.service.history.HistoryClient}, sends a single request with
+     * a short timeout, so that the status is not delayed.
+     */
     private static NodeHistory fetchHistory(ResponsiveAgent agent, HistoryResolution historyResolution, Instant now) {
         String id = agent.node().id();
         try {

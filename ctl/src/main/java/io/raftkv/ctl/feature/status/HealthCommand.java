@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code raftkvctl health}. */
+/** Implements {@code raftkvctl health}. */
 @Command(
         name = "health",
         description = {

@@ -4,7 +4,10 @@ import io.raftkv.ctl.base.output.Console;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
-/** Single keys from a terminal, without Enter. The terminal is as it was afterwards, also after Ctrl-C. */
+/**
+ * Reads single key presses from a terminal without waiting for Enter. The terminal's settings are restored afterward,
+ * even after Ctrl-C.
+ */
 final class KeyPressReader implements AutoCloseable {
     private static final int NONE = -1;
 
@@ -17,7 +20,7 @@ final class KeyPressReader implements AutoCloseable {
         this.savedSettings = savedSettings;
     }
 
-    /** Where nobody sits at a terminal, no key is ever pressed. */
+    /** Creates a reader. If the input is not a terminal, the reader never returns a key. */
     static KeyPressReader of(Console console) {
         String savedSettings = console.inTerminal() ? stty("-g") : "";
         KeyPressReader keys = new KeyPressReader(console, savedSettings);
@@ -28,7 +31,7 @@ final class KeyPressReader implements AutoCloseable {
         return keys;
     }
 
-    /** @return the key that was pressed since the last call, in small letters; -1 for none */
+    /** Returns the key pressed since the last call, in lowercase, or -1 if there is none. */
     int next() {
         try {
             return !console.inTerminal() || console.in().available() == 0

@@ -6,7 +6,7 @@ import io.raftkv.ctl.base.output.HumanDuration;
 import java.time.Duration;
 import picocli.CommandLine.Option;
 
-/** For commands that can show the same thing again and again. */
+/** Options for commands that can refresh their output periodically. */
 final class RefreshOptions {
     @Option(
             names = {"-w", "--watch"},

@@ -15,7 +15,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code raftkvctl status}. */
+/** Implements {@code raftkvctl status}. */
 @Command(
         name = "status",
         description = {
@@ -50,7 +50,7 @@ public final class StatusCommand extends CtlCommand {
         return status.verdict() == ClusterVerdict.UNREACHABLE ? ExitCode.UNHEALTHY : ExitCode.OK;
     }
 
-    /** What changes so seldom that {@code --watch} does not ask for it each time. */
+    /** Status information that rarely changes, which {@code --watch} caches between refreshes. */
     private record Notices(
             List<ClusterFinding> reminders, List<ClusterNote> notes, FindingStartTimes since, Deadline stale) {
         private static final Duration CACHE_TTL = Duration.ofMinutes(1);

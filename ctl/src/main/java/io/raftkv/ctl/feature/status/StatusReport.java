@@ -17,7 +17,7 @@ import io.raftkv.ctl.service.history.ProblemStartTimes;
 import java.time.Duration;
 import java.util.List;
 
-/** How the status of a cluster is shown. */
+/** Formats a cluster's status for output. */
 final class StatusReport {
     private static final int INDENT = 5;
 
@@ -26,7 +26,7 @@ final class StatusReport {
     private record StatusView(
             @JsonUnwrapped ClusterStatus status, List<ClusterFinding> reminders, List<ClusterNote> notes) {}
 
-    /** The one screen: headline, one row per node, what is wrong. */
+    /** Returns the status screen: a headline, one row per node, and any problems. */
     static CommandReport status(ClusterStatus status, List<ClusterFinding> reminders, List<ClusterNote> notes) {
         CommandReport report = CommandReport.of("ClusterStatus", new StatusView(status, reminders, notes))
                 .wrappedLine(
@@ -47,7 +47,7 @@ final class StatusReport {
         return report;
     }
 
-    /** The verdict, and the findings that led to it. */
+    /** Returns the health verdict and the findings behind it. */
     static CommandReport health(ClusterStatus status) {
         CommandReport report = CommandReport.of("ClusterHealth", status)
                 .wrappedLine(

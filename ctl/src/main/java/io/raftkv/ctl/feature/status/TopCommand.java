@@ -28,7 +28,7 @@ import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code raftkvctl top}. */
+/** Implements {@code raftkvctl top}. */
 @Command(
         name = "top",
         description = {
@@ -56,9 +56,13 @@ public final class TopCommand extends CtlCommand {
 
     private final Map<String, Sample> samples = new HashMap<>();
 
-    /** @param nanos when it was taken, by {@link System#nanoTime} */
+    /**
+     * A node's metrics at one point in time.
+     *
+     * @param nanos the sample time, from {@link System#nanoTime}
+     */
     private record Sample(MetricsSample figures, long nanos) {
-        /** Counters begin at 0 again when their process does. */
+        /** Returns whether both samples come from the same process. Counters reset on a restart. */
         boolean isFromSameProcess(Sample other) {
             return figures.sum(STARTED) == other.figures.sum(STARTED);
         }
@@ -69,10 +73,10 @@ public final class TopCommand extends CtlCommand {
     }
 
     /**
-     * What one node did in the last interval; {@code null} for what is not known.
+     * One node's activity during the last interval. Unknown values are {@code null}.
      *
-     * @param p99Millis of reads and writes together
-     * @param details more about it, for the view of one node
+     * @param p99Millis the combined latency of reads and writes
+     * @param details additional metrics for the single-node view
      */
     private record NodeActivity(
             String id,

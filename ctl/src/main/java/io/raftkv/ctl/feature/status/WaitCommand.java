@@ -15,7 +15,7 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code raftkvctl wait}. */
+/** Implements {@code raftkvctl wait}. */
 @Command(
         name = "wait",
         description = {

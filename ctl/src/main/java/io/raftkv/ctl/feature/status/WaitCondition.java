@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.Locale;
 
-/** What {@code raftkvctl wait} can wait for. */
+/** A condition that {@code raftkvctl wait} can wait for. */
 public enum WaitCondition {
     HEALTHY,
     LEADER,

@@ -1,2 +1,2 @@
-/** How the cluster is: for people, for monitoring, and for scripts that wait until something is so. */
+/** Reports cluster status and health to operators, monitoring systems, and scripts that wait for a condition. */
 package io.raftkv.ctl.feature.status;

@@ -25,7 +25,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.zip.GZIPOutputStream;
 
-/** The archive of a bundle. Only its owner may read it. It gets its name when it is whole; until then, nothing of it stays. */
+/**
+ * Writes a support bundle's archive, which only its owner can read. The archive gets its final name only when it is
+ * complete, and nothing is left behind otherwise.
+ */
 final class BundleArchive implements Closeable {
     private static final String NAME_PREFIX = "raftkv-support-";
     private static final int BUFFER_BYTES = 64 << 10;
@@ -50,9 +53,9 @@ final class BundleArchive implements Closeable {
     }
 
     /**
-     * Finds out whether it can be written, before anything is collected.
+     * Checks that the archive can be written before any data is collected.
      *
-     * @param target a new file, or a directory
+     * @param target a new file or an existing directory
      */
     static BundleArchive prepare(Path target, String context, Instant now) {
         Path path = target.toAbsolutePath();
@@ -79,8 +82,10 @@ final class BundleArchive implements Closeable {
     }
 
     /**
-     * @param files their texts by their paths, which are short and in ASCII
-     * @return the size of the archive in bytes
+     * Writes and publishes the archive.
+     *
+     * @param files the contents by path; paths must be short and ASCII
+     * @return the archive's size in bytes
      */
     long write(Map<String, String> files) {
         try {
@@ -108,7 +113,7 @@ final class BundleArchive implements Closeable {
         out.write(new byte[2 * TarHeader.BLOCK_BYTES]);
     }
 
-    /** A link never takes the place of a file, not even of one that appears at this very moment. */
+    /** Gives the archive its final name. A hard link never replaces a file, even one that is created concurrently. */
     private void publish() throws IOException {
         try {
             Files.createLink(path, tempFile);

@@ -1,11 +1,11 @@
 package io.raftkv.ctl.feature.support;
 
 /**
- * One file of a bundle, before it is collected.
+ * Describes one file to collect for a support bundle.
  *
- * @param node whose it is; {@code null} for what is about the whole cluster, or this machine
- * @param directory in the archive, with a slash at its end; empty for none
- * @param name of the file
+ * @param node the node ID, or {@code null} if the file concerns the whole cluster or the local machine
+ * @param directory the directory in the archive with a trailing slash, or empty for the top level
+ * @param name the file name
  */
 record BundlePart(String node, String directory, String name, BundlePartSource source) {
 

@@ -2,7 +2,12 @@ package io.raftkv.ctl.feature.support;
 
 import java.io.IOException;
 
+/** Produces the content of one file in a support bundle. */
 interface BundlePartSource {
-    /** @throws io.raftkv.ctl.base.output.CtlException with the reason why the part, or its rest, is missing */
+    /**
+     * Writes the part's content.
+     *
+     * @throws io.raftkv.ctl.base.output.CtlException with the reason that the part is missing or incomplete
+     */
     void writeTo(PartBuffer partBuffer) throws IOException;
 }

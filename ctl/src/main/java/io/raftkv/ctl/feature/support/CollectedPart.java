@@ -17,13 +17,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * What a part gave by its deadline.
+ * The content that was collected for a bundle part before the deadline.
  *
- * @param shortened whether its oldest lines were left out, because there are too many
- * @param problem why it is missing, or ends too early
+ * @param shortened whether the oldest lines were dropped to limit the size
+ * @param problem the reason that the part is missing or incomplete
  */
 record CollectedPart(BundlePart part, String text, boolean shortened, Optional<String> problem) {
-    /** Each part has a thread of its own, so all that hang cost one deadline together. No part can fail the others. */
+    /**
+     * Collects each part on its own thread under one shared deadline, so hung parts do not add up. A failed part does
+     * not affect the others.
+     */
     static List<CollectedPart> collectAll(List<BundlePart> parts, Duration timeout) {
         Deadline deadline = Deadline.in(timeout);
         List<CollectionTask> running = parts.stream().map(CollectionTask::start).toList();

@@ -30,9 +30,15 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** What a bundle has from this machine: how the cluster looks from here, and what this user has done to it. */
+/**
+ * Defines the bundle parts that are collected on the local machine: its view of the cluster, and this user's commands
+ * and operations.
+ */
 final class LocalBundleParts {
-    /** Doctor waits for a silent node several times in a row, and has other work besides. */
+    /**
+     * Divides the deadline into request timeouts. The doctor command waits for an unresponsive node several times in a
+     * row and also has other work.
+     */
     private static final int WAITS_MAX = 9;
 
     private static final Duration MIN_TIMEOUT = Duration.ofSeconds(1);
@@ -41,7 +47,10 @@ final class LocalBundleParts {
     private final Set<String> nodes;
     private final Instant since;
 
-    /** Without its title, parameters and errors, which are free text. Of a damaged journal, only id and state are known. */
+    /**
+     * An operation's summary, without the free-text title, parameters and errors. If the journal is damaged, only the
+     * ID and state are known.
+     */
     private record OperationOutline(
             String id,
             OperationState state,
@@ -65,7 +74,7 @@ final class LocalBundleParts {
         parts.add(commandOutput("status.txt", timeout, "status"));
         parts.add(commandOutput("doctor.txt", timeout, "doctor"));
         if (invocation.context().nodes().stream().anyMatch(node -> node.ssh().isPresent())) {
-            // One machine that hangs keeps the whole examination from ending.
+            // A single hung host would keep the full doctor run from finishing.
             parts.add(commandOutput("doctor-no-hosts.txt", timeout, "doctor", "--no-hosts"));
         }
         parts.add(BundlePart.local("commands.jsonl", this::commands));
@@ -86,7 +95,10 @@ final class LocalBundleParts {
         });
     }
 
-    /** The first line of a command is written before its context is known, so the second one decides. */
+    /**
+     * Writes this context's audit entries. A command's first entry is written before its context is known, so commands
+     * are filtered by their second entry.
+     */
     private void commands(PartBuffer partBuffer) throws IOException {
         List<CommandAuditEntry> entries =
                 new ArrayList<>(UserAuditLog.of(invocation.environment()).since(since));

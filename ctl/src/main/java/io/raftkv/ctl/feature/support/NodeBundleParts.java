@@ -33,13 +33,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** What a bundle has of one node: from its agent, and from its machine. */
+/** Defines the bundle parts that are collected from one node's agent and host. */
 final class NodeBundleParts {
     private static final int LOG_LINES_MAX = 20_000;
     private static final int AUDIT_ENTRIES_MAX = 5_000;
     private static final int DIRECTORY_LENGTH_MAX = 32;
 
-    /** The node's clock may be ahead of this one. */
+    /** Allows for a node whose clock is ahead of the local clock. */
     private static final Duration MAX_CLOCK_SKEW = Duration.ofDays(1);
 
     private final Invocation invocation;
@@ -69,7 +69,10 @@ final class NodeBundleParts {
         return parts;
     }
 
-    /** An id may be any text, and a node that never answered is known by its URL. */
+    /**
+     * Returns a safe, unique directory name. A node ID can be any text, and a node that never responded is identified
+     * by its URL.
+     */
     static String directory(String id, Set<String> usedNames) {
         String plain = id.replaceAll("[^A-Za-z0-9._-]+|^[.-]", "_");
         String stem = plain.substring(0, Math.min(plain.length(), DIRECTORY_LENGTH_MAX));
@@ -109,7 +112,10 @@ final class NodeBundleParts {
         return query(request, "not supported by this agent version");
     }
 
-    /** Also asks a node that counts as down: one that is merely slow has the most to tell. */
+    /**
+     * Queries the agent even if the node is considered down, because a node that is merely slow has the most useful
+     * data.
+     */
     private <T> T query(Function<AgentClient, T> request, String unsupportedMessage) {
         if (node.http() == null) {
             throw missing("the node's address is unknown");
@@ -131,7 +137,7 @@ final class NodeBundleParts {
                 : "the agent returned " + error.code();
     }
 
-    /** Of a node that is down, what its next start would use. */
+    /** Returns the active settings or, if the node is down, the settings for its next start. */
     private ConfigResponse settings() {
         return (node.isUp() ? Optional.<ConfigResponse>empty() : settingsOnHost())
                 .orElseGet(() -> query(AgentClient::config));
@@ -157,7 +163,10 @@ final class NodeBundleParts {
         }
     }
 
-    /** Whatever {@link #since} says: the usual days are what an unusual one is compared with. */
+    /**
+     * Returns the entire hourly history regardless of {@link #since}, because normal days provide the baseline for an
+     * abnormal one.
+     */
     private synchronized NodeHistory hourlyHistory() {
         if (hourlyHistory == null) {
             hourlyHistory = history(HistoryResolution.HOUR, Instant.EPOCH);

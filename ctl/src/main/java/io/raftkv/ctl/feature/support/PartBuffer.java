@@ -9,8 +9,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * The lines of one part, oldest first. Whatever is added passes {@link Redactor}. Above its bound, the oldest lines go. One
- * thread may read while another still adds.
+ * Buffers the lines of one bundle part, oldest first. All input is redacted by {@link Redactor}, and the oldest lines
+ * are dropped above the size limit. One thread may read while another appends.
  */
 final class PartBuffer {
     static final int BYTES_MAX = 16 << 20;
@@ -23,12 +23,12 @@ final class PartBuffer {
         appendText.lines().forEach(line -> add(TerminalEscaper.escapeMessage(Redactor.redactLine(line))));
     }
 
-    /** As JSON, for a file that has nothing else. */
+    /** Appends the value as a JSON document that makes up the whole file. */
     void appendJson(Object value) {
         add(redact(value).toPrettyString());
     }
 
-    /** As JSON on one line. */
+    /** Appends the value as one line of JSON. */
     void appendJsonLine(Object value) {
         add(Json.text(redact(value)));
     }
@@ -47,7 +47,7 @@ final class PartBuffer {
         }
     }
 
-    /** The source has older lines than those that it gives. */
+    /** Records that the source omitted older lines. */
     synchronized void markTruncated() {
         truncated = true;
     }

@@ -18,24 +18,24 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Keeps keys, values and secrets out of a bundle. Where users choose the words, only what is known to be harmless stays, so
- * whatever a later version adds is masked until somebody allows it here.
+ * Redacts keys, values and secrets from a support bundle. User-supplied text is filtered with allowlists, so anything
+ * that a later version adds is masked until it is allowed here.
  */
 final class Redactor {
     static final String MASK = "***";
 
     /**
-     * The agent itself never writes a key, but a library may quote a request. Nothing tells where a key ends, so the rest of
-     * the line goes.
+     * Matches a request URL. The agent never logs keys, but a library may quote a request. The end of a key cannot be
+     * detected, so the rest of the line is masked.
      */
     private static final Pattern REQUEST =
             Pattern.compile("(?s)(/keys/(?!\\{key}(?:[\\s\"\\\\]|$))|/(?:keys|watch|batch|sessions[\\w/]{0,64})\\?).*");
 
-    /** What a lease or an operation is for: in the log, in an audit line there, and in doctor's words. */
+    /** Matches the purpose of a lease or operation in log lines, logged audit entries and doctor output. */
     private static final Pattern PURPOSE = Pattern.compile(
             "(?s)(lease given lease=\\d+ |audit line=| is changing the cluster: | and is not finished: ).*");
 
-    /** An agent that refuses a token says which prefixes it has rights to. */
+    /** Matches authorization errors, which list the prefixes that a token may access. */
     private static final Pattern PERMISSIONS = Pattern.compile("(?s)(the token's role is |this token may ).*");
 
     private static final Pattern LOGIN_IN_URL = Pattern.compile("://[^\\s/]{1,512}@");
@@ -63,7 +63,7 @@ final class Redactor {
             "tls",
             "upgrade");
 
-    /** Words that are always followed by the name of a command. */
+    /** Command groups, which are always followed by a subcommand name. */
     static final Set<String> GROUPS = Set.of(
             "access",
             "auth",
@@ -90,7 +90,7 @@ final class Redactor {
             "token",
             "upgrade");
 
-    /** An option, a small amount, or a setting that tunes. */
+    /** Matches an option name, a small quantity or a tuning setting. */
     private static final Pattern SAFE_ARGUMENT = Pattern.compile("--[a-z-]+|\\d{1,6}[a-zA-Z]{0,3}"
             + "|(wal|cache|storage|limits|log|watch)\\.[a-z_]+=(\\d{1,12}[a-zA-Z]{0,3}|true|false|auto)");
 
@@ -104,7 +104,7 @@ final class Redactor {
 
     private Redactor() {}
 
-    /** For what our own programs have written. */
+    /** Redacts a line of output from the agent or the CLI. */
     static String redactLine(String line) {
         String safe = line;
         for (Pattern pattern : List.of(REQUEST, PURPOSE, PERMISSIONS)) {
@@ -113,7 +113,7 @@ final class Redactor {
         return LOGIN_IN_URL.matcher(safe).replaceAll("://" + MASK + "@");
     }
 
-    /** The same for each text in {@code json}, which is changed. */
+    /** Redacts every string in {@code json} in place. */
     static JsonNode redactJson(JsonNode json) {
         if (json instanceof ObjectNode object) {
             object.properties().forEach(field -> field.setValue(redactJson(field.getValue())));
@@ -125,7 +125,7 @@ final class Redactor {
         return json.isTextual() ? TextNode.valueOf(redactLine(json.asText())) : json;
     }
 
-    /** An agent gives a few bits of a digest for a secret. Not even those stay. */
+    /** Masks secret settings completely, including the short digest that an agent reports for them. */
     static ConfigResponse redactSettings(ConfigResponse config) {
         return new ConfigResponse(
                 config.nodeId(),
@@ -143,7 +143,7 @@ final class Redactor {
                 : setting;
     }
 
-    /** A line of an agent's audit trail. */
+    /** Redacts an entry from an agent's audit log. */
     static JsonNode redactRequest(AuditEntry entry) {
         ObjectNode json = Json.mapper().valueToTree(entry);
         if (json.get("target") instanceof ObjectNode target) {
@@ -154,13 +154,16 @@ final class Redactor {
         return json;
     }
 
-    /** A line of a user's audit trail. */
+    /** Redacts an entry from a user's audit log. */
     static JsonNode redactCommand(CommandAuditEntry entry, Set<String> nodes) {
         ObjectNode json = Json.mapper().valueToTree(entry);
         return json.set("argv", Json.mapper().valueToTree(redactArguments(entry.argv(), nodes)));
     }
 
-    /** Of a command that may name keys, only its own name stays: a key can look like a number, a node or an option. */
+    /**
+     * Redacts a command line. If the command may take keys, only its name is kept, because a key can look like a
+     * number, a node ID or an option.
+     */
     static List<String> redactArguments(List<String> args, Set<String> nodes) {
         int nameLength = Math.min(1, args.size());
         while (nameLength < args.size() && GROUPS.contains(String.join(" ", args.subList(0, nameLength)))) {
@@ -177,7 +180,9 @@ final class Redactor {
         return safe;
     }
 
-    /** The name of a step of an operation, without files, addresses and settings. No operation is about single keys. */
+    /**
+     * Redacts files, addresses and settings from an operation step's name. Operations never refer to individual keys.
+     */
     static String redactStepName(String name, Set<String> nodes) {
         return Arrays.stream(name.split(" "))
                 .map(word -> {

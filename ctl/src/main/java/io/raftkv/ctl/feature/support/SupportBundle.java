@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** All parts that were collected, and what is said about them: in the first file, and in the terminal. */
+/** The collected parts of a support bundle. Also summarizes them for the bundle's README and for the terminal. */
 record SupportBundle(String context, Instant made, Instant since, List<CollectedPart> parts) {
     private static final int INDENT = "MISSING  ".length();
 
@@ -39,7 +39,11 @@ record SupportBundle(String context, Instant made, Instant since, List<Collected
             service.json, agent.log   service status and log
             """;
 
-    /** @param node {@code null} for what belongs to none */
+    /**
+     * Files that are missing for the same reason.
+     *
+     * @param node the node ID, or {@code null} for files that belong to no node
+     */
     private record MissingFiles(String node, List<String> files, String reason) {
         String describe() {
             return (node == null ? "" : node + ": ") + String.join(", ", files) + ": " + reason;
@@ -60,7 +64,7 @@ record SupportBundle(String context, Instant made, Instant since, List<Collected
         return missingFiles().isEmpty();
     }
 
-    /** By their paths, in the order of the archive. */
+    /** Returns the files' contents by path, in archive order. */
     Map<String, String> files() {
         Map<String, String> files = new LinkedHashMap<>(Map.of("README.txt", readme()));
         parts.stream()
@@ -69,7 +73,7 @@ record SupportBundle(String context, Instant made, Instant since, List<Collected
         return files;
     }
 
-    /** What is missing of one node for one reason is one gap. */
+    /** Groups the missing files by node and reason. */
     private List<MissingFiles> missingFiles() {
         Map<Cause, List<String>> files = new LinkedHashMap<>();
         for (CollectedPart each : parts) {

@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkvctl support bundle}. */
+/** Implements {@code raftkvctl support bundle}. */
 @Command(
         name = "bundle",
         description = {
@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
         },
         footer = {"raftkvctl support bundle", "raftkvctl support bundle incident.tar.gz --since 12h"})
 final class SupportBundleCommand extends CtlCommand {
-    /** Long enough for the second look that doctor takes at a cluster with a node that hangs. */
+    /** Long enough for the doctor command's second check of a cluster with a hung node. */
     private static final Duration DEADLINE = Duration.ofSeconds(45);
 
     @Parameters(

@@ -3,7 +3,7 @@ package io.raftkv.ctl.feature.support;
 import io.raftkv.ctl.cli.GroupCommand;
 import picocli.CommandLine.Command;
 
-/** {@code raftkvctl support}. */
+/** Groups the {@code raftkvctl support} subcommands. */
 @Command(
         name = "support",
         description = "Collect diagnostic data for a support request or bug report.",

@@ -1,2 +1,2 @@
-/** What somebody else needs to help with a cluster, in one archive that has no keys, values or secrets. */
+/** Collects a cluster's diagnostic data into a support bundle, a single archive without keys, values or secrets. */
 package io.raftkv.ctl.feature.support;

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** One thing that somebody did, with the requests, restarts and hand-overs that it consisted of. */
+/** An administrative action, together with the requests, restarts and leadership transfers that it involved. */
 final class AdminAction {
     static final String ACQUIRE_LEASE = "POST /admin/lease";
     static final String RELEASE_LEASE = "DELETE /admin/lease";
@@ -25,12 +25,12 @@ final class AdminAction {
     private static final String TRANSFER = "POST /cluster/transfer";
     private static final String DRAIN = "POST /admin/drain";
 
-    /** Between an answer and the event that it caused, and for what is left of the clocks' differences. */
+    /** Allows for the delay between a response and the event that it caused, and for residual clock skew. */
     private static final Duration TOLERANCE = Duration.ofSeconds(2);
 
     private static final int FIRST_ERROR_STATUS = 400;
 
-    /** Commands and requests that schedules repeat. */
+    /** Commands and requests that typically run on a schedule. */
     private static final Set<String> ROUTINE = Set.of("backup", "snapshot", BACKUP, "POST /admin/snapshot");
 
     private static final Map<String, String> REQUESTS = Map.ofEntries(
@@ -61,7 +61,7 @@ final class AdminAction {
     private Instant until;
     private boolean isDisruptive;
 
-    /** How it went wrong; {@code null} if it did not. */
+    /** A description of the failure, or {@code null} if there was none. */
     private String failure;
 
     private AdminAction(
@@ -76,7 +76,11 @@ final class AdminAction {
         this.isDisruptive = operation != null;
     }
 
-    /** @param command the line of its end; that of its start if it has no end */
+    /**
+     * Creates an action from one of this user's commands.
+     *
+     * @param command the command's completion entry, or its start entry if it did not finish
+     */
     static AdminAction of(CommandAuditEntry command, Optional<StoredOperation> journal) {
         Instant written = Instant.parse(command.time());
         List<String> args =
@@ -107,9 +111,10 @@ final class AdminAction {
     }
 
     /**
-     * Of somebody else, or by another program: all that is known of it are its requests.
+     * Creates an action of another user or program, which is known only from its requests.
      *
-     * @param grouped whether it stands for the requests that follow, too, and so is named after what its lease is for
+     * @param grouped whether the action also covers the subsequent requests and is therefore named after its lease's
+     *     purpose
      */
     static AdminAction of(AuditEntry first, Instant time, boolean grouped) {
         Map<String, String> target = Objects.requireNonNullElse(first.target(), Map.of());
@@ -140,7 +145,7 @@ final class AdminAction {
                 .collect(Collectors.joining());
     }
 
-    /** A token proves the name; the operator is only what the caller claims. */
+    /** Describes the caller. The principal is authenticated by a token, whereas the operator name is self-reported. */
     static String actor(AuditEntry request) {
         if (request.principal() != null && !request.principal().equals("anonymous")) {
             return request.principal() + (request.operator() == null ? "" : " (" + request.operator() + ")");
@@ -149,12 +154,15 @@ final class AdminAction {
         return request.operator() != null ? request.operator() : "anonymous at " + address;
     }
 
-    /** A request of a command that has told its own end. */
+    /** Adds a request of a command that recorded its own outcome. */
     void include(AuditEntry request) {
         isDisruptive |= request.action().equals(TRANSFER) || request.action().equals(DRAIN);
     }
 
-    /** A request that is all that tells how far this got: the last one that is no end of a lease decides. */
+    /**
+     * Extends an action that is known only from its requests. The last request other than a lease release determines
+     * the outcome.
+     */
     void continueWith(AuditEntry request, Instant time) {
         include(request);
         last(time);
@@ -184,7 +192,7 @@ final class AdminAction {
         return name.startsWith("backup");
     }
 
-    /** Whether it is of a kind that restarts nodes or moves the leadership. */
+    /** Returns whether this kind of action restarts nodes or transfers leadership. */
     boolean isDisruptive() {
         return isDisruptive;
     }

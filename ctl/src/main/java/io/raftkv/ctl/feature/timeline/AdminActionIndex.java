@@ -17,15 +17,21 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** What people and programs did, from this user's commands and the requests that the nodes recorded. */
+/** Reconstructs administrative actions from this user's commands and the requests in the nodes' audit logs. */
 final class AdminActionIndex {
-    /** So many actions are hardly ever under way at once. */
+    /** The number of candidate actions to consider. This many rarely run concurrently. */
     private static final int OVERLAPPING_MAX = 16;
 
-    /** Ids of operations are short, and different machines choose them; this long after, it is another one. */
+    /**
+     * After a gap this long, the same ID denotes a different operation. Operation IDs are short, and different machines
+     * choose them independently.
+     */
     private static final Duration MAX_GAP = Duration.ofHours(1);
 
-    /** A command writes its journal's first line after its own, once its plan is confirmed. */
+    /**
+     * The longest expected delay between a command's audit entry and its first journal record, which is written after
+     * the plan is confirmed.
+     */
     private static final Duration CONFIRMATION_MAX = Duration.ofMinutes(10);
 
     private final List<AdminAction> all = new ArrayList<>();
@@ -35,7 +41,7 @@ final class AdminActionIndex {
     private final NavigableMap<Instant, AdminAction> disruptive = new TreeMap<>();
     private final Map<String, AdminAction> inProgress = new HashMap<>();
 
-    /** @param grouped whether a request becomes part of the command or operation that it belongs to */
+    /** @param grouped whether to merge each request into the command or operation that it belongs to */
     AdminActionIndex(TimelineSources sources, boolean grouped) {
         sources.commands().forEach(command -> add(command, sources.operations()));
         for (TimelineRequest request : sources.requests()) {
@@ -63,7 +69,10 @@ final class AdminActionIndex {
         }
     }
 
-    /** A command that has not ended has not named its operation yet: that is the next one that this user began. */
+    /**
+     * Finds the journal of an unfinished command. The command has not recorded its operation ID yet, so the user's next
+     * operation is assumed.
+     */
     static Optional<StoredOperation> journal(CommandAuditEntry command, List<StoredOperation> journals) {
         long begun = Instant.parse(command.time()).toEpochMilli();
         return journals.stream()
@@ -116,7 +125,7 @@ final class AdminActionIndex {
             }
             candidates.add(action);
         }
-        // One that began a moment later, by another clock, comes last.
+        // Finally, consider an action that appears to start slightly later because of clock skew.
         Optional.ofNullable(actions.higherEntry(time)).ifPresent(next -> candidates.add(next.getValue()));
         return candidates.stream().filter(filter).findFirst();
     }
@@ -133,7 +142,7 @@ final class AdminActionIndex {
                 .withAmount(1L + Objects.requireNonNullElse(entry.suppressed(), 0), Duration.ZERO);
     }
 
-    /** The action that restarted nodes or moved the leadership from one time to the other. */
+    /** Returns the action that restarted nodes or transferred leadership throughout the given period, if any. */
     Optional<AdminAction> disruptive(Instant since, Instant until) {
         return latest(disruptive, since, action -> action.covers(since) && action.covers(until));
     }

@@ -8,19 +8,23 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Tells once what happened again and again. The longer a story is, the further apart its repeats may lie. */
+/** Merges repeated timeline entries. The longer the timeline, the further apart the merged entries may be. */
 final class Deduplicator {
-    /** With the title and the notes, that fits on a screen. */
+    /** The number of entries that fits on one screen with the title and notes. */
     private static final int TARGET_LINES = 32;
 
     private static final Duration MIN_GAP = Duration.ofMinutes(5);
 
-    /** Up to three are worth their own lines, unless they are routine. */
+    /** Up to three repeats are shown separately, unless they are routine. */
     private static final int REPEATS_MIN = 4;
 
     private Deduplicator() {}
 
-    /** @param size the number of digits of its amount: a large deletion is no repeat of many small ones */
+    /**
+     * Identifies entries that repeat each other.
+     *
+     * @param size the number of digits in the amount, so that a large deletion is not merged with small ones
+     */
     private record DedupKey(String gist, TimelineSeverity weight, int size) {
         static DedupKey of(TimelineEntry entry) {
             boolean routine = entry.weight() == TimelineSeverity.ROUTINE;
@@ -31,7 +35,11 @@ final class Deduplicator {
         }
     }
 
-    /** @param entries in their order */
+    /**
+     * Merges repeated entries.
+     *
+     * @param entries the entries in timeline order
+     */
     static List<TimelineEntry> deduplicate(List<TimelineEntry> entries, Duration rangeLength) {
         Duration maxGap = MIN_GAP;
         List<TimelineEntry> merged = mergeWithin(entries, maxGap);
@@ -63,7 +71,7 @@ final class Deduplicator {
         return merged;
     }
 
-    /** What still goes on keeps its own line. */
+    /** Returns whether the entries can be merged. An ongoing entry is never merged. */
     private static boolean isRepeat(TimelineEntry earlier, TimelineEntry later, Duration maxGap) {
         return earlier.until() != null
                 && later.until() != null

@@ -7,21 +7,29 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * @param before who led until then; {@code null} if that is not known
- * @param end of that leadership; {@code null} if the old leader had not noticed, or did not tell
- * @param won {@code null} if nobody is known to have followed
+ * A change of leader.
+ *
+ * @param before the previous leader, or {@code null} if unknown
+ * @param end the event that ended the previous leadership, or {@code null} if the previous leader did not detect or
+ *     report it
+ * @param won the election event, or {@code null} if no successor is known
  */
 record LeadershipChange(String before, NodeEvent end, NodeEvent won) {
     Instant time() {
         return won == null ? end.time() : won.time();
     }
 
-    /** Whether the old leader gave way, as it does when it is asked to. */
+    /** Returns whether the previous leader stepped down, as it does on request. */
     boolean isOrderly() {
         return before == null || (end != null && (end.is(HistoryEvent.LEADER_LOST) || end.is(HistoryEvent.STOPPED)));
     }
 
-    /** @param allNodesReported whether all nodes have told their events: only then is a gap a time without a leader */
+    /**
+     * Returns the timeline entries.
+     *
+     * @param allNodesReported whether all nodes reported their events; only then does a gap prove that there was no
+     *     leader
+     */
     List<TimelineEntry> entries(boolean allNodesReported) {
         if (won == null) {
             return List.of(allNodesReported ? leaderless() : end.entry());

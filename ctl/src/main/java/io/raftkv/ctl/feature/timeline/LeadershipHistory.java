@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Who led when: the end of one leader and the election of the next are one change. */
+/** Derives leader changes from node events, pairing the end of one leadership with the next election. */
 final class LeadershipHistory {
-    /** No election takes this long, so a longer time without a leader is a line of its own. */
+    /** Elections are shorter than this, so a longer period without a leader gets its own entry. */
     static final Duration ELECTION_MAX = Duration.ofSeconds(30);
 
     private LeadershipHistory() {}

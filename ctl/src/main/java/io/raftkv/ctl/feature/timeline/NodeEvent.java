@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** An {@link HistoryEvent} of one node, at its time by this machine's clock. */
+/** A node's {@link HistoryEvent}, with its time adjusted to the local clock. */
 record NodeEvent(Instant time, String node, String code, Map<String, String> details) {
-    /** The oldest first. */
+    /** Returns the events from all histories, oldest first. */
     static List<NodeEvent> of(List<NodeHistory> histories) {
         return histories.stream()
                 .flatMap(history -> history.events().stream()
@@ -38,7 +38,7 @@ record NodeEvent(Instant time, String node, String code, Map<String, String> det
         return detail("member").orElse("a member");
     }
 
-    /** As a line of its own. */
+    /** Converts this event to a standalone timeline entry. */
     TimelineEntry entry() {
         TimelineCategory timelineCategory = is(HistoryEvent.LEADER_WON) || is(HistoryEvent.LEADER_LOST)
                 ? TimelineCategory.LEADER
@@ -47,7 +47,7 @@ record NodeEvent(Instant time, String node, String code, Map<String, String> det
                 .append(describeDetails());
     }
 
-    /** What a line has to add if this is all that tells the time. */
+    /** Returns the caveat to append when this event is the only evidence for an entry's time. */
     String timeCaveat() {
         return is(HistoryEvent.VANISHED) ? ", up to a minute after this time" : "";
     }

@@ -13,15 +13,21 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** One time that a node was away, from what it remembers itself and what the leaders noticed. */
+/**
+ * A period during which a node was down or unreachable, reconstructed from the node's own events and the leaders'
+ * events.
+ */
 final class Outage {
-    /** The last sign of life is at most a minute early, and a leader needs some seconds to notice. */
+    /**
+     * The longest delay between a node's last record and its detection as down. The record can be up to a minute old,
+     * and a leader needs a few seconds to detect the failure.
+     */
     private static final Duration MAX_DETECTION_DELAY = Duration.ofSeconds(90);
 
-    /** A new leader has found out by then who does not answer it. */
+    /** The time within which a new leader detects unresponsive members. */
     private static final Duration NEW_LEADER_DETECTION_WINDOW = Duration.ofSeconds(30);
 
-    /** A new leader may date a silence from a moment before it has noted its election. */
+    /** A new leader may date a member's silence to slightly before it recorded its own election. */
     private static final Duration ELECTION_TOLERANCE = Duration.ofSeconds(2);
 
     private final String node;
@@ -40,7 +46,7 @@ final class Outage {
         this.since = since;
     }
 
-    /** A start without a known end before it is an absence of no length. */
+    /** Reconstructs the outages from the events. A start without a known preceding exit is an outage of zero length. */
     static List<Outage> of(List<NodeEvent> events, List<LeadershipChange> changes, Set<String> members) {
         OutageTracker outageTracker = new OutageTracker(members);
         events.forEach(outageTracker::accept);
@@ -51,7 +57,10 @@ final class Outage {
         return outageTracker.outages;
     }
 
-    /** A leader that dies is missed only after its successor is elected, but it was gone before. */
+    /**
+     * Backdates a failed leader's outage to the election, because the failure is recorded only after a successor is
+     * elected.
+     */
     private void backdateToElection(NavigableMap<Instant, LeadershipChange> changes) {
         if (silence != null && since.equals(silence.time())) {
             Optional.ofNullable(changes.floorEntry(since))
@@ -75,12 +84,12 @@ final class Outage {
         return since;
     }
 
-    /** {@code null} while it is away. */
+    /** Returns the end of the outage, or {@code null} if it is ongoing. */
     Instant until() {
         return until;
     }
 
-    /** Whether it came back by a start, and nothing is known to have gone wrong. */
+    /** Returns whether the outage ended with a start and involved no known failure. */
     boolean isGraceful() {
         return start != null && failedStart == null && (end == null || end.is(HistoryEvent.STOPPED));
     }
@@ -89,7 +98,10 @@ final class Outage {
         return end != null || silence != null;
     }
 
-    /** What its start changed, in words that follow "started"; the version also if the one before is not known. */
+    /**
+     * Describes what changed at startup, as a phrase to follow "started". Includes the version even if the previous
+     * version is unknown.
+     */
     String describeStart() {
         if (start == null) {
             return "";
@@ -113,7 +125,11 @@ final class Outage {
         return Optional.ofNullable(previousStart).flatMap(event -> event.detail(detail));
     }
 
-    /** @param down whether the node is a member that is away now */
+    /**
+     * Returns the timeline entry.
+     *
+     * @param down whether the node is a member that is currently down
+     */
     TimelineEntry entry(boolean down) {
         NodeEvent cause = end != null ? end : silence != null ? silence : failedStart;
         if (cause == null) {
@@ -137,7 +153,8 @@ final class Outage {
             entry = entry.append("; " + failedStart.entry().text());
         }
         if (until == null && !down) {
-            return entry.append("; no recovery was recorded"); // it was removed, or only an old agent saw it
+            // The node was removed, or only an older agent saw it recover.
+            return entry.append("; no recovery was recorded");
         }
         String recovery = until == null
                 ? "; it has not recovered"
@@ -145,7 +162,7 @@ final class Outage {
         return entry.append(recovery + describeStart()).withEnd(until);
     }
 
-    /** Who is away, event by event. */
+    /** Tracks open outages while processing events in order. */
     private static final class OutageTracker {
         private final List<Outage> outages = new ArrayList<>();
         private final Map<String, Outage> ongoing = new HashMap<>();
@@ -173,7 +190,7 @@ final class Outage {
             }
         }
 
-        /** A member that a new leader does not miss was back when that leader was elected. */
+        /** Ends, at the election time, the outages of members that a new leader did not report as unresponsive. */
         void advanceTo(Instant now) {
             if (elected != null && !isWithin(elected.time(), now, NEW_LEADER_DETECTION_WINDOW)) {
                 for (Outage outage : List.copyOf(ongoing.values())) {
@@ -198,7 +215,8 @@ final class Outage {
         private void onExit(NodeEvent event) {
             Outage earlier = ongoing.get(event.node());
             if (earlier != null && earlier.end == null && !isWithin(earlier.since, event.time(), MAX_DETECTION_DELAY)) {
-                ongoing.remove(event.node()).until = event.time(); // cut off first, and ended much later
+                // The node was partitioned first and exited much later.
+                ongoing.remove(event.node()).until = event.time();
             }
             Outage outage = open(event.node(), event);
             outage.end = Objects.requireNonNullElse(outage.end, event);
@@ -220,7 +238,10 @@ final class Outage {
             outage.silence = event;
         }
 
-        /** The leader may hear a node before that has noted its start, which then ends the absence. */
+        /**
+         * Ends an outage unless a start event is still expected. The leader may reach a node before the node has
+         * recorded its start.
+         */
         private void onResponsive(String node, Instant time) {
             Outage outage = ongoing.get(node);
             if (outage != null && outage.end == null && outage.failedStart == null) {

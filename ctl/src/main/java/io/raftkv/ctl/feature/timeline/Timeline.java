@@ -18,9 +18,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** What happened in a stretch of time, oldest first. A function of its {@link TimelineSources}. */
+/** Builds the chronological list of events in a time range, as a pure function of its {@link TimelineSources}. */
 final class Timeline {
-    /** What {@link Outage} and {@link LeadershipHistory} tell. */
+    /** The event codes that {@link Outage} and {@link LeadershipHistory} handle. */
     private static final Set<String> LIFECYCLE_EVENTS = Set.of(
             HistoryEvent.STARTED,
             HistoryEvent.STOPPED,
@@ -32,12 +32,12 @@ final class Timeline {
             HistoryEvent.LEADER_WON,
             HistoryEvent.LEADER_LOST);
 
-    /** An agent that runs writes a sample every minute. */
+    /** A node without a sample for this long is presumed dead, because a running agent writes one every minute. */
     private static final Duration MAX_SAMPLE_AGE = Duration.ofMinutes(2);
 
     private Timeline() {}
 
-    /** With what belongs together, and what repeats, in one line each. */
+    /** Returns the timeline with related and repeated events merged. */
     static List<TimelineEntry> grouped(TimelineSources sources, TimeRange timeRange) {
         List<NodeEvent> events = eventsWithInferredExits(sources);
         AdminActionIndex adminActionIndex = new AdminActionIndex(sources, true);
@@ -66,7 +66,7 @@ final class Timeline {
         return Deduplicator.deduplicate(withTrafficAndAlerts(entries, sources, timeRange, true), timeRange.length());
     }
 
-    /** Each event, command and request in a line of its own. */
+    /** Returns the timeline with a separate entry for each event, command and request. */
     static List<TimelineEntry> ungrouped(TimelineSources sources, TimeRange timeRange) {
         List<TimelineEntry> entries = new ArrayList<>(new AdminActionIndex(sources, false).entries());
         eventsWithInferredExits(sources)
@@ -103,7 +103,10 @@ final class Timeline {
                         sources.minutes(), HistoryResolution.MINUTE, new TimeRange(boundary, timeRange.until())));
     }
 
-    /** A node that was killed notes that at its next start. Until then, its last sample tells. */
+    /**
+     * Returns the events, plus exits inferred from each node's last sample. A killed node does not record its exit
+     * until its next start.
+     */
     private static List<NodeEvent> eventsWithInferredExits(TimelineSources sources) {
         List<NodeEvent> events = new ArrayList<>(NodeEvent.of(sources.hours()));
         Map<String, NodeEvent> latest = new HashMap<>();
@@ -130,7 +133,7 @@ final class Timeline {
         return events;
     }
 
-    /** The other events. A full disk and the room that follows are one line. */
+    /** Returns entries for the remaining events, merging a full disk and its recovery into one entry. */
     private static List<TimelineEntry> otherEntries(List<NodeEvent> events) {
         List<TimelineEntry> entries = new ArrayList<>();
         Map<String, TimelineEntry> fullDisks = new HashMap<>();

@@ -2,7 +2,7 @@ package io.raftkv.ctl.feature.timeline;
 
 import java.util.Locale;
 
-/** In the order of cause and effect. */
+/** The category of a timeline entry, ordered from cause to effect. */
 enum TimelineCategory {
     ACTION,
     NODE,

@@ -36,14 +36,20 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Asks everybody who knows something about a stretch of time. Who does not answer leaves a gap, and stops nothing. */
+/**
+ * Collects a timeline's data from the nodes, the local audit log and Prometheus. An unavailable source is recorded as a
+ * gap and does not stop the collection.
+ */
 final class TimelineCollector {
-    /** For who led, which version ran, and how many deletes are usual in an hour. */
+    /**
+     * The hourly history to read before the range, in order to determine the leader, the running versions and the usual
+     * number of deletes per hour.
+     */
     private static final Duration HOURLY_LOOKBACK = Duration.ofDays(31);
 
     private static final Duration MINUTE_LOOKBACK = Duration.ofDays(1);
 
-    /** For operations that reach into the stretch, or out of it. */
+    /** The margin for operations that start before the range or end after it. */
     private static final Duration ACTION_MARGIN = Duration.ofHours(1);
 
     private static final int REQUESTS_MAX = 20_000;
@@ -54,7 +60,11 @@ final class TimelineCollector {
     private final Instant now;
     private final List<TimelineGap> gaps = new ArrayList<>();
 
-    /** @param failure why its audit trail was not read; {@code null} if it was */
+    /**
+     * One node's history and audit log.
+     *
+     * @param failure the reason that the audit log could not be read, or {@code null}
+     */
     private record NodeData(NodeHistory hours, NodeHistory minutes, List<AuditEntry> trail, CtlException failure) {}
 
     TimelineCollector(Invocation invocation, ClusterStatus status, TimeRange timeRange, Instant now) {
@@ -64,12 +74,16 @@ final class TimelineCollector {
         this.now = now;
     }
 
-    /** Of {@link #collect}. */
+    /** Returns the gaps that {@link #collect} recorded. */
     List<TimelineGap> gaps() {
         return gaps;
     }
 
-    /** @throws CtlException if the nodes tell nothing because they do not accept the token */
+    /**
+     * Queries all sources.
+     *
+     * @throws CtlException if the nodes return no data because they reject the token
+     */
     TimelineSources collect(Optional<PrometheusEndpoint> prometheus) {
         List<NodeData> nodeData = Parallel.map(status.nodes(), this::collect);
         if (nodeData.stream().allMatch(each -> each.hours().missing().isPresent())) {
@@ -101,7 +115,7 @@ final class TimelineCollector {
 
     private NodeData collect(NodeStatus node) {
         HistoryClient historyClient = invocation.history(status, true);
-        // Until now, because it is part of the story when a node came back.
+        // Read up to the present, because the timeline shows when a node recovered.
         Instant end = now.plus(HistoryResolution.MINUTE.length());
         NodeHistory hours = historyClient.fetch(
                 node,
@@ -173,7 +187,10 @@ final class TimelineCollector {
         }
     }
 
-    /** A command names its cluster when it ends. Of one that has not, its journal tells, or that there is no other. */
+    /**
+     * Returns whether the command targeted this cluster. A command records its cluster when it finishes, so an
+     * unfinished command counts if it has a matching journal or no other context exists.
+     */
     private boolean isForThisCluster(CommandAuditEntry command, List<StoredOperation> operations) {
         if (command.exitCode() == null) {
             return AdminActionIndex.journal(command, operations).isPresent()

@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code raftkvctl timeline}. */
+/** Implements {@code raftkvctl timeline}. */
 @Command(
         name = "timeline",
         description = {

@@ -7,14 +7,14 @@ import java.util.Comparator;
 import java.util.Locale;
 
 /**
- * One line of a timeline.
+ * One entry in a timeline.
  *
- * @param until equal to {@code time} for a moment; {@code null} for what is not known to have ended
- * @param grain how exact the times are: zero, or the minute or hour in which something was counted
- * @param node that it is about; {@code null} for the whole cluster
- * @param gist the text without its particulars: what repeats of it have in common
- * @param amount of requests or keys, where it is about those; else 0
- * @param count how many entries it stands for
+ * @param until the end time, which equals {@code time} for an instantaneous event, or {@code null} if no end is known
+ * @param grain the time resolution: zero, or the minute or hour over which something was counted
+ * @param node the node concerned, or {@code null} for the whole cluster
+ * @param gist the text without details, which repeated entries share
+ * @param amount the number of requests or keys, or 0 if not applicable
+ * @param count the number of entries that this entry represents
  */
 record TimelineEntry(
         Instant time,
@@ -27,7 +27,7 @@ record TimelineEntry(
         String gist,
         long amount,
         int count) {
-    /** What was counted in a minute comes after the events of that minute, which may have caused it. */
+    /** Sorts an interval's counts after the events in that interval, which may have caused them. */
     static final Comparator<TimelineEntry> ORDER = Comparator.comparing(
                     (TimelineEntry entry) -> entry.time.plus(entry.grain))
             .thenComparing(TimelineEntry::kind);
@@ -62,7 +62,7 @@ record TimelineEntry(
                 || (time.isBefore(timeRange.since()) && (until == null || until.isAfter(timeRange.since())));
     }
 
-    /** {@code 1 key}, {@code 1,200 keys}. */
+    /** Formats a count with its noun, such as {@code 1 key} or {@code 1,200 keys}. */
     static String pluralize(long number, String noun) {
         return String.format(Locale.ROOT, "%,d %s%s", number, noun, number == 1 ? "" : "s");
     }

@@ -23,7 +23,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A story for people and for programs, with notes on what it lacks and on what was corrected. */
+/** Formats a timeline as text and structured output, with notes on missing data and clock adjustments. */
 record TimelineReport(String cluster, TimeRange stretch, ZoneId zone, TimelineSources sources, List<TimelineGap> gaps) {
     private static final Duration MIN_REPORTED_SKEW = Duration.ofSeconds(1);
 
@@ -121,7 +121,7 @@ record TimelineReport(String cluster, TimeRange stretch, ZoneId zone, TimelineSo
         };
     }
 
-    /** What is true of several nodes is said once. */
+    /** Returns the notes, merging those that apply to several nodes. */
     List<String> notes() {
         Map<String, List<String>> nodesByNote = new LinkedHashMap<>();
         for (TimelineGap gap : gaps) {
@@ -160,7 +160,7 @@ record TimelineReport(String cluster, TimeRange stretch, ZoneId zone, TimelineSo
         return notes;
     }
 
-    /** The first thing that a node remembers is its start. */
+    /** Returns the time at which a node's history begins. The first recorded event is the node's start. */
     private static Instant historyStart(NodeHistory history, Instant oldestHour) {
         return history.events().stream()
                 .map(event -> event.time())

@@ -3,5 +3,9 @@ package io.raftkv.ctl.feature.timeline;
 import io.raftkv.api.access.AuditEntry;
 import java.time.Instant;
 
-/** @param time of the answer, by this machine's clock */
+/**
+ * A request from a node's audit log.
+ *
+ * @param time the time of the response, adjusted to the local clock
+ */
 record TimelineRequest(Instant time, AuditEntry entry) {}

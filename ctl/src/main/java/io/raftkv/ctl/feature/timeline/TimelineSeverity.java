@@ -2,8 +2,9 @@ package io.raftkv.ctl.feature.timeline;
 
 import java.util.Locale;
 
+/** The severity of a timeline entry. */
 enum TimelineSeverity {
-    /** Told once, however often and far apart it happened. */
+    /** Reported once, regardless of how often and how far apart it occurred. */
     ROUTINE,
     NOTICE,
     WARNING,

@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * All that is known about a stretch of time, and about the time around it.
+ * The data from which a timeline is built, covering its time range and a margin around it.
  *
- * @param hours of each node, with its events
- * @param minutes of each node, as far as minutes are kept
- * @param down ids of the nodes that answer nobody now, or not the leader
- * @param requests the oldest first, each once
- * @param commands of this user for this cluster, each once
- * @param operations of this user that no finished command names
+ * @param hours each node's hourly history, including its events
+ * @param minutes each node's per-minute history, as far as it is retained
+ * @param down the IDs of the nodes that are currently unreachable or not responding to the leader
+ * @param requests the deduplicated requests, oldest first
+ * @param commands this user's deduplicated commands for this cluster
+ * @param operations this user's operations that no finished command refers to
  */
 record TimelineSources(
         Instant now,
@@ -29,7 +29,7 @@ record TimelineSources(
         List<StoredOperation> operations,
         List<FiredAlert> alerts) {
 
-    /** The first whole hour of which the nodes still have every minute. */
+    /** Returns the start of the first full hour for which the nodes still retain all per-minute samples. */
     static Instant minutesSince(Instant now) {
         return HistoryResolution.HOUR
                 .startOf(now.minus(HistoryResolution.MINUTE.retention()))

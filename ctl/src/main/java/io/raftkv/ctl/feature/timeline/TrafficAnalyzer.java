@@ -17,19 +17,19 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
-/** What clients met with, and what they deleted: the counts of all nodes, minute by minute or hour by hour. */
+/** Detects client failures and mass deletions in the nodes' combined per-minute or hourly counters. */
 final class TrafficAnalyzer {
-    /** Fewer failures than one in so many requests are no outage. */
+    /** A failure rate below one in this many requests does not count as an outage. */
     private static final int OUTAGE_ONE_IN = 100;
 
     private static final int OUTAGE_REQUESTS_MIN = 10;
     private static final int BASELINE_FACTOR = 3;
     private static final int MASS_KEYS_MIN = 100;
 
-    /** Fewer keys are a mass, too, if they are half of all. */
+    /** The lower threshold for a mass deletion that removes at least half of all keys. */
     private static final int HALF_KEYS_MIN = 10;
 
-    /** With fewer minutes or hours, nobody can say what is usual. */
+    /** The minimum number of intervals needed to compute a baseline. */
     private static final int BASELINE_SLOTS_MIN = 10;
 
     private static final Duration MAX_GAP = Duration.ofMinutes(2);
@@ -38,7 +38,7 @@ final class TrafficAnalyzer {
     private final TimeRange timeRange;
     private final NavigableMap<Instant, Slot> slots = new TreeMap<>();
 
-    /** One minute or hour of the cluster. */
+    /** The cluster-wide counters for one minute or hour. */
     private static final class Slot {
         private final Instant time;
         private long refusals;
@@ -47,7 +47,10 @@ final class TrafficAnalyzer {
         private long deletes;
         private long term = -1;
 
-        /** At its end, by the leader's count, since a follower may be catching up; -1 without a leader. */
+        /**
+         * The leader's key count at the end of the interval, or -1 if there was no leader. Followers are ignored
+         * because they may be catching up.
+         */
         private long keys = -1;
 
         private long keysBefore = -1;
@@ -79,7 +82,9 @@ final class TrafficAnalyzer {
         }
     }
 
-    /** @param histories with samples of that step; those outside of the stretch tell what is usual */
+    /**
+     * @param histories the node histories at the given resolution; samples outside the range contribute to the baseline
+     */
     TrafficAnalyzer(List<NodeHistory> histories, HistoryResolution historyResolution, TimeRange timeRange) {
         this.historyResolution = historyResolution;
         this.timeRange = timeRange;
@@ -99,7 +104,11 @@ final class TrafficAnalyzer {
         }
     }
 
-    /** @param grouped whether failures that are too few for an outage are one line for the whole stretch */
+    /**
+     * Returns entries for failed client requests.
+     *
+     * @param grouped whether to merge failures below the outage threshold into one entry for the whole range
+     */
     List<TimelineEntry> failures(boolean grouped) {
         List<TimelineEntry> entries = new ArrayList<>();
         NavigableMap<Instant, Slot> scattered = new TreeMap<>();
@@ -181,7 +190,7 @@ final class TrafficAnalyzer {
         return keys >= BASELINE_FACTOR * baseline + HALF_KEYS_MIN;
     }
 
-    /** What three quarters of all minutes or hours do not exceed. */
+    /** Returns the 75th percentile over all intervals. */
     private long baseline(ToLongFunction<Slot> metric) {
         long[] sorted = slots.values().stream().mapToLong(metric).sorted().toArray();
         return sorted.length < BASELINE_SLOTS_MIN ? 0 : sorted[(sorted.length - 1) * 3 / 4];

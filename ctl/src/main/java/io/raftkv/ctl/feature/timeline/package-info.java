@@ -1,10 +1,10 @@
 /**
- * {@code raftkvctl timeline}: what happened, as one story.
+ * Implements {@code raftkvctl timeline}, which shows a cluster's events in chronological order.
  *
- * <p>{@code Inquiry} asks the nodes, this user's trail and Prometheus. {@code Story} turns their answers into entries,
- * and {@code TimelineReport} prints those. Only the first has side effects.
+ * <p>{@link TimelineCollector} queries the nodes, this user's audit log and Prometheus. {@link Timeline} turns the
+ * results into entries, and {@link TimelineReport} formats them. Only the first has side effects.
  *
- * <p>Invariants: every time in a story is by this machine's clock. A failure is never folded into an operation. What
- * could not be read is named. No text of a log is parsed.
+ * <p>Invariants: all times are adjusted to the local clock. A failure is never merged into an operation. Missing data
+ * is reported. Log text is never parsed.
  */
 package io.raftkv.ctl.feature.timeline;

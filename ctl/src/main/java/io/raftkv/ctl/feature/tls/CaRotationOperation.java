@@ -18,8 +18,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * {@code tls renew --new-ca}: the nodes trust both CAs, get certificates of the new one, and forget the old one. Where clients
- * have to be changed in between, the operation ends there and a second one does the rest, so that nothing is locked for days.
+ * The {@code tls renew --new-ca} operation, in which the nodes trust both CAs, receive certificates from the new CA,
+ * and then stop trusting the old CA. If clients must be updated in between, the operation ends at that point and a
+ * second operation finishes the rotation, so that the lease is not held for days.
  */
 public final class CaRotationOperation implements OperationKind {
     static final String CONTINUE_COMMAND = CertificateAuthority.ROTATE_COMMAND + " --clients-ready";
@@ -126,7 +127,11 @@ public final class CaRotationOperation implements OperationKind {
         change.rolling().ids().forEach(rotationSteps::deleteRollbackCopy);
     }
 
-    /** @throws CtlException with exit code 3 if the clients' turn has come, also for whoever has resumed the operation */
+    /**
+     * Reports the rotation's result.
+     *
+     * @throws CtlException with exit code 3 if clients must be updated next, including when the operation was resumed
+     */
     @Override
     public CommandReport report(Operation done) {
         CaRotationParameters change = done.parameters(CaRotationParameters.class);

@@ -4,12 +4,12 @@ import io.raftkv.ctl.service.rolling.RollingUpdate;
 import java.util.List;
 
 /**
- * As stored in the journal.
+ * The parameters of a CA rotation, as stored in the journal.
  *
- * @param former the SHA-256 of each CA that is replaced
- * @param makes whether the new CA is still to be made
- * @param crossSigned whether clients that know only the old CA take the new certificates
- * @param clientCertificates whether the nodes ask clients for one
+ * @param former the SHA-256 of each CA being replaced
+ * @param makes whether the new CA still has to be created
+ * @param crossSigned whether clients that trust only the old CA accept the new certificates
+ * @param clientCertificates whether the nodes request client certificates
  */
 record CaRotationParameters(
         RollingUpdate rolling,

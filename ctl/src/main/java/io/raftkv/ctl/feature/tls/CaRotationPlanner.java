@@ -23,9 +23,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Finds out how far the CA of a cluster can be changed now, without cutting off a node, a client or this context. */
+/** Determines how far a CA rotation can proceed without locking out a node, a client or this context. */
 final class CaRotationPlanner {
-    /** The first handshake of a process takes seconds on a busy machine, and a node is not down because of that. */
+    /** A process's first TLS handshake can take seconds on a busy machine, which must not make a node appear down. */
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
     private final Invocation invocation;
@@ -33,7 +33,7 @@ final class CaRotationPlanner {
     private final List<X509Certificate> former;
     private final boolean createsCa;
 
-    /** A change that was begun goes on with the CA that it has made. */
+    /** Creates a planner. A rotation that is in progress continues with the CA that it already created. */
     CaRotationPlanner(Invocation invocation) throws IOException {
         this.invocation = invocation;
         this.authority = ContextCaLoader.load(invocation);
@@ -42,7 +42,11 @@ final class CaRotationPlanner {
         this.former = createsCa ? List.of(authority.own().certificate()) : begun;
     }
 
-    /** @param clientsReady whether the operator says that clients have what they need */
+    /**
+     * Plans the rotation.
+     *
+     * @param clientsReady whether the operator confirmed that the clients have been updated
+     */
     CaRotationParameters plan(boolean clientsReady) throws IOException {
         ClusterStatus status = invocation.survey().withTimeout(REQUEST_TIMEOUT).collect();
         List<String> ids =
@@ -61,7 +65,7 @@ final class CaRotationPlanner {
         if (!clientsReady && !crossSigned) {
             caRotationStage = CaRotationStage.TRUST;
         } else if (clientCertificates
-                && (createsCa || !clientsReady)) { // nobody is ready for a CA that is yet to be made
+                && (createsCa || !clientsReady)) { // clients cannot be ready for a CA that does not exist yet
             caRotationStage = CaRotationStage.CERTIFICATES;
         }
         if (caRotationStage == CaRotationStage.END && !crossSigned) {
@@ -75,7 +79,11 @@ final class CaRotationPlanner {
                 rolling, fingerprints, createsCa, crossSigned, clientCertificates, caRotationStage);
     }
 
-    /** @return whether the node asks clients for a certificate of a CA in its {@code ca.pem} */
+    /**
+     * Checks that the node's CA can be rotated.
+     *
+     * @return whether the node requests client certificates from a CA in its {@code ca.pem}
+     */
     private boolean checkNode(NodeStatus node) {
         TlsDirectory tlsDirectory =
                 new TlsDirectory(invocation.hosts(), NodeArgument.entry(invocation.context(), node.id()));
@@ -84,7 +92,8 @@ final class CaRotationPlanner {
         }
         List<X509Certificate> signers = tlsDirectory.signers();
         if (createsCa || signers.isEmpty() || !former.containsAll(signers)) {
-            tlsDirectory.certificateToReplace(authority); // refuses what neither the old nor the new CA has signed
+            // Rejects a certificate that neither the old nor the new CA signed.
+            tlsDirectory.certificateToReplace(authority);
         }
         Function<String, Optional<String>> settings =
                 node.isUp() ? activeSettings(tlsDirectory) : tlsDirectory.configuration()::value;
@@ -94,7 +103,7 @@ final class CaRotationPlanner {
             boolean usesManagedCertificate =
                     settings.apply(section + "certificate").equals(certificateFile);
             boolean usesManagedCa = settings.apply(section + "ca").equals(ca);
-            // Clients may have certificates of our CA while the HTTP port shows that of a company.
+            // Clients may use certificates from this CA while the HTTP port presents a corporate certificate.
             boolean consistent = usesManagedCertificate == usesManagedCa || (usesManagedCa && section.equals("tls."));
             if (isEnabled(settings, section + "enabled") && !consistent) {
                 throw new CtlException(

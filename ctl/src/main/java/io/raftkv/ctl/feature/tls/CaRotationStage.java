@@ -1,10 +1,10 @@
 package io.raftkv.ctl.feature.tls;
 
-/** How far one operation goes. */
+/** The last stage of a CA rotation that one operation performs. */
 enum CaRotationStage {
-    /** Clients would not know the new certificates. */
+    /** Stop after distributing the new CA, because clients would not trust its certificates. */
     TRUST,
-    /** Clients would be refused once the old CA is forgotten. */
+    /** Stop after issuing the certificates, because clients would be rejected once the old CA is removed. */
     CERTIFICATES,
     END
 }

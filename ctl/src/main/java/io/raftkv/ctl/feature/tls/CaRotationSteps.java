@@ -22,7 +22,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** The steps of a change of the CA. Their proofs are the files, here and on the hosts, and what the agents say of them. */
+/**
+ * Creates the steps of a CA rotation. Each step verifies its completion from the local and remote files and from what
+ * the agents report having loaded.
+ */
 final class CaRotationSteps {
     private static final UndoResult STILL_NEEDED = UndoResult.impossible("a node has a certificate from the new CA");
 
@@ -60,7 +63,10 @@ final class CaRotationSteps {
         rollbackCopy(directoryOf(id)).delete();
     }
 
-    /** The certificate and key that a node had: without the old CA's key, nobody could make them again. */
+    /**
+     * Returns the saved copy of a node's previous certificate and key, which cannot be reissued without the old CA's
+     * key.
+     */
     private static RemoteFile rollbackCopy(TlsDirectory tlsDirectory) {
         return tlsDirectory.nodeFile().withSuffix(".before");
     }
@@ -115,7 +121,10 @@ final class CaRotationSteps {
         }
     }
 
-    /** Done only when the agent has read the file: the next step, or a client, may show it the new CA at once. */
+    /**
+     * Adds the new CA to a node's trusted CAs. The step completes only after the agent has reloaded the file, because
+     * the next step or a client may present a new certificate immediately.
+     */
     private final class TrustNewCa implements Step {
         private final String id;
 
@@ -157,7 +166,10 @@ final class CaRotationSteps {
         }
     }
 
-    /** An agent that is down reads the file when it starts, so only one that answers is waited for. */
+    /**
+     * Installs a certificate from the new CA. Waits only for a running agent, because a stopped agent reads the file at
+     * startup.
+     */
     private final class InstallCertificate implements Step {
         private final String id;
 
@@ -222,7 +234,10 @@ final class CaRotationSteps {
         }
     }
 
-    /** With a restart, because a connection is checked only when it is made. */
+    /**
+     * Removes the old CA from a node. This requires a restart, because certificates are verified only when a connection
+     * is established.
+     */
     private final class RemoveOldCa implements NodeUpdate {
         @Override
         public String describe(RollingUpdateTarget node) {
@@ -239,7 +254,10 @@ final class CaRotationSteps {
             return !isRolledBack(node);
         }
 
-        /** A member may have joined from another machine while this operation was interrupted. */
+        /**
+         * Rechecks all members, because one may have been added from another machine while this operation was
+         * interrupted.
+         */
         @Override
         public void prepare(String node) {
             invocation.cluster().status().members().stream()

@@ -19,8 +19,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Asks an agent whether it uses the certificate, or the CA, that was put on its host. A renewed file proves nothing: an
- * agent reads it a second or two later, and may refuse it.
+ * Checks whether an agent has loaded the certificate or CA that was installed on its host. Writing the file is not
+ * enough, because the agent reloads it a second or two later and may reject it.
  */
 final class CertificateReloadCheck {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(3);
@@ -40,7 +40,7 @@ final class CertificateReloadCheck {
         this.caFile = tlsDirectory.caFile().path();
     }
 
-    /** Whether the agent answers, and says that a port has its certificate from that file. */
+    /** Returns whether the agent responds and reports a port that uses the node's certificate file. */
     boolean usesCertificateFile() {
         try {
             return agent.access().certificates().stream()
@@ -50,19 +50,26 @@ final class CertificateReloadCheck {
         }
     }
 
-    /** Whether the agent answers, and says that a port which reads the file still shows something else. */
+    /**
+     * Returns whether the agent responds and reports a port that uses the file but still presents a different
+     * certificate.
+     */
     boolean usesDifferentCertificate(X509Certificate certificate) {
         String sha256 = PemFiles.fingerprint(certificate);
         return ports().anyMatch(
                         port -> port.file().equals(file) && !port.sha256().equals(sha256));
     }
 
-    /** Whether the agent answers, and says that a port which reads {@code ca.pem} does not trust that CA yet. */
+    /** Returns whether the agent responds and reports a port that uses {@code ca.pem} but does not trust the CA yet. */
     boolean distrusts(X509Certificate authority) {
         return trustProblem(authority).isPresent();
     }
 
-    /** @return why it goes on distrusting that CA; empty once it trusts it, and for an agent that is down */
+    /**
+     * Waits until the agent trusts the CA.
+     *
+     * @return the reason that the CA is still untrusted, or empty if it is trusted or the agent is down
+     */
     Optional<String> awaitTrust(X509Certificate authority) {
         return awaitResolved(() -> trustProblem(authority));
     }
@@ -77,7 +84,7 @@ final class CertificateReloadCheck {
                 : Optional.of(new ReloadProblem(id + " does not trust the new CA: " + reason(stalePorts), false));
     }
 
-    /** None of an agent that does not answer: it reads its files when it starts. */
+    /** Returns each port's certificate, or none for an unresponsive agent, which will read its files at startup. */
     private Stream<CertificateInUse> ports() {
         try {
             return agent.access().certificates().stream();
@@ -89,7 +96,11 @@ final class CertificateReloadCheck {
         }
     }
 
-    /** @return why it does not use it, or is not known to, with what helps; empty once it does */
+    /**
+     * Waits until the agent uses the certificate.
+     *
+     * @return the reason that this could not be confirmed, with a remedy, or empty on success
+     */
     Optional<String> await(X509Certificate certificate) {
         return awaitResolved(() -> reloadProblem(PemFiles.fingerprint(certificate)));
     }
@@ -105,7 +116,11 @@ final class CertificateReloadCheck {
         }
     }
 
-    /** @param lasts whether waiting is of no use */
+    /**
+     * A reason that the reload is not confirmed.
+     *
+     * @param lasts whether the problem is permanent, so that waiting does not help
+     */
     private record ReloadProblem(String words, boolean lasts) {}
 
     private Optional<ReloadProblem> reloadProblem(String sha256) {
@@ -137,12 +152,15 @@ final class CertificateReloadCheck {
                 .orElse("it has not read the file yet. See: raftkvctl tls show");
     }
 
-    /** Whether this is how versions 1.0 and 1.1 answer the question. */
+    /** Returns whether the error comes from version 1.0 or 1.1, which do not support the request. */
     static boolean isUnsupportedByAgent(CtlException e) {
         return e instanceof AgentException error && error.errorCode() == ErrorCode.UNKNOWN_PATH;
     }
 
-    /** One whose certificate has expired can be asked again as soon as it has read the new one. */
+    /**
+     * Classifies a failed request. An agent with an expired certificate becomes reachable again as soon as it loads the
+     * new one.
+     */
     private ReloadProblem requestProblem(CtlException e) {
         if (e instanceof AgentException && e.exitCode() == ExitCode.ACCESS_DENIED) {
             return new ReloadProblem(

@@ -25,7 +25,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkvctl tls add}. */
+/** Implements {@code raftkvctl tls add}. */
 @Command(
         name = "add",
         description = {
@@ -65,7 +65,11 @@ final class TlsAddCommand extends CtlCommand {
     @Mixin
     private ChangeOptions change;
 
-    /** @param file with certificate and key */
+    /**
+     * Describes the issued certificate.
+     *
+     * @param file the file that contains the certificate and key
+     */
     private record IssueResult(
             String name, String file, String ca, String sha256, long notAfterMs, List<String> names) {
         static IssueResult of(String name, String file, String ca, IssuedCertificate issued, List<String> names) {

@@ -7,7 +7,7 @@ import java.time.LocalDate;
 import java.time.ZoneId;
 import picocli.CommandLine.Command;
 
-/** {@code raftkvctl tls}. */
+/** Groups the {@code raftkvctl tls} subcommands. */
 @Command(
         name = "tls",
         description = "Issue, renew and show node and client certificates.",

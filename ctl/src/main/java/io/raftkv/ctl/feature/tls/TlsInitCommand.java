@@ -27,7 +27,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code raftkvctl tls init}. */
+/** Implements {@code raftkvctl tls init}. */
 @Command(
         name = "init",
         description = {
@@ -105,7 +105,10 @@ final class TlsInitCommand extends CtlCommand {
                 .line("the nodes still use the old CA; continue with: ", CertificateAuthority.ROTATE_COMMAND));
     }
 
-    /** Where the whole directory is lost, only the nodes still have the certificate of their CA. */
+    /**
+     * Returns the CAs that signed the nodes' certificates. If the local CA directory is lost, only the nodes still have
+     * the CA certificate.
+     */
     private static List<X509Certificate> signersOfNodes(Invocation invocation) {
         List<X509Certificate> signers = new ArrayList<>();
         for (NodeEntry node : invocation.context().nodes()) {

@@ -29,7 +29,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkvctl tls renew}. Old and new certificates take each other, so it can stop anywhere, and be repeated. */
+/**
+ * Implements {@code raftkvctl tls renew}. Nodes with old and new certificates accept each other, so a renewal can be
+ * interrupted at any point and repeated.
+ */
 @Command(
         name = "renew",
         description = {
@@ -70,7 +73,12 @@ final class TlsRenewCommand extends CtlCommand {
         }
     }
 
-    /** @param sha256 {@code null}, as is {@code notAfterMs}, if it got none */
+    /**
+     * The result of renewing one node's certificate.
+     *
+     * @param sha256 the new certificate's fingerprint; this and {@code notAfterMs} are {@code null} if the node
+     *     received no certificate
+     */
     private record Outcome(String node, String sha256, Long notAfterMs, boolean inUse, String problem) {
         static Outcome failed(String node, CtlException e) {
             String remedy = e.remedy().map(text -> ". Remedy: " + text).orElse("");
@@ -123,7 +131,7 @@ final class TlsRenewCommand extends CtlCommand {
             } catch (CtlException e) {
                 if (outcomes.size() == nodes.size() - 1) {
                     outcomes.forEach(other -> invocation.warn(other.problem()));
-                    throw e; // nothing can be done, which is not a part of it
+                    throw e; // every node failed, so this is not a partial success
                 }
                 outcomes.add(Outcome.failed(node.id(), e));
             }

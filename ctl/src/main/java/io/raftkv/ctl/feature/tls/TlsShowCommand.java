@@ -32,7 +32,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import picocli.CommandLine.Command;
 
-/** {@code raftkvctl tls show}. */
+/** Implements {@code raftkvctl tls show}. */
 @Command(
         name = "show",
         description = {
@@ -45,8 +45,10 @@ final class TlsShowCommand extends CtlCommand {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
     /**
-     * @param source {@code agent} or {@code files}; {@code null} if nothing is known
-     * @param problem why the agent is not the source
+     * One node's certificates.
+     *
+     * @param source {@code agent} or {@code files}, or {@code null} if neither was available
+     * @param problem the reason that the agent did not report its certificates
      */
     private record NodeCertificates(String node, String source, List<CertificateInUse> certificates, String problem) {}
 

@@ -1,5 +1,5 @@
 /**
- * Certificates: a CA for each context, whose key stays on the operator's machine, and the files that it gives to nodes and
- * clients. Agents read those again by themselves, so only a change of the CA restarts one.
+ * Manages a CA for each context and issues node and client certificates. The CA's key stays on the operator's machine.
+ * Agents reload certificates automatically, so only a CA rotation requires restarts.
  */
 package io.raftkv.ctl.feature.tls;

@@ -1,11 +1,11 @@
 package io.raftkv.ctl.feature.upgrade;
 
 /**
- * One program for another, on one node.
+ * The replacement of one node's agent binary.
  *
- * @param from mark of the program that is there
- * @param to mark of the one that takes its place
- * @param running version that the node runs; {@code null} for one that does not answer
+ * @param from the identifier of the installed binary
+ * @param to the identifier of its replacement
+ * @param running the version that the node runs, or {@code null} if it does not respond
  */
 record BinaryReplacement(String node, String from, String to, String running, String version, String revision) {
     boolean isNeeded() {

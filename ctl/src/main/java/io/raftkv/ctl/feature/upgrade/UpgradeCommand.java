@@ -34,13 +34,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkvctl upgrade}. */
+/** Groups the {@code raftkvctl upgrade} subcommands. */
 @Command(
         name = "upgrade",
         description = "Plan, run or roll back a rolling upgrade of the agents.",
         subcommands = {UpgradePlanCommand.class, UpgradeRunCommand.class, UpgradeRollbackCommand.class})
 public final class UpgradeCommand extends GroupCommand {
-    /** Which agents get what. */
+    /** Options that select the package to install and the nodes to upgrade. */
     static final class UpgradeOptions {
         @Option(
                 names = "--package",
@@ -59,7 +59,7 @@ public final class UpgradeCommand extends GroupCommand {
         }
     }
 
-    /** {@code raftkvctl upgrade plan}. */
+    /** Implements {@code raftkvctl upgrade plan}. */
     @Command(
             name = "plan",
             description = {
@@ -101,7 +101,7 @@ public final class UpgradeCommand extends GroupCommand {
         }
     }
 
-    /** {@code raftkvctl upgrade run}. */
+    /** Implements {@code raftkvctl upgrade run}. */
     @Command(
             name = "run",
             description = {
@@ -150,7 +150,7 @@ public final class UpgradeCommand extends GroupCommand {
         }
     }
 
-    /** {@code raftkvctl upgrade rollback}. */
+    /** Implements {@code raftkvctl upgrade rollback}. */
     @Command(
             name = "rollback",
             description = {

@@ -25,11 +25,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** {@code upgrade run} and {@code upgrade rollback}: other programs for the agents, one node after another. */
+/**
+ * The operation behind {@code upgrade run} and {@code upgrade rollback}, which replaces the agent binary on one node at
+ * a time.
+ */
 public final class UpgradeOperation implements OperationKind {
     static final String NAME = "upgrade";
     private static final Duration INSTALL_TIMEOUT = Duration.ofMinutes(10);
-    /** An unattended update of the whole host takes minutes. */
+    /** The time to wait for the package manager. An unattended update of the whole host can take minutes. */
     private static final Duration PACKAGE_LOCK_TIMEOUT = Duration.ofMinutes(5);
 
     private static final String ROLLBACK_WARNING =
@@ -48,11 +51,11 @@ public final class UpgradeOperation implements OperationKind {
         return NAME;
     }
 
-    /** As stored in the journal. */
+    /** The operation's parameters, as stored in the journal. */
     private record Parameters(
             JsonNode nodes, List<BinaryReplacement> exchanges, String oneWay, Map<String, Integer> onRequest) {
         Parameters {
-            onRequest = onRequest == null ? Map.of() : Map.copyOf(onRequest); // version 1.1 stored none
+            onRequest = onRequest == null ? Map.of() : Map.copyOf(onRequest); // absent in journals from version 1.1
             exchanges = List.copyOf(exchanges);
         }
 
@@ -76,7 +79,11 @@ public final class UpgradeOperation implements OperationKind {
         }
     }
 
-    /** @param wayBack what will close it; {@code null} if no client can */
+    /**
+     * The result of an upgrade.
+     *
+     * @param wayBack a warning about client actions that will prevent a rollback, or {@code null} if there are none
+     */
     private record UpgradeResult(
             String cluster, List<String> nodes, String version, String revision, long durationMs, String wayBack) {}
 
@@ -89,7 +96,11 @@ public final class UpgradeOperation implements OperationKind {
         return procedure(parameters, upgradePreflightResult.exceptions());
     }
 
-    /** @param exceptions for whoever is asked to confirm it */
+    /**
+     * Builds the procedure.
+     *
+     * @param exceptions the exceptions to host policies to show in the confirmation prompt
+     */
     private Procedure procedure(Parameters parameters, List<String> exceptions) {
         RollingUpdate rolling = parameters.rolling();
         NodeUpdate edit = new InstallBinary(parameters);
@@ -126,7 +137,10 @@ public final class UpgradeOperation implements OperationKind {
         return Parameters.of(parameters).rolling().lease();
     }
 
-    /** Once all nodes have the new program and the lease has run out, a client can close the way of an unfinished upgrade. */
+    /**
+     * Checks that rollback is still possible. Once all nodes run the new version and the lease has expired, a client
+     * can make an unfinished upgrade irreversible.
+     */
     @Override
     public void requireRollbackPossible(Operation operation) {
         Parameters parameters = Parameters.of(operation.begun().parameters());
@@ -186,7 +200,7 @@ public final class UpgradeOperation implements OperationKind {
         return NodeArgument.entry(invocation.context(), node);
     }
 
-    /** The programs of all nodes, each exchanged for the one that was planned. */
+    /** Replaces each node's binary with the planned version. */
     private final class InstallBinary implements NodeUpdate {
         private final Parameters parameters;
 
@@ -224,7 +238,7 @@ public final class UpgradeOperation implements OperationKind {
             software(node).install(parameters.of(node).from(), INSTALL_TIMEOUT);
         }
 
-        /** The service may start another program than the one that was installed: its unit says which. */
+        /** Verifies the running version, because the service's unit may start a binary other than the installed one. */
         @Override
         public void verify(String node) {
             BinaryReplacement binaryReplacement = parameters.of(node);

@@ -25,8 +25,8 @@ import java.util.function.BiPredicate;
 import java.util.function.Function;
 
 /**
- * Finds out on every node whether another program would start there, before any node is stopped: with the node's own
- * configuration, and with the formats of its data.
+ * Checks, before any node is stopped, that another agent version would start on every node with that node's
+ * configuration and data formats.
  */
 final class UpgradePreflight {
     private static final Duration COPY_TIMEOUT = Duration.ofMinutes(10);
@@ -39,7 +39,7 @@ final class UpgradePreflight {
         this.status = status;
     }
 
-    /** Brings the package to all these nodes, and asks its program there. */
+    /** Copies the package to the nodes and checks its binary on each. */
     UpgradePreflightResult checkPackage(List<String> nodes, AgentPackage agentPackage) {
         Duration timeout = invocation.explicitTimeout().orElse(COPY_TIMEOUT);
         return check(
@@ -48,7 +48,7 @@ final class UpgradePreflight {
                 agentInstallation -> agentInstallation.stage(agentPackage, timeout));
     }
 
-    /** Of the programs that the nodes had before their last upgrade. */
+    /** Checks the binaries that the nodes ran before their last upgrade. */
     UpgradePreflightResult checkPrevious(List<String> nodes) {
         return check(
                 nodes,
@@ -142,7 +142,10 @@ final class UpgradePreflight {
                 program.revision());
     }
 
-    /** A running agent tells only what it writes, so its program is asked what it reads. */
+    /**
+     * Returns the formats that a binary cannot read. Queries the binary itself, because a running agent reports only
+     * the formats that it writes.
+     */
     private static Map<String, Integer> unreadableBy(
             AgentInstallation agentInstallation, String mark, Map<String, Integer> formats) {
         Map<String, Integer> unread = new TreeMap<>(formats);
@@ -150,16 +153,16 @@ final class UpgradePreflight {
             BinaryFormats earlier = agentInstallation.inspect(mark).program();
             unread.entrySet().removeIf(format -> earlier.canRead(format.getKey(), format.getValue()));
         } catch (HostException broken) {
-            // An upgrade may be what mends it; nobody can count on going back to it.
+            // The upgrade may be the fix for a broken binary, so continue, but do not assume that rollback will work.
         }
         return unread;
     }
 
     /**
-     * Refuses a program that cannot read what a node has written since clients began to use ttl or sessions.
+     * Rejects a version that cannot read the data that a node has written since clients began to use TTLs or sessions.
      *
-     * @param canRead by that program: a format and its version
-     * @param program for people
+     * @param canRead tests whether that version can read a given format and format version
+     * @param program the version's display name
      */
     static void requireTtlCompatible(
             String node, VersionResponse current, BiPredicate<String, Integer> canRead, String program) {
@@ -178,7 +181,7 @@ final class UpgradePreflight {
 
     static void compareFormats(
             String node, VersionResponse current, BinaryFormats next, Map<String, String> unreadable) {
-        // First, so that nobody revokes all tokens for a way back that is closed anyway.
+        // Check this first, so that the operator does not revoke all tokens for a downgrade that is impossible anyway.
         requireTtlCompatible(node, current, next::canRead, "raftkv-agent " + next.version());
         current.formats().forEach((format, written) -> {
             if (!next.canRead(format, written)) {

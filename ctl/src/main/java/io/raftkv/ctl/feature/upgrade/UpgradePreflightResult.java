@@ -5,11 +5,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * @param oneWay in words, what the programs that are there now could not read any more; empty when the way back is
- *     open
- * @param onRequest formats that the new programs write once a client uses what needs them, and that those which are
- *     there now do not read
- * @param exceptions to the rules of the hosts, each with the nodes that it concerns
+ * The results of the checks before an upgrade.
+ *
+ * @param oneWay a description of the data that the installed versions could no longer read, or empty if rollback
+ *     remains possible
+ * @param onRequest the formats that the installed versions cannot read and that the new version writes once a client
+ *     uses the corresponding feature
+ * @param exceptions the exceptions to the hosts' policies, each with the affected nodes
  */
 record UpgradePreflightResult(
         List<BinaryReplacement> exchanges,

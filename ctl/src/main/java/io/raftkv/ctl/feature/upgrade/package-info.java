@@ -1,8 +1,9 @@
 /**
- * Another program for the agents, one node after another while the cluster serves, and the way back.
+ * Performs rolling upgrades and rollbacks of the agents while the cluster stays available.
  *
- * <p>{@link io.raftkv.ctl.feature.upgrade.UpgradePreflight} brings the package to every node and lets the new program itself say
- * whether it can read what is there. {@link io.raftkv.ctl.feature.upgrade.UpgradeOperation} is the operation: a
- * {@link io.raftkv.ctl.service.rolling.RollingUpdate} whose edit is the {@link io.raftkv.ctl.base.host.AgentInstallation} of each node.
+ * <p>{@link io.raftkv.ctl.feature.upgrade.UpgradePreflight} copies the package to every node and has the new binary
+ * report whether it can read the node's configuration and data. {@link io.raftkv.ctl.feature.upgrade.UpgradeOperation}
+ * is the operation: a {@link io.raftkv.ctl.service.rolling.RollingUpdate} that replaces each node's
+ * {@link io.raftkv.ctl.base.host.AgentInstallation}.
  */
 package io.raftkv.ctl.feature.upgrade;

@@ -11,12 +11,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * One event, whoever wrote it down.
+ * An event from either the local audit log or a node's audit log.
  *
- * @param source a node's id, or {@code local}
- * @param what the command, or the route
- * @param result {@code ok}, an error's code, {@code exit 9}, or {@code not ended}
- * @param succeeded {@code null} while that is not known
+ * @param source a node ID, or {@code local}
+ * @param what the command or route
+ * @param result {@code ok}, an error code, {@code exit 9} or {@code not ended}
+ * @param succeeded whether the action succeeded, or {@code null} if unknown
  */
 public record AuditRow(
         String time,
@@ -91,7 +91,7 @@ public record AuditRow(
         return deduplicateCommands(entries).stream().map(AuditRow::of).toList();
     }
 
-    /** The line of its end or, if it is still running or was killed, the line of its start. */
+    /** Returns one entry per command: its completion entry, or its start entry if it is still running or was killed. */
     public static List<CommandAuditEntry> deduplicateCommands(List<CommandAuditEntry> entries) {
         Set<String> finished = entries.stream()
                 .filter(entry -> entry.exitCode() != null)
@@ -106,7 +106,7 @@ public record AuditRow(
         return deduplicateRequests(entries).stream().map(AuditRow::of).toList();
     }
 
-    /** A request that a node forwarded appears as the leader's line, if the leader has one. */
+    /** Returns one entry per request, preferring the leader's entry for a forwarded request. */
     public static List<AuditEntry> deduplicateRequests(List<AuditEntry> entries) {
         Set<String> executed = entries.stream()
                 .filter(entry -> entry.forwarded() == null && entry.requestId() != null)
@@ -117,7 +117,7 @@ public record AuditRow(
                 .toList();
     }
 
-    /** Of all sources, the newest first. */
+    /** Merges the rows, newest first. */
     public static List<AuditRow> merge(List<AuditRow> first, List<AuditRow> second) {
         List<AuditRow> rows = new ArrayList<>(first);
         rows.addAll(second);

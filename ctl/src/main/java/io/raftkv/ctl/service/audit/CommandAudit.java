@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
 
-/** Records one command: when it starts, and when it is over. If the trail cannot be written, it warns once. */
+/** Records the start and end of a command in the user's audit log. Warns once if the log cannot be written. */
 public final class CommandAudit {
     private final UserAuditLog auditLog;
     private final OperatorIdentity operator;

@@ -8,20 +8,20 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * One line of a user's trail. A command has two: one before it changes anything, and one when it is over; a command
- * that was killed has the first alone.
+ * One line of a user's audit log. A command writes one entry before it makes any change and another when it finishes,
+ * so a killed command has only the first.
  *
- * @param v version of the format
- * @param time of this line, ISO 8601 in UTC
- * @param id the same in both lines of a command, and in no others
- * @param pid of the process
- * @param program version of raftkvctl
- * @param context name of the cluster's context, absent while it is not known
- * @param cluster id and epoch of the cluster that answered
- * @param argv the command as it was given, without secrets and values
- * @param operation id of the journalled operation that it began, resumed or aborted
- * @param exitCode of the command that is over
- * @param durationMillis likewise
+ * @param v the format version
+ * @param time the entry's time, in ISO 8601 and UTC
+ * @param id a unique ID shared by the command's two entries
+ * @param pid the process ID
+ * @param program the raftkvctl version
+ * @param context the context name, absent if not yet known
+ * @param cluster the ID and epoch of the cluster that responded
+ * @param argv the command line, without secrets and values
+ * @param operation the ID of the operation that the command started, resumed or aborted
+ * @param exitCode the exit code, in the final entry only
+ * @param durationMillis the duration, in the final entry only
  */
 public record CommandAuditEntry(
         int v,
@@ -43,7 +43,7 @@ public record CommandAuditEntry(
         argv = List.copyOf(argv);
     }
 
-    /** Which of the two lines. */
+    /** Distinguishes a command's start entry from its end entry. */
     public enum Phase {
         BEGUN,
         ENDED;

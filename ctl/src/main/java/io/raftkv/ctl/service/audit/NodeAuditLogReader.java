@@ -15,7 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The trails of a cluster's agents, asked for page by page. */
+/** Reads a node's audit log through the agent's paginated API. */
 public final class NodeAuditLogReader {
     private static final int PAGE_SIZE = 500;
 
@@ -24,8 +24,8 @@ public final class NodeAuditLogReader {
     private NodeAuditLogReader() {}
 
     /**
-     * @param until exclusive; {@code null} for no end
-     * @throws io.raftkv.ctl.base.output.CtlException when the node is down, or does not answer
+     * @param until the exclusive end time, or {@code null} for no limit
+     * @throws CtlException if the node is down or does not respond
      */
     public static List<AuditEntry> read(
             AgentLocator agents,
@@ -43,9 +43,9 @@ public final class NodeAuditLogReader {
     }
 
     /**
-     * @param agent one node of the cluster
-     * @param limit entries at most, the newest
-     * @throws io.raftkv.ctl.base.output.CtlException when it does not answer
+     * @param agent the client for a single node
+     * @param limit the maximum number of entries; the newest are returned
+     * @throws CtlException if the node does not respond
      */
     public static List<AuditEntry> read(AgentClient agent, Instant since, int limit) {
         return read(agent, since, null, limit);
@@ -60,7 +60,7 @@ public final class NodeAuditLogReader {
             if (!page.more() || !added || collected.size() >= limit) {
                 break;
             }
-            // Entries of one millisecond may lie on both sides of a page's end: that one is asked for again.
+            // Entries with the same timestamp may span a page boundary, so request the last millisecond again.
             until = Instant.parse(page.entries().get(page.entries().size() - 1).time())
                     .plusMillis(1);
         }

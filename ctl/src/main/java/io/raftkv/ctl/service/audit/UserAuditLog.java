@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** The trail of one user on this machine: {@code $XDG_STATE_HOME/raftkvctl/audit/}. */
+/** The current user's audit log on this machine, stored in {@code $XDG_STATE_HOME/raftkvctl/audit/}. */
 public final class UserAuditLog {
     private static final long SIZE_BYTES_MAX = 1 << 20;
     private static final int FILES_MAX = 20;
@@ -32,7 +32,7 @@ public final class UserAuditLog {
         files.append(Json.text(entry));
     }
 
-    /** Entries from {@code since} on, the newest first; lines that cannot be read are passed over. */
+    /** Returns the entries at or after {@code since}, newest first. Malformed lines are skipped. */
     public List<CommandAuditEntry> since(Instant since) throws IOException {
         List<CommandAuditEntry> entries = new ArrayList<>();
         AuditReader.newestFirst(files, line -> {

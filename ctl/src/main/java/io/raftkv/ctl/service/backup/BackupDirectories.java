@@ -9,7 +9,11 @@ import java.nio.file.Path;
 public final class BackupDirectories {
     private BackupDirectories() {}
 
-    /** @throws CtlException {@link ExitCode#NOT_WRITABLE} */
+    /**
+     * Checks that the directory is writable.
+     *
+     * @throws CtlException with {@link ExitCode#NOT_WRITABLE} if it is not
+     */
     public static void requireWritable(Path directory) {
         if (!Files.isWritable(directory)) {
             throw new CtlException(

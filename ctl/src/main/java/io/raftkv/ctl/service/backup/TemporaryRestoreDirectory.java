@@ -17,9 +17,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** The directory of one restored copy. It is removed when this is closed, also by Ctrl-C. */
+/** A temporary directory into which a backup is restored. It is deleted on close or on Ctrl-C. */
 public final class TemporaryRestoreDirectory implements AutoCloseable {
-    /** What an agent needs beside the data: the files of its engine, of its log, of its state. */
+    /** The space that an agent needs in addition to the data, for its Raft engine, log and state files. */
     private static final long OVERHEAD_BYTES = 128L << 20;
 
     private static final long SHUTDOWN_TIMEOUT_SECONDS = 10;
@@ -36,16 +36,20 @@ public final class TemporaryRestoreDirectory implements AutoCloseable {
     }
 
     /**
-     * Makes one, after clearing away those whose process is gone.
+     * Creates a directory, after deleting any that terminated processes left behind.
      *
-     * @param parent that exists
-     * @param onStaleRemoved hears of each that was left
+     * @param parent an existing directory
+     * @param onStaleRemoved notified of each leftover directory
      */
     public static TemporaryRestoreDirectory create(Path parent, Consumer<Path> onStaleRemoved) throws IOException {
         return new TemporaryRestoreDirectory(ScratchDirectory.create(parent, onStaleRemoved));
     }
 
-    /** @throws InsufficientSpaceException before anything is written */
+    /**
+     * Checks the free disk space before anything is written.
+     *
+     * @throws InsufficientSpaceException if there is not enough
+     */
     public static void requireDiskSpace(Path parent, long contentBytes) throws IOException {
         long usable = new LocalDisk().usableBytes(parent);
         if (usable < contentBytes + OVERHEAD_BYTES) {
@@ -57,15 +61,15 @@ public final class TemporaryRestoreDirectory implements AutoCloseable {
         return scratch.path();
     }
 
-    /** Where the backup is unpacked. */
+    /** Returns the directory into which the backup is unpacked. */
     public Path data() {
         return path().resolve("data");
     }
 
     /**
-     * Puts a backup there, for an agent to start on. Its archives are not needed after that.
+     * Unpacks a backup so that an agent can start on it. The archives are not needed afterward.
      *
-     * @param key of encrypted archives
+     * @param key the key for encrypted archives
      */
     public void unpack(RestorePoint point, Optional<BackupKey> key, BackupProgress progress) throws IOException {
         new BackupExtractor(new LocalDisk(), key)
@@ -73,19 +77,23 @@ public final class TemporaryRestoreDirectory implements AutoCloseable {
                 .extract(point, data(), Optional.empty(), interruptible(progress));
     }
 
-    /** @param action what has to be done at Ctrl-C before the files go */
+    /** Sets an action to run on Ctrl-C before the files are deleted. */
     void beforeRemoval(Runnable action) {
         preRemovalAction = action;
     }
 
-    /** @throws CtlException once Ctrl-C was pressed: failures after that do not mean that the backup is bad */
+    /**
+     * Checks for Ctrl-C, because failures after an interruption do not indicate a bad backup.
+     *
+     * @throws CtlException if Ctrl-C was pressed
+     */
     public void requireUninterrupted() {
         if (interrupted) {
             throw new CtlException(ExitCode.INTERRUPTED, "interrupted");
         }
     }
 
-    /** The same, which also ends what it watches when this place is to go. */
+    /** Wraps a progress listener so that it aborts the running task after Ctrl-C. */
     public BackupProgress interruptible(BackupProgress progress) {
         return (done, total) -> {
             requireUninterrupted();
@@ -93,7 +101,10 @@ public final class TemporaryRestoreDirectory implements AutoCloseable {
         };
     }
 
-    /** On Ctrl-C, while the command is at work: it is told to stop, and its files go when it has. */
+    /**
+     * Handles Ctrl-C by signaling the running command to stop. The files are deleted once it has stopped, or after a
+     * timeout.
+     */
     private void onInterrupt() {
         interrupted = true;
         preRemovalAction.run();
@@ -122,7 +133,7 @@ public final class TemporaryRestoreDirectory implements AutoCloseable {
         }
     }
 
-    /** An error caused by the interruption is neither shown nor recorded as a result. */
+    /** Blocks until the process exits, so that errors caused by the interruption are neither printed nor recorded. */
     private static void awaitProcessExit() {
         try {
             new CountDownLatch(1).await();

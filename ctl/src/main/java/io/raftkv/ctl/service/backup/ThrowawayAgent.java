@@ -25,9 +25,9 @@ import java.util.concurrent.TimeUnit;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** A real agent on a restored copy: alone, on loopback, and dead as soon as this process is. */
+/** Runs a real, standalone agent on restored data. The agent listens on loopback and exits when this process does. */
 public final class ThrowawayAgent implements AutoCloseable {
-    /** What a program needs to run at all. Everything else could change how the agent behaves. */
+    /** The minimal environment that the agent needs. Other variables could change its behavior. */
     private static final Set<String> INHERITED_VARIABLES = Set.of("PATH", "JAVA_HOME", "LANG", "LC_ALL", "LC_CTYPE");
 
     private static final String REFUSAL_PREFIX = "raftkv-agent: refused to start: ";
@@ -51,7 +51,8 @@ public final class ThrowawayAgent implements AutoCloseable {
         String address = "127.0.0.1:" + FreePorts.choose(1).get(0);
         DrillCredentials access = DrillCredentials.random();
         Path config = directory.path().resolve("config.yaml");
-        Files.write(config, configuration(directory, address, access)); // in a directory that only this user may enter
+        // Only the current user can access this directory.
+        Files.write(config, configuration(directory, address, access));
         Path log = directory.path().resolve("agent.log");
         ProcessBuilder builder = new ProcessBuilder(
                         agentBinary.toString(), "--throwaway", "--config", config.toString())
@@ -97,15 +98,20 @@ public final class ThrowawayAgent implements AutoCloseable {
                 "  memory: 256MiB");
     }
 
-    /** What JSON writes, YAML reads; a path may hold what the agent would take for a variable. */
+    /**
+     * Quotes text as a JSON string, which is valid YAML, and escapes anything that the agent would expand as a
+     * variable.
+     */
     private static String quoted(String text) throws JsonProcessingException {
         return Json.mapper().writeValueAsString(text.replace("${", "$${"));
     }
 
     /**
-     * @param timeout from now on
-     * @throws UnrestorableException if the agent does not accept the data
-     * @throws CtlException if it ended for another reason, or takes longer
+     * Waits until the agent is ready.
+     *
+     * @param timeout the maximum time to wait
+     * @throws UnrestorableException if the agent rejects the data
+     * @throws CtlException if the agent exits for another reason or the wait times out
      */
     public void awaitReady(Duration timeout) throws IOException, UnrestorableException {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
@@ -156,7 +162,7 @@ public final class ThrowawayAgent implements AutoCloseable {
         return client;
     }
 
-    /** Its data is thrown away: nothing has to be brought to an end. */
+    /** Kills the agent. No clean shutdown is needed, because its data is discarded. */
     @Override
     public void close() {
         client.close();
@@ -165,8 +171,8 @@ public final class ThrowawayAgent implements AutoCloseable {
     }
 
     /**
-     * The right to read one throwaway agent: a secret that nobody else learns, and tokens made with it (RFC 7519,
-     * HS256). The agent holds a whole copy of somebody's data, and every user of the machine reaches its port.
+     * A random secret for one throwaway agent, used to sign JWTs (RFC 7519, HS256). Authentication is required because
+     * the agent holds a full copy of the data and every local user can reach its port.
      */
     static final class DrillCredentials {
         private static final int SECRET_BYTES = 48;
@@ -185,12 +191,12 @@ public final class ThrowawayAgent implements AutoCloseable {
             return new DrillCredentials(BASE64.encodeToString(bytes));
         }
 
-        /** {@code auth.jwt_secret} of the agent. */
+        /** Returns the agent's {@code auth.jwt_secret}. */
         String secret() {
             return secret;
         }
 
-        /** Lets its holder read, and nothing else. */
+        /** Returns a read-only JWT. */
         String token(Instant expiry) {
             String content = encoded("{\"alg\":\"HS256\",\"typ\":\"JWT\"}") + "."
                     + encoded("{\"sub\":\"backup drill\",\"role\":\"read\",\"exp\":" + expiry.getEpochSecond() + "}");

@@ -1,7 +1,8 @@
 package io.raftkv.ctl.service.backup;
 
 /**
- * The restored data is not what the backup should hold. Any other failure of a drill does not mean a bad backup.
+ * Signals that the restored data does not match the backup's expected contents. Other drill failures do not imply a bad
+ * backup.
  */
 public final class UnrestorableException extends Exception {
     private static final long serialVersionUID = 1L;

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** Keys × nodes, and a file among them. */
+/** Compares settings in a table with a row per key and a column per node, plus an optional column for a file. */
 public final class ConfigComparison {
     public static final String FILE = "FILE";
     private static final String DEFAULT = "default";
@@ -49,7 +49,10 @@ public final class ConfigComparison {
         column.put(key, value);
     }
 
-    /** In the order of the agent's documentation. A key that an older agent does not know is a difference, too. */
+    /**
+     * Returns the differing keys in the order of the agent's documentation. A key that an older agent does not support
+     * counts as a difference.
+     */
     public List<SettingDifference> differences() {
         List<SettingDifference> differences = new ArrayList<>();
         for (String key : keys) {
@@ -62,7 +65,11 @@ public final class ConfigComparison {
         return differences;
     }
 
-    /** @param values {@code null} where an agent does not know the key */
+    /**
+     * Returns whether the key has the same value in all columns.
+     *
+     * @param values the values, with {@code null} for an agent that does not support the key
+     */
     private boolean isSame(String key, List<ComparedSettingValue> values) {
         boolean fromFile = columns.containsKey(FILE);
         if (fromFile && unresolvedKeys.contains(key)) {
@@ -74,17 +81,19 @@ public final class ConfigComparison {
                         || (first == null) == (value == null) && Objects.equals(text(first), text(value)));
     }
 
-    /** Not in the file, and neither set on the node; an older agent does not even know it. */
+    /** Returns whether the key is set neither in the file nor on the node, which may be too old to support it. */
     private static boolean isUnsetInBoth(ComparedSettingValue inFile, ComparedSettingValue onNode) {
         return onNode == null ? DEFAULT.equals(inFile.source()) : bothDefault(inFile, onNode);
     }
 
-    /** A default that depends on the machine is no difference between a file without the key and a node. */
+    /**
+     * Returns whether both values are defaults. Defaults can depend on the host, so they do not count as a difference.
+     */
     private static boolean bothDefault(ComparedSettingValue one, ComparedSettingValue other) {
         return one != null && other != null && DEFAULT.equals(one.source()) && DEFAULT.equals(other.source());
     }
 
-    /** What a restart would change on one node, because the file on its host has changed since it was started. */
+    /** Returns the settings that a restart would change because the node's file was edited after the node started. */
     public static List<SettingDifference> pending(String node, ConfigResponse running, ConfigFile onHost) {
         List<SettingDifference> differences = new ArrayList<>();
         Map<String, EffectiveSetting> written = new LinkedHashMap<>();

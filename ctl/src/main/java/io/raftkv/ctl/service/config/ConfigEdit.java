@@ -22,10 +22,10 @@ import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 
 /**
- * A change to some keys in the text of an agent's configuration. Every other line stays as it is, with its comments.
+ * Sets or removes one key in the text of an agent's configuration file, preserving all other lines and comments.
  *
- * @param key as in {@code cache.max_size}
- * @param value as the operator wrote it; {@code null} to take the key out, so that its default counts
+ * @param key the dotted key, such as {@code cache.max_size}
+ * @param value the value as the operator entered it, or {@code null} to remove the key so that its default applies
  */
 public record ConfigEdit(String key, String value) {
     private static final int INDENT = 2;
@@ -35,8 +35,10 @@ public record ConfigEdit(String key, String value) {
     }
 
     /**
-     * @param name of the file, for messages
-     * @throws CtlException when an agent would not start with the result, or this cannot change such a text
+     * Applies the edits and returns the new text.
+     *
+     * @param name the file name, for messages
+     * @throws CtlException if an agent would not start with the result, or the text cannot be edited automatically
      */
     public static String apply(String name, String text, List<ConfigEdit> edits) {
         String changed = text;
@@ -92,7 +94,7 @@ public record ConfigEdit(String key, String value) {
         return String.join("\n", lines);
     }
 
-    /** Whether a key has to be added or taken out there, and not only its value changed. */
+    /** Returns whether the edit adds or removes a key in the section, as opposed to changing a value. */
     private boolean addsOrRemovesKey(MappingNode section, List<String> path) {
         Optional<Node> valueNode = Optional.of(section);
         for (String name : path) {
@@ -104,7 +106,7 @@ public record ConfigEdit(String key, String value) {
         return valueNode.isPresent() == (value == null);
     }
 
-    /** A section in braces, written with a line for each key. */
+    /** Rewrites a flow-style mapping in block style, with one key per line. */
     private static String asBlock(String text, NodeTuple section, MappingNode flowMapping) {
         StringBuilder block = new StringBuilder(
                 text.substring(0, offset(text, flowMapping.getStartMark())).stripTrailing());
@@ -134,13 +136,13 @@ public record ConfigEdit(String key, String value) {
         return entry.getKeyNode().getStartMark().getColumn();
     }
 
-    /** Before the empty line that ends a text. */
+    /** Returns the index at which to append lines, before any final empty line. */
     private static int end(List<String> lines) {
         boolean endsWithNewline = lines.get(lines.size() - 1).isEmpty();
         return endsWithNewline ? lines.size() - 1 : lines.size();
     }
 
-    /** Of a block without the comments behind it, which the parser counts in. */
+    /** Returns a node's last line, excluding the trailing comments that the parser counts as part of a block. */
     private static int lastLine(Node node) {
         if (node instanceof MappingNode mapping
                 && mapping.getFlowStyle() == FlowStyle.BLOCK
@@ -188,7 +190,7 @@ public record ConfigEdit(String key, String value) {
         lines.add(line, " ".repeat(indent) + path.get(path.size() - 1) + ": " + scalar());
     }
 
-    /** Plain where it reads the same, else in quotes. */
+    /** Formats the value as a plain scalar if it would be parsed back unchanged, and in quotes otherwise. */
     private String scalar() {
         try {
             Node plain = new Yaml().compose(new StringReader("key: " + value));
@@ -199,12 +201,15 @@ public record ConfigEdit(String key, String value) {
                 return value;
             }
         } catch (YAMLException notPlain) {
-            // then in quotes
+            // Fall through and quote the value.
         }
         return "'" + value.replace("'", "''") + "'";
     }
 
-    /** Whatever the layout was, the agent's own reader has the last word. */
+    /**
+     * Checks with the agent's own parser that the result is valid and that no other setting changed, whatever the
+     * file's layout.
+     */
     private static void requireNoOtherChanges(String name, String text, String changed, List<ConfigEdit> edits) {
         ConfigFile after = read(name, changed);
         if (!after.problems().isEmpty()) {

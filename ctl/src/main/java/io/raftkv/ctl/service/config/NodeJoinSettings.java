@@ -3,10 +3,10 @@ package io.raftkv.ctl.service.config;
 import java.util.List;
 
 /**
- * Whom a node asks for admission.
+ * A node's join configuration.
  *
- * @param url its own, as others name it
- * @param asks the URLs of its {@code raft.join_addr}; {@code null} when its configuration could not be read
- * @param file where that stands
+ * @param url the node's URL as other nodes refer to it
+ * @param asks the URLs in {@code raft.join_addr}, or {@code null} if the configuration could not be read
+ * @param file the configuration file
  */
 public record NodeJoinSettings(String node, String url, List<String> asks, String file) {}

@@ -20,9 +20,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * A node and what it will be told at its next start, as far as that can be found out from here.
+ * The configuration that a node will use at its next start, as far as it can be determined remotely.
  *
- * @param file where most of it stands
+ * @param file the configuration file, which contains most of the settings
  */
 public record NodeStartupConfig(NodeEntry node, String file, NextStartSettings next) {
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(3);
@@ -52,7 +52,11 @@ public record NodeStartupConfig(NodeEntry node, String file, NextStartSettings n
                 : PACKAGED_FILE;
     }
 
-    /** @return empty when it cannot be read: then the node itself will say what it lacks */
+    /**
+     * Reads the configuration file on the node's host.
+     *
+     * @return empty if it is unreadable; the node then reports missing settings itself
+     */
     private static Optional<ConfigFile> hostConfig(Hosts hosts, Output output, NodeEntry node, String file) {
         try {
             return Optional.of(new RemoteFile(hosts.host(node), file).settings());
@@ -66,19 +70,19 @@ public record NodeStartupConfig(NodeEntry node, String file, NextStartSettings n
         return next.value(key).map(Boolean::valueOf);
     }
 
-    /** Whom it would ask for admission. */
+    /** Returns the node's join settings. */
     public NodeJoinSettings joiner() {
         List<String> joinUrls =
                 next.value("raft.join_addr").map(NodeStartupConfig::urls).orElse(null);
         return new NodeJoinSettings(node.id(), url(node), joinUrls, file);
     }
 
-    /** As {@link NodeJoinSettings} compares them. */
+    /** Returns the node's URL in the normalized form that {@link NodeJoinSettings} uses. */
     public static String url(NodeEntry node) {
         return Endpoint.parse(node.http()).toString();
     }
 
-    /** The configuration takes a list, and each member in three forms. */
+    /** Parses a list of join addresses, each in one of the three forms that the configuration accepts. */
     private static List<String> urls(String value) {
         return Stream.of(value.split("[\\s,]+"))
                 .filter(url -> !url.isBlank())
@@ -96,8 +100,8 @@ public record NodeStartupConfig(NodeEntry node, String file, NextStartSettings n
     }
 
     /**
-     * What a node will be told at its next start: the file on its host as it stands now, and over it what it is told by
-     * environment and command line, which a restart repeats.
+     * A node's effective settings at its next start: the current configuration file, overridden by the environment and
+     * command-line flags, which a restart preserves.
      */
     public static final class NextStartSettings {
         private static final Set<String> OVERRIDING_SOURCES = Set.of("environment", "flag");
@@ -105,8 +109,10 @@ public record NodeStartupConfig(NodeEntry node, String file, NextStartSettings n
         private final Map<String, Optional<String>> values = new HashMap<>();
 
         /**
-         * @param running what is in force now; empty when the node is down
-         * @param hostConfig empty when it could not be read: then what is in force counts
+         * Merges the settings.
+         *
+         * @param running the active configuration; empty if the node is down
+         * @param hostConfig the file; empty if it is unreadable, in which case the active configuration applies
          */
         public NextStartSettings(Optional<ConfigResponse> running, Optional<ConfigFile> hostConfig) {
             running.ifPresent(config -> config.settings().stream()
@@ -121,7 +127,7 @@ public record NodeStartupConfig(NodeEntry node, String file, NextStartSettings n
             values.putIfAbsent(setting.key(), setting.value());
         }
 
-        /** @return empty when it is not known; a key without a value counts as an empty text */
+        /** Returns a setting's value, or empty if it is unknown. A key without a value yields an empty string. */
         public Optional<String> value(String key) {
             return Optional.ofNullable(values.get(key)).map(value -> value.orElse(""));
         }

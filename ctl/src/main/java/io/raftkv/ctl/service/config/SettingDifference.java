@@ -3,9 +3,9 @@ package io.raftkv.ctl.service.config;
 import java.util.Map;
 
 /**
- * One key that is not the same everywhere.
+ * A setting whose value differs between nodes, or between a node and a file.
  *
- * @param perNode whether that is how it should be: ids, addresses, directories
- * @param values by node, and {@value ConfigComparison#FILE} for the file
+ * @param perNode whether the setting is expected to differ, as IDs, addresses and directories are
+ * @param values the values by node ID, with {@value ConfigComparison#FILE} for the file
  */
 public record SettingDifference(String key, boolean perNode, Map<String, ComparedSettingValue> values) {}

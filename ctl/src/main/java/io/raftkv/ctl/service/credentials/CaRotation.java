@@ -15,18 +15,18 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * One CA taking the place of another, in the directory of a context. The first certificate of {@code ca.pem} decides which one
- * signs, so the process may end anywhere. No key is deleted: one that gives way goes to {@code retired/}.
+ * Replaces the CA in a context's local directory. The first certificate in {@code ca.pem} determines the signing CA, so
+ * the process can safely crash at any point. Replaced keys are moved to {@code retired/} and never deleted.
  */
 public record CaRotation(Path directory) {
-    /** The CAs that are being replaced. It exists until no node trusts them. */
+    /** The file that lists the CAs being replaced. It exists until no node trusts them. */
     private static final String FORMER = "former.pem";
 
     private static final String NEXT_KEY = "ca.key.next";
     private static final String RETIRED = "retired";
     private static final int NAME_DIGITS = 16;
 
-    /** @return the CAs that are being replaced; empty if no change is under way */
+    /** Returns the CAs being replaced, or an empty list if no rotation is in progress. */
     public List<X509Certificate> former() throws IOException {
         List<X509Certificate> certificates = certificates(FORMER);
         return certificates.isEmpty()
@@ -35,7 +35,7 @@ public record CaRotation(Path directory) {
                 : certificates;
     }
 
-    /** Whom nodes may trust because of this directory, as far as its files can still be read. */
+    /** Returns this directory's CAs that nodes may trust, ignoring unreadable files. */
     public List<X509Certificate> known() {
         return Stream.concat(current().stream(), readOrEmpty(FORMER).stream())
                 .distinct()
@@ -43,9 +43,9 @@ public record CaRotation(Path directory) {
     }
 
     /**
-     * From now on {@code next} signs, and {@code ca.pem} has both.
+     * Makes {@code next} the signing CA and lists both CAs in {@code ca.pem}.
      *
-     * @param cross the certificate of {@code next}, signed by the one before
+     * @param cross the certificate of {@code next}, signed by the previous CA
      */
     public void begin(IssuedCertificate next, List<X509Certificate> former, Optional<X509Certificate> cross)
             throws IOException {
@@ -58,7 +58,7 @@ public record CaRotation(Path directory) {
         install(next, union(former, readOrEmpty(CertificateAuthority.CERTIFICATE)));
     }
 
-    /** The one before signs again. */
+    /** Restores the previous CA as the signing CA. */
     public void rollBack() throws IOException {
         for (X509Certificate previous : former()) {
             List<X509Certificate> others = certificates(CertificateAuthority.CERTIFICATE);
@@ -69,7 +69,7 @@ public record CaRotation(Path directory) {
         delete(FORMER);
     }
 
-    /** Leaves those that were replaced out of {@code ca.pem}. */
+    /** Removes the replaced CAs from {@code ca.pem}. */
     public void finish() throws IOException {
         List<X509Certificate> kept = new ArrayList<>(certificates(CertificateAuthority.CERTIFICATE));
         kept.removeAll(former());
@@ -77,7 +77,7 @@ public record CaRotation(Path directory) {
         delete(FORMER);
     }
 
-    /** Puts the key in place, if a process ended after it had written the certificate. */
+    /** Moves the new key into place if a process exited after writing the certificate. */
     void activatePendingKey() throws IOException {
         Path next = directory.resolve(NEXT_KEY);
         Optional<X509Certificate> own = current();
@@ -95,7 +95,7 @@ public record CaRotation(Path directory) {
         activatePendingKey();
     }
 
-    /** Also a key that does not fit, or cannot be read: somebody may be able to mend it. */
+    /** Archives the current key. A mismatched or unreadable key is also kept, because it may be repairable. */
     private void retireKey() throws IOException {
         Path key = directory.resolve(CertificateAuthority.KEY);
         if (!Files.exists(key)) {

@@ -26,18 +26,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The CA of one context: {@code ca/CONTEXT/ca.pem} and {@code ca.key} beside the context file.
+ * A context's certificate authority, stored as {@code ca/CONTEXT/ca.pem} and {@code ca.key} next to the context file.
  *
- * @param chain follows each certificate that it makes, for those who know only an earlier CA: this one signed by the one
- *     before, and so on
+ * @param chain the cross-signed certificates that are appended to each issued certificate for clients that trust only
+ *     an earlier CA: this CA signed by its predecessor, and so on
  */
 public record CertificateAuthority(Path directory, IssuedCertificate own, List<X509Certificate> chain) {
-    /** In the certificate of every node and of no client, for {@code raft.tls.peer_name}. */
+    /** The value for {@code raft.tls.peer_name}, which is in every node certificate and in no client certificate. */
     public static final String MEMBER_NAME = "member.raftkv";
 
     static final String CERTIFICATE = "ca.pem";
     public static final String KEY = "ca.key";
-    /** Each CA of the context, signed by the one before it. */
+    /** The file that contains each of the context's CAs, cross-signed by its predecessor. */
     static final String CROSS_CERTIFICATES = "cross.pem";
 
     public static final String ROTATE_COMMAND = "raftkvctl tls renew --new-ca";
@@ -48,9 +48,9 @@ public record CertificateAuthority(Path directory, IssuedCertificate own, List<X
     private static final Pattern NUMBERED = Pattern.compile("CA (\\d{1,6}) of .*");
 
     private static final Duration CA_VALIDITY = Duration.ofDays(3653);
-    /** The most that Apple's systems accept. */
+    /** The longest validity period that Apple's systems accept. */
     private static final Duration CERTIFICATE_VALIDITY = Duration.ofDays(825);
-    /** For machines whose clocks are behind. */
+    /** Allows for hosts whose clocks are behind. */
     private static final Duration BACKDATED = Duration.ofHours(1);
 
     public static Path directory(ContextStore store, String context) {
@@ -58,12 +58,12 @@ public record CertificateAuthority(Path directory, IssuedCertificate own, List<X
         return contexts.resolveSibling("ca").resolve(context);
     }
 
-    /** Whole or not at all, and never in place of another. */
+    /** Creates a CA atomically. Never replaces an existing CA. */
     public static CertificateAuthority create(Path directory, String context) {
         IssuedCertificate own = generate("CA of " + context);
         try {
             Path parent = Files.createDirectories(directory.getParent());
-            Path next = Files.createTempDirectory(parent, "." + context + "."); // only its owner may enter
+            Path next = Files.createTempDirectory(parent, "." + context + "."); // accessible only to its owner
             writePrivate(next.resolve(KEY), PemFiles.text(own.key()));
             writePublic(next.resolve(CERTIFICATE), List.of(own.certificate()));
             Files.move(next, directory, StandardCopyOption.ATOMIC_MOVE);
@@ -76,7 +76,7 @@ public record CertificateAuthority(Path directory, IssuedCertificate own, List<X
         return new CertificateAuthority(directory, own, List.of());
     }
 
-    /** With a name of its own, so that people and programs can tell it from these. */
+    /** Creates the next CA, with a name that distinguishes it from the former CAs. */
     public static IssuedCertificate createSuccessor(String context, List<X509Certificate> former) {
         int last = former.stream()
                 .map(each -> NUMBERED.matcher(CertificateNames.issuer(each)))
@@ -92,7 +92,7 @@ public record CertificateAuthority(Path directory, IssuedCertificate own, List<X
         return new CertificateGenerator(from, from.plus(CA_VALIDITY)).authority(name);
     }
 
-    /** Unless it is there. Only its owner may enter. */
+    /** Creates the directory with owner-only access, unless it exists. */
     public static void makeDirectory(Path directory) throws IOException {
         Path parent = Files.createDirectories(directory.getParent());
         Files.createDirectories(
@@ -101,7 +101,7 @@ public record CertificateAuthority(Path directory, IssuedCertificate own, List<X
         new LocalDisk().syncDirectory(parent.getParent());
     }
 
-    /** Anybody may read it: copies go to clients, and take its mode along. */
+    /** Writes a world-readable certificate file, because the copies given to clients inherit its mode. */
     public static void writePublic(Path file, List<X509Certificate> certificates) throws IOException {
         writePrivate(file, text(certificates));
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
@@ -115,14 +115,18 @@ public record CertificateAuthority(Path directory, IssuedCertificate own, List<X
         return Files.exists(file) ? PemFiles.certificates(file) : List.of();
     }
 
-    /** A file on this machine that only its owner can read. */
+    /** Writes a local file that only its owner can read. */
     public static void writePrivate(Path file, String pem) throws IOException {
         try (StagedSecretFile next = StagedSecretFile.prepare(file, pem.strip())) {
             next.commit();
         }
     }
 
-    /** @throws CtlException when there is none, or it cannot sign */
+    /**
+     * Loads the current context's CA.
+     *
+     * @throws CtlException if there is no CA or it cannot sign certificates
+     */
     static CertificateAuthority load(ContextStore store, String context, Output output) {
         Path directory = directory(store, context);
         if (!Files.exists(directory)) {
@@ -194,19 +198,21 @@ public record CertificateAuthority(Path directory, IssuedCertificate own, List<X
         return PemFiles.isSignedByAny(certificate, List.of(own.certificate()));
     }
 
-    /** Whether less than a third of its life is left, and a new one would last longer. */
+    /**
+     * Returns whether less than a third of the certificate's validity remains and a new certificate would expire later.
+     */
     boolean shouldRenew(X509Certificate certificate, Instant now) {
         Instant end = certificate.getNotAfter().toInstant();
         Duration validity = Duration.between(certificate.getNotBefore().toInstant(), end);
         return now.plus(validity.dividedBy(3)).isAfter(end) && maker().until().isAfter(end.plusSeconds(1));
     }
 
-    /** Whether those who know only that CA take the certificates of this one. */
+    /** Returns whether clients that trust only the given CA accept this CA's certificates. */
     public boolean isCrossSignedBy(X509Certificate earlier) {
         return chain.stream().anyMatch(link -> PemFiles.isSignedByAny(link, List.of(earlier)));
     }
 
-    /** Its successor, as signed by this one for as long as this one lasts. */
+    /** Cross-signs the next CA. The result is valid until this CA expires. */
     public X509Certificate crossSign(X509Certificate next) {
         return new CertificateGenerator(
                         next.getNotBefore().toInstant(),
@@ -214,7 +220,7 @@ public record CertificateAuthority(Path directory, IssuedCertificate own, List<X
                 .crossSign(own, next);
     }
 
-    /** The file for the holder of a certificate: with its chain, and its key. */
+    /** Returns PEM text with the certificate, its chain and its private key. */
     public String pem(IssuedCertificate issued) {
         return PemFiles.text(issued.certificate()) + text(chain) + PemFiles.text(issued.key());
     }
@@ -227,10 +233,10 @@ public record CertificateAuthority(Path directory, IssuedCertificate own, List<X
         return maker().issueClient(own, name);
     }
 
-    /** Nothing outlives the CA. */
+    /** Returns a generator whose certificates never outlive the CA. */
     private CertificateGenerator maker() {
         Instant from = Instant.now().minus(BACKDATED);
-        Instant until = from.plus(CERTIFICATE_VALIDITY).minusSeconds(1); // both ends count
+        Instant until = from.plus(CERTIFICATE_VALIDITY).minusSeconds(1); // both bounds are inclusive
         Instant end = own.certificate().getNotAfter().toInstant();
         return new CertificateGenerator(from, until.isBefore(end) ? until : end);
     }

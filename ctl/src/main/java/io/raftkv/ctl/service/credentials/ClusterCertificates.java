@@ -13,9 +13,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The certificates of the nodes of one context, for commands that do more than that. No agent has to run. */
+/**
+ * Inspects and issues a context's node certificates on behalf of other commands. The agents do not need to be running.
+ */
 public final class ClusterCertificates {
-    /** In the certificate of every node and of no client: the value for {@code raft.tls.peer_name}. */
+    /** The value for {@code raft.tls.peer_name}, which is in every node certificate and in no client certificate. */
     public static final String PEER_NAME = CertificateAuthority.MEMBER_NAME;
 
     private final Supplier<ContextStore> store;
@@ -23,7 +25,7 @@ public final class ClusterCertificates {
     private final Output output;
     private final String context;
 
-    /** @param context its name; it need not be stored yet */
+    /** @param context the context's name; the context does not have to be saved yet */
     public ClusterCertificates(Supplier<ContextStore> store, Hosts hosts, Output output, String context) {
         this.store = store;
         this.hosts = hosts;
@@ -31,17 +33,17 @@ public final class ClusterCertificates {
         this.context = context;
     }
 
-    /** What clients trust, on this machine, whether it exists or not. */
+    /** Returns the local path of the CA file that clients trust. The file may not exist. */
     public Path caFile() {
         return directory().resolve(CertificateAuthority.CERTIFICATE);
     }
 
-    /** The file with certificate and key on the host of a node. */
+    /** Returns the path of the certificate and key file on the node's host. */
     public String nodeFile(NodeEntry node) {
         return directoryOf(node).nodeFile().path();
     }
 
-    /** The file with the CAs that a node trusts, on its host. */
+    /** Returns the path of the trusted CA file on the node's host. */
     public String caFile(NodeEntry node) {
         return directoryOf(node).caFile().path();
     }
@@ -51,9 +53,9 @@ public final class ClusterCertificates {
     }
 
     /**
-     * Makes the CA, unless there is one.
+     * Creates the CA if it does not exist.
      *
-     * @throws CtlException if the one that is there cannot sign
+     * @throws CtlException if the existing CA cannot sign certificates
      */
     public void ensureAuthority() {
         if (hasAuthority()) {
@@ -63,7 +65,10 @@ public final class ClusterCertificates {
         }
     }
 
-    /** Whether the node trusts this CA, and has a certificate of it with at least a third of its life left. */
+    /**
+     * Returns whether the node trusts this CA and has a certificate from it with at least a third of its validity
+     * remaining.
+     */
     public boolean hasValidCertificate(NodeEntry node) {
         if (!hasAuthority()) {
             return false;
@@ -78,7 +83,7 @@ public final class ClusterCertificates {
                 && tlsDirectory.trusts(authority.own().certificate());
     }
 
-    /** Whether the node has both files, and its certificate is from another CA, such as a company's. */
+    /** Returns whether the node has both files and its certificate is from an external CA, such as a corporate one. */
     public boolean hasExternalCertificate(NodeEntry node) {
         TlsDirectory tlsDirectory = directoryOf(node);
         Optional<X509Certificate> certificate = tlsDirectory.nodeCertificate();
@@ -87,16 +92,16 @@ public final class ClusterCertificates {
                 && !(hasAuthority() && authority().hasSigned(certificate.get()));
     }
 
-    /** The CAs that a node trusts, in PEM. */
+    /** Returns the CAs that a node trusts, in PEM format. */
     public String trustedBy(NodeEntry node) {
         return directoryOf(node).trustedPem();
     }
 
     /**
-     * Gives the node a new certificate, which keeps the names of the one before. It can be repeated.
+     * Issues and installs a new certificate that keeps the previous certificate's names. Safe to repeat.
      *
-     * @param extraNames hosts besides those that the context, its configuration and its host tell
-     * @throws CtlException if it has a certificate of another CA
+     * @param extraNames host names in addition to those from the context, the node's configuration and its host
+     * @throws CtlException if the node has a certificate from another CA
      */
     public void issue(NodeEntry node, List<String> extraNames) {
         CertificateAuthority authority = authority();

@@ -27,7 +27,10 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-/** Makes a stored context follow its cluster to https and back. Whom to trust, it learns over ssh, never over HTTP. */
+/**
+ * Switches a stored context between HTTP and HTTPS to match its cluster. CA certificates are fetched over SSH, never
+ * over HTTP.
+ */
 public final class ContextTlsUpdater {
     private final SelectedContext selected;
     private final Hosts hosts;
@@ -41,7 +44,7 @@ public final class ContextTlsUpdater {
         this.timeout = timeout;
     }
 
-    /** Does nothing if that node has no TLS, or the context reaches it with TLS already. */
+    /** Switches the context to HTTPS, unless the node has no TLS or the context already reaches it over TLS. */
     public void enableTls(NodeEntry node) throws IOException {
         Context current = selected.current();
         boolean secure = Endpoint.parse(node.http()).secure();
@@ -83,7 +86,9 @@ public final class ContextTlsUpdater {
                 + ca.map(path -> ", and trusts " + path).orElse(""));
     }
 
-    /** The file of the context's own CA if the node trusts that one; otherwise a copy of the node's file. */
+    /**
+     * Returns the context's own CA file if the node trusts that CA, and otherwise a local copy of the node's CA file.
+     */
     private Path resolveCaFile(RemoteFile nodeCaFile) throws IOException {
         List<X509Certificate> trusted = PemFiles.certificates(Path.of(nodeCaFile.path()), nodeCaFile.bytes());
         Path own = new ClusterCertificates(
@@ -106,7 +111,10 @@ public final class ContextTlsUpdater {
         return copy;
     }
 
-    /** A node that has no TLS yet keeps its address; one that is down has it when it comes back. */
+    /**
+     * Returns the node's HTTPS address, or its current address if it has no TLS yet. A node that is down is assumed to
+     * restart with TLS.
+     */
     private String resolveAddress(Context candidate, NodeEntry node) {
         String secure = withScheme(node.http(), true);
         Optional<CtlException> failure = failure(candidate, secure);
@@ -121,7 +129,10 @@ public final class ContextTlsUpdater {
         return failure.isPresent() && failure(candidate, node.http()).isEmpty() ? node.http() : secure;
     }
 
-    /** That of a load balancer is given up if it cannot do TLS: the token must not go through it. */
+    /**
+     * Returns the endpoint's new URL, or empty for a load balancer without TLS, because the token must not pass through
+     * it.
+     */
     private Optional<String> resolveEndpoint(
             Context candidate, String url, List<NodeEntry> before, List<NodeEntry> after) {
         for (int i = 0; i < before.size(); i++) {
@@ -146,7 +157,10 @@ public final class ContextTlsUpdater {
         }
     }
 
-    /** Back to http, and without the token, which would cross the network unencrypted. Its file stays. */
+    /**
+     * Switches the context back to HTTP and stops using the token, which would be sent unencrypted. The token file is
+     * kept.
+     */
     public void disableTls() {
         Context stored = selected.stored();
         UnaryOperator<String> plain = url -> withScheme(url, false);

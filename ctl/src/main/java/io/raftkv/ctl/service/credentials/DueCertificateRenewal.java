@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The nodes whose certificate is from the context's CA and has less than a third of its life left. Commands that are run now
- * and then renew them on the way, and nothing here makes such a command fail.
+ * Renews node certificates from the context's CA that have less than a third of their validity remaining. Occasional
+ * maintenance commands do this as a side task, and a failed renewal never fails the command.
  */
 public final class DueCertificateRenewal {
     private final ClusterCertificates certificates;
@@ -32,7 +32,10 @@ public final class DueCertificateRenewal {
         this.nodes = nodes;
     }
 
-    /** Without a CA on this machine, no host is asked. One that cannot be asked is left out. */
+    /**
+     * Finds the certificates that are due for renewal, skipping unreachable hosts. No host is contacted if this machine
+     * has no CA.
+     */
     public static DueCertificateRenewal of(Supplier<ContextStore> store, Hosts hosts, Output output, Context context) {
         ClusterCertificates certificates = new ClusterCertificates(store, hosts, output, context.name());
         if (!certificates.hasAuthority()) {
@@ -62,13 +65,13 @@ public final class DueCertificateRenewal {
         }
     }
 
-    /** A command that shows its own plan, and asks. */
+    /** A command that shows its own plan and asks for confirmation. */
     @FunctionalInterface
     public interface Change {
         ExitCode run() throws IOException;
     }
 
-    /** Says above that plan what is due, and renews it once the change was made. */
+    /** Announces the due renewals before the change's plan, and performs them after the change. */
     public ExitCode renewAfter(Change change, boolean dryRun) throws IOException {
         describe().ifPresent(output::info);
         ExitCode code = change.run();

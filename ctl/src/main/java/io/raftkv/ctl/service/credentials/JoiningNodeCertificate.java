@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The certificate of a machine that gets the configuration of a member, whose own is from the context's CA. */
+/** Issues the certificate for a joining node whose configuration is copied from a member that uses the context's CA. */
 public final class JoiningNodeCertificate {
     private final CertificateAuthority authority;
     private final TlsDirectory member;
@@ -22,8 +22,10 @@ public final class JoiningNodeCertificate {
     }
 
     /**
-     * @param configuration of {@code member}
-     * @return empty if the newcomer needs none, has one, or needs files that this CA does not give
+     * Determines whether the joining node needs a certificate.
+     *
+     * @param configuration the configuration of {@code member}
+     * @return empty if the node needs no certificate, already has one, or needs files that this CA does not provide
      */
     public static Optional<JoiningNodeCertificate> of(
             ClusterCertificates certificates, NodeEntry member, ConfigFile configuration, NodeEntry joiningNode) {
@@ -57,16 +59,16 @@ public final class JoiningNodeCertificate {
         return !named.isEmpty() && !named.contains(false);
     }
 
-    /** Where it is put on the host of a node. */
+    /** Returns the certificate's path on the node's host. */
     public static String path(Hosts hosts, NodeEntry node) {
         return new TlsDirectory(hosts, node).nodeFile().path();
     }
 
     /**
-     * The newcomer trusts whom the member trusts.
+     * Installs the certificate and a copy of the member's trusted CAs.
      *
-     * @param configuration that the newcomer will have
-     * @param firstLine of the file, by which its writer knows it again
+     * @param configuration the joining node's future configuration
+     * @param firstLine a marker line by which the caller can recognize the file later
      */
     public void install(ConfigFile configuration, String firstLine) {
         List<String> hosts = joiningNode.names(configuration, Optional.empty()).all();

@@ -18,8 +18,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The secret that signs JWTs, and from which the token of the members is derived. It is kept only on the hosts. It begins with
- * its number, as in {@code v2_}: so the files themselves tell which of two is the new one.
+ * Generates and distributes the secret that signs JWTs and from which the cluster token is derived. The secret is
+ * stored only on the hosts. It starts with a sequence number, as in {@code v2_}, so the files alone show which of two
+ * secrets is newer.
  */
 public final class JwtSecret {
     private static final Pattern NUMBERED = Pattern.compile("v([1-9][0-9]{0,8})_[0-9a-f]{64}");
@@ -33,13 +34,16 @@ public final class JwtSecret {
         return "v" + number + "_" + HexFormat.of().formatHex(bytes);
     }
 
-    /** @return 0 for one that was made by hand */
+    /** Returns the secret's sequence number, or 0 if the secret was created manually. */
     public static int number(String secret) {
         Matcher numbered = NUMBERED.matcher(ValueParsers.unquote(secret));
         return numbered.matches() ? Integer.parseInt(numbered.group(1)) : 0;
     }
 
-    /** The step that gives these nodes the same secret: the one that some of them have already, or else a new one. */
+    /**
+     * Returns a step that installs the same secret on all given nodes. It reuses a secret that some of them already
+     * have, or else generates one.
+     */
     public static Step distributionStep(Hosts hosts, List<NodeEntry> nodes) {
         return new DistributeSecret(hosts, nodes);
     }

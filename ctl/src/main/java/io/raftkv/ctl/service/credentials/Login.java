@@ -28,10 +28,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** Gives the context of an invocation a token, and stores it there together with the files for TLS that were given. */
+/**
+ * Obtains a token for the invocation's context and stores it there, together with any TLS files that were specified.
+ */
 public final class Login {
     private static final Duration PERSONAL_TOKEN_TTL = Duration.ofDays(30);
-    /** Of the JWT, which is all there is while no leader can store a token. */
+    /** The TTL of the JWT, which is the only credential while no leader can store a token. */
     private static final Duration FALLBACK_JWT_TTL = Duration.ofHours(12);
 
     private static final Set<ErrorCode> TOKEN_STORE_UNAVAILABLE =
@@ -45,7 +47,11 @@ public final class Login {
     private final Supplier<Duration> timeout;
     private final Map<String, String> environment;
 
-    /** @throws CtlException if the context is in no file */
+    /**
+     * Creates a login for the invocation's context.
+     *
+     * @throws CtlException if the context is not stored in a file
+     */
     public Login(
             SelectedContext selected,
             Hosts hosts,
@@ -60,7 +66,7 @@ public final class Login {
         selected.stored();
     }
 
-    /** Where the token is kept. */
+    /** Returns the path of the token file. */
     public Path file() {
         return selected.store()
                 .writable()
@@ -70,14 +76,18 @@ public final class Login {
                 .resolve(selected.current().name());
     }
 
-    /** @return who the cluster takes its holder for; if that is anybody, nothing was stored */
+    /**
+     * Verifies and stores a token.
+     *
+     * @return the token's identity; if it is anonymous, nothing was stored
+     */
     public WhoAmIResponse withToken(String token) throws IOException {
         return store(token, false);
     }
 
     /**
-     * The same with an administrator's token, which root on the host of that node vouches for. If that node has TLS, the context
-     * learns of it first.
+     * Obtains and stores an admin token, using root access to the node's host. If the node uses TLS, the context is
+     * switched to HTTPS first.
      */
     public WhoAmIResponse viaHost(NodeEntry node) throws IOException {
         new ContextTlsUpdater(selected, hosts, output, timeout).enableTls(node);
@@ -119,9 +129,10 @@ public final class Login {
     }
 
     /**
-     * Exchanges the JWT for a token that is listed, and can be revoked by itself. An earlier one of this name ends.
+     * Exchanges the JWT for a stored token, which can be listed and revoked individually. An earlier token with the
+     * same name becomes invalid.
      *
-     * @return empty if the cluster cannot store tokens now
+     * @return empty if the cluster cannot currently store tokens
      */
     private Optional<WhoAmIResponse> storePersonal(AgentClient agents, String name, Path file) throws IOException {
         String secret = TokenSecret.random();

@@ -1,9 +1,9 @@
 package io.raftkv.ctl.service.credentials;
 
 /**
- * The files on a node's host with which TLS is switched on.
+ * The file paths and peer name needed to enable TLS on a node's host.
  *
- * @param own certificate and key
- * @param peerName that the certificate of every member has
+ * @param own the file with the node's certificate and key
+ * @param peerName the name that appears in every member's certificate
  */
 public record NodeTlsSettings(String own, String ca, String peerName) {}

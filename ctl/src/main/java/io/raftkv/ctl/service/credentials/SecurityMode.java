@@ -9,12 +9,13 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * How far one node is closed, as its configuration says. The three parts move by themselves, and each in one direction only: so
- * what a node refuses today, it refuses all the way.
+ * A node's configured TLS and authentication stages. The three stages change independently and in one direction only,
+ * so existing protection stays on while a cluster is being secured.
  *
- * @param http TLS of the HTTP port
- * @param raft TLS of the Raft port; {@code null} for a node without one
- * @param tokens never {@link SecurityStage#ABLE}: a node that knows tokens also sends its own
+ * @param http the HTTP port's TLS stage
+ * @param raft the Raft port's TLS stage, or {@code null} if the node has no Raft port
+ * @param tokens the authentication stage; never {@link SecurityStage#ABLE}, because a node that accepts tokens also
+ *     sends its own
  */
 public record SecurityMode(SecurityStage http, SecurityStage raft, SecurityStage tokens) {
     public static final SecurityMode UNSECURED =
@@ -54,7 +55,11 @@ public record SecurityMode(SecurityStage http, SecurityStage raft, SecurityStage
         return config.value(key).equals(Optional.of(value));
     }
 
-    /** @param withTls whether the ports move too */
+    /**
+     * Returns this mode raised to at least the given stage.
+     *
+     * @param withTls whether the ports' TLS stages are raised too
+     */
     public SecurityMode tightenedTo(SecurityStage stage, boolean withTls) {
         return withStages(port -> withTls ? port.atLeast(stage) : port, tokens.atLeast(stage));
     }
@@ -75,17 +80,21 @@ public record SecurityMode(SecurityStage http, SecurityStage raft, SecurityStage
         return Stream.concat(ports(), Stream.of(tokens));
     }
 
-    /** Whether it serves clients that the last round of closing would refuse. */
+    /** Returns whether the node serves clients that the final phase of securing the cluster would reject. */
     public boolean isLenient() {
         return http == SecurityStage.ABLE || http == SecurityStage.CHANGING || tokens == SecurityStage.CHANGING;
     }
 
-    /** The scheme of the URL under which it wants to be called. */
+    /** Returns the scheme of the node's advertised URL. */
     public String scheme() {
         return http.isBefore(SecurityStage.CHANGING) ? "http" : "https";
     }
 
-    /** What makes that of this, except for URLs. @param files not looked at where no TLS is switched on */
+    /**
+     * Returns the configuration edits that change this mode to {@code next}, excluding URL changes.
+     *
+     * @param files ignored unless TLS is being enabled
+     */
     public List<ConfigEdit> editsTo(SecurityMode next, NodeTlsSettings files) {
         List<ConfigEdit> edits = new ArrayList<>(portEdits(HTTP, http, next.http, files));
         if (raft != null) {

@@ -4,17 +4,17 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 
 /**
- * The way from open to closed. Nodes in neighbouring stages take what the other sends, so one node after another can move on
- * while the cluster serves.
+ * A stage in the migration from unsecured to secured. Nodes in adjacent stages accept each other's traffic, so they can
+ * advance one at a time while the cluster stays available.
  */
 public enum SecurityStage {
-    /** No TLS, or no tokens. */
+    /** TLS or authentication is disabled. */
     OPEN,
-    /** Takes connections with and without TLS, and calls members without. */
+    /** Accepts TLS and plaintext connections, and connects to peers in plaintext. */
     ABLE,
-    /** Takes both, and calls members with TLS. Knows tokens, and serves whoever has none. */
+    /** Accepts TLS and plaintext connections, and connects to peers with TLS. Tokens are accepted but optional. */
     CHANGING,
-    /** Only TLS, or only with a token. */
+    /** TLS or a token is required. */
     CLOSED;
 
     @JsonValue

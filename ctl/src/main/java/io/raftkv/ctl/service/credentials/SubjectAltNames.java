@@ -9,7 +9,10 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/** The hosts that the certificate of a node names, each once. What no certificate can name is left out. */
+/**
+ * Collects the distinct subject alternative names for a node's certificate, ignoring hosts that a certificate cannot
+ * name.
+ */
 public final class SubjectAltNames {
     private final Set<String> names = new LinkedHashSet<>();
 
@@ -31,12 +34,16 @@ public final class SubjectAltNames {
         return addHostOf(node.http());
     }
 
-    /** @param address a URL, or {@code host:port} */
+    /**
+     * Adds an address's host.
+     *
+     * @param address a URL or {@code host:port}
+     */
     SubjectAltNames addHostOf(String address) {
         return add(address.strip().replaceFirst("^\\w+://", "").replaceFirst("(:\\d+)?(/.*)?$", ""));
     }
 
-    /** With those that every node has. */
+    /** Returns the collected names, followed by the names that all nodes share. */
     public List<String> all() {
         List<String> common = List.of("localhost", "127.0.0.1", CertificateAuthority.MEMBER_NAME);
         Set<String> all = new LinkedHashSet<>(names);

@@ -25,8 +25,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * {@code tls/} beside the configuration of a node, on its host. {@code node.pem} has certificate and key, so that both are
- * exchanged at the same moment; {@code ca.pem} has whom the node trusts. No agent has to run for any of this.
+ * The {@code tls/} directory next to a node's configuration on its host. {@code node.pem} holds both the certificate
+ * and the key, so that they are replaced atomically, and {@code ca.pem} holds the trusted CAs. The agent does not need
+ * to be running.
  */
 public final class TlsDirectory {
     private static final List<String> ADDRESSES =
@@ -59,18 +60,22 @@ public final class TlsDirectory {
         return file("tls/" + CertificateAuthority.CERTIFICATE);
     }
 
-    /** @param path absolute, or from the directory of the configuration */
+    /**
+     * Returns a file on the host.
+     *
+     * @param path an absolute path, or one relative to the configuration directory
+     */
     public RemoteFile file(String path) {
         return new RemoteFile(host, configDirectory.resolve(path).toString());
     }
 
-    /** What its file says; that of no file has the defaults. */
+    /** Reads the node's configuration file, using the defaults if it does not exist. */
     public ConfigFile configuration() {
         RemoteFile file = file("config.yaml");
         return ConfigFile.read(file.path(), file.bytesIfExists().orElse(new byte[0]));
     }
 
-    /** @return empty where there is no such file */
+    /** Returns the certificates in a file, or an empty list if the file does not exist. */
     public List<X509Certificate> certificates(RemoteFile file) {
         Optional<byte[]> saved = file.bytesIfExists();
         try {
@@ -81,7 +86,7 @@ public final class TlsDirectory {
         }
     }
 
-    /** The certificate of the node itself. */
+    /** Returns the node's leaf certificate, if it has one. */
     public Optional<X509Certificate> nodeCertificate() {
         return chain(nodeFile()).map(CertificateChain::leaf);
     }
@@ -97,9 +102,9 @@ public final class TlsDirectory {
     }
 
     /**
-     * The certificate that a new one would replace.
+     * Returns the certificate that a new one would replace.
      *
-     * @throws CtlException if another CA has signed it: the other members may trust only that one
+     * @throws CtlException if another CA signed it, because the other members may trust only that CA
      */
     public Optional<X509Certificate> certificateToReplace(CertificateAuthority authority) {
         Optional<X509Certificate> nodeCertificate = nodeCertificate();
@@ -122,11 +127,11 @@ public final class TlsDirectory {
                 + "; then: raftkvctl tls add " + node.id();
     }
 
-    /** By which the node is known, and all that it had so far. */
+    /** Returns the node's known host names and all names in its previous certificate. */
     public SubjectAltNames names(ConfigFile configuration, Optional<X509Certificate> certificateToReplace) {
         SubjectAltNames names = new SubjectAltNames(node.id()).add(node);
         ADDRESSES.forEach(key -> configuration.value(key).ifPresent(names::addHostOf));
-        // A node that advertises no address goes by this name.
+        // A node that advertises no address uses its host name.
         names.add(host.require(HostCommand.of("uname", "-n")).text().strip());
         try {
             if (certificateToReplace.isPresent()) {
@@ -138,14 +143,17 @@ public final class TlsDirectory {
         return names;
     }
 
-    /** The CA comes first, and beside those that the node trusts already: without it, the agent refuses the certificate. */
+    /**
+     * Installs a certificate. Its CA is added to the trusted CAs first, because the agent would otherwise reject the
+     * certificate.
+     */
     public void install(CertificateAuthority authority, IssuedCertificate issued) {
         RemoteFilePermissions permissions = permissions();
         trust(List.of(authority.own().certificate()));
         write(nodeFile(), authority.pem(issued), permissions);
     }
 
-    /** Beside those that it trusts already. */
+    /** Adds CAs to those that the node already trusts. */
     public void trust(List<X509Certificate> authorities) {
         List<X509Certificate> before = certificates(caFile());
         if (!before.containsAll(authorities)) {
@@ -164,12 +172,12 @@ public final class TlsDirectory {
         write(caFile(), CertificateAuthority.text(authorities.toList()), worldReadable(permissions()));
     }
 
-    /** The certificates of {@code ca.pem}, and nothing else that may stand in it. */
+    /** Returns the certificates in {@code ca.pem} as PEM text, without any other content of the file. */
     String trustedPem() {
         return CertificateAuthority.text(certificates(caFile()));
     }
 
-    /** Those of {@code ca.pem} by which the node's own certificate is trusted. */
+    /** Returns the CAs in {@code ca.pem} that signed a certificate in the node's chain. */
     public List<X509Certificate> signers() {
         List<X509Certificate> chain = certificates(nodeFile());
         return certificates(caFile()).stream()
@@ -186,7 +194,10 @@ public final class TlsDirectory {
         return new RemoteFilePermissions("644", permissions.owner());
     }
 
-    /** Of {@code node.pem}: those that it has, else such that the agent and nobody else can read it. */
+    /**
+     * Returns the current permissions of {@code node.pem} or, for a new file, permissions that let only the agent read
+     * it.
+     */
     public RemoteFilePermissions permissions() {
         if (exists(nodeFile())) {
             return nodeFile().permissions();

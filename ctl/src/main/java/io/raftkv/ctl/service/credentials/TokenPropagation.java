@@ -21,10 +21,11 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * On which nodes a change of tokens is in force. Each checks tokens by itself, so one that is cut off goes by what it knew.
+ * Records which nodes have applied a token change. Each node validates tokens locally, so a partitioned node keeps
+ * using its outdated tokens.
  *
- * @param inForce ids of those that have applied it
- * @param behind ids of the others
+ * @param inForce the IDs of the nodes that have applied the change
+ * @param behind the IDs of the other nodes
  */
 public record TokenPropagation(List<String> inForce, List<String> behind) {
     private static final Duration WAIT_MAX = Duration.ofSeconds(5);
@@ -32,9 +33,10 @@ public record TokenPropagation(List<String> inForce, List<String> behind) {
     private static final int ATTEMPTS_MAX = 3;
 
     /**
-     * Makes the change, and asks every node for it. A change whose answer was lost is sent again, which is harmless.
+     * Sends the change and waits for every node to apply it. If the response is lost, the change is resent, which is
+     * safe.
      *
-     * @param agents with a token that was valid before the change; it may be the one that the change ends
+     * @param agents a client whose token was valid before the change; the change may invalidate that token
      */
     public static TokenPropagation applyAndAwait(
             Context context, AgentClient agents, Supplier<TokenChangeResponse> request) {
@@ -51,7 +53,10 @@ public record TokenPropagation(List<String> inForce, List<String> behind) {
         return tokenPropagation;
     }
 
-    /** Every member by its id, at the address that the context has for it, or else at its own; empty if it has none. */
+    /**
+     * Returns a client for each member ID, using the context's address or else the advertised one. The value is empty
+     * if no address is known.
+     */
     public static Map<String, Optional<AgentClient>> nodes(Context context, AgentClient agents) {
         Map<String, Optional<AgentClient>> nodes = new TreeMap<>();
         for (NodeView member : agents.nodes().nodes()) {
@@ -87,16 +92,17 @@ public record TokenPropagation(List<String> inForce, List<String> behind) {
             }
             return true;
         } catch (AgentException refused) {
-            return refused.errorCode() == ErrorCode.UNAUTHENTICATED; // the change has ended the token that asks
+            // The change has invalidated the caller's own token.
+            return refused.errorCode() == ErrorCode.UNAUTHENTICATED;
         } catch (CtlException unreachable) {
             return false;
         }
     }
 
     /**
-     * Warns of the nodes that lack it.
+     * Warns about the nodes that have not applied the change, and returns the exit code.
      *
-     * @param invalidatesSecret whether the change ends a secret, which those nodes go on taking
+     * @param invalidatesSecret whether the change invalidates a secret, which those nodes still accept
      */
     public ExitCode warnAboutLaggingNodes(Output output, boolean invalidatesSecret) {
         for (String node : behind) {

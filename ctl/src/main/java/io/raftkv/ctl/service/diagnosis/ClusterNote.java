@@ -12,13 +12,17 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.TextStyle;
 import java.util.List;
 
-/** What an operator should know of a cluster, and may have chosen: it changes neither a verdict nor an exit code. */
+/**
+ * An informational note about a cluster condition that may be intentional. Notes affect neither the health verdict nor
+ * the exit code.
+ */
 public record ClusterNote(String code, String evidence, String remedy) {
     private static final int INDENT = 5;
 
     /**
-     * Asks one node for whom it takes the caller. A playground is open on purpose, and a context with a certificate of its own
-     * may have been let in because of that.
+     * Returns a note if the cluster is unsecured, judging by the identity that one node derives for the caller. Skips
+     * playgrounds, which are unsecured by design, and contexts with a client certificate, which may be what granted
+     * access.
      */
     public static List<ClusterNote> of(Context context, Hosts hosts, AgentLocator agents, ClusterStatus status) {
 

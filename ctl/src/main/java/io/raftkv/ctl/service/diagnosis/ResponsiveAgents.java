@@ -5,7 +5,7 @@ import io.raftkv.ctl.base.cluster.ClusterStatus;
 import java.time.Duration;
 import java.util.List;
 
-/** The agents that have just told their figures, for a further question that nobody wants to wait for. */
+/** Selects the agents that have just reported their statistics, for follow-up requests with a short timeout. */
 public final class ResponsiveAgents {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(1);
 

@@ -20,9 +20,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Which alerts about one cluster fired in a stretch of time, from the series {@code ALERTS} of a Prometheus. */
+/** Queries the Prometheus {@code ALERTS} series for a cluster's alerts that fired in a time range. */
 public final class AlertHistory {
-    /** Prometheus refuses more than 11,000 for one series. */
+    /** Prometheus rejects queries with more than 11,000 points per series. */
     private static final int POINTS_MAX = 10_000;
 
     private static final int QUERIES_MAX = 20;
@@ -46,13 +46,14 @@ public final class AlertHistory {
         return of(client, context, nodeIdsByAddress, timeRange);
     }
 
-    /** @param nodeIdsByAddress the id of each node by its host and port */
+    /** @param nodeIdsByAddress the node IDs, keyed by host and port */
     static List<FiredAlert> of(
             PrometheusClient client, String context, Map<String, String> nodeIdsByAddress, TimeRange timeRange) {
         ClusterLabelFilter filter = ClusterLabelFilter.of(client, context, nodeIdsByAddress);
         Duration step = Duration.ofSeconds(
                 Math.max(STEP_SECONDS_MIN, timeRange.length().toSeconds() / POINTS_MAX / QUERIES_MAX + 1));
-        // The second half finds what fired between two steps; the first bridges steps without an evaluation.
+        // max_over_time finds alerts that fired between steps; the instant selector bridges steps without a rule
+        // evaluation.
         String firing = "ALERTS{alertstate=\"firing\"}";
         String query = "max without () (" + firing + " or max_over_time(" + firing + "[" + step.toSeconds() + "s]))";
         Map<JsonNode, List<Instant>> fired = new LinkedHashMap<>();
@@ -96,7 +97,7 @@ public final class AlertHistory {
         return Instant.ofEpochMilli(Math.round(point.path(0).asDouble() * 1000));
     }
 
-    /** What tells this cluster's alerts from those of everything else that the same Prometheus watches. */
+    /** Distinguishes this cluster's alerts from other alerts in the same Prometheus. */
     private record ClusterLabelFilter(Set<String> clusters, Map<String, String> nodeOfInstance) {
         static ClusterLabelFilter of(PrometheusClient client, String context, Map<String, String> nodeIdsByAddress) {
             Set<String> clusters = new HashSet<>();
@@ -116,7 +117,8 @@ public final class AlertHistory {
                         client.url() + " does not scrape any node of this cluster",
                         "raftkvctl monitor check");
             }
-            // Generated targets have the context's name, also where Prometheus knows the nodes by other addresses.
+            // Generated targets are labeled with the context name, even if Prometheus uses different addresses for the
+            // nodes.
             if (instances.isEmpty() || !others.contains(context)) {
                 clusters.add(context);
             }

@@ -3,9 +3,9 @@ package io.raftkv.ctl.service.history;
 import java.time.Instant;
 
 /**
- * High minutes that last until now.
+ * An ongoing period in which an indicator is elevated.
  *
- * @param level of the last minutes
- * @param before the level of the half hour before
+ * @param level the level in the most recent minutes
+ * @param before the level in the half hour before the anomaly
  */
 public record Anomaly(Indicator vital, Instant since, long level, long before) {}

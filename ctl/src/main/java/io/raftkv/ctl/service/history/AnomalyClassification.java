@@ -1,9 +1,9 @@
 package io.raftkv.ctl.service.history;
 
-/** How a spell compares with the earlier days. */
+/** Classifies an anomaly by comparing it with previous days. */
 public enum AnomalyClassification {
     USUAL,
     UNUSUAL,
-    /** It is far above the hours before it, but there are too few earlier days to compare it with. */
+    /** The level is far above that of the preceding hours, but there are too few previous days to compare with. */
     NEW
 }

@@ -14,38 +14,42 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * How a {@link Indicator} went from minute to minute: what is usual, and since when it has been higher. Hours would not do
- * for this. Each holds its worst minute, so one snapshot an hour would make a slow day look usual.
+ * Derives the normal level of one {@link Indicator} from per-minute samples, and detects when it rose above that level.
+ * Hourly samples are unsuitable because each holds its worst minute, so one snapshot per hour would make a slow day
+ * look normal.
  */
 public final class Baseline {
-    /** With fewer earlier days, nobody knows what a night or a morning is like. */
+    /** The number of days of history required to establish a daily pattern. */
     public static final int DAYS_NEEDED = 2;
 
-    /** So many high minutes are a spell. One more among them may be low. */
+    /** The number of high minutes that constitute an anomaly. One additional minute among them may be low. */
     private static final int MIN_ANOMALY_MINUTES = 5;
-    /** They may be spread over this time, because quiet minutes do not count. */
+    /** The window that the high minutes may span, because idle minutes are not counted. */
     private static final Duration DETECTION_WINDOW = Duration.ofMinutes(15);
-    /** A spell is over if nothing has been measured for this long. */
+    /** An anomaly is considered over if there has been no sample for this long. */
     private static final Duration MAX_SAMPLE_AGE = Duration.ofMinutes(3);
-    /** Looking back, so many more low minutes than high ones show that the spell had not begun. */
+    /** The backward search for an anomaly's start stops once low minutes outnumber high minutes by this many. */
     private static final int CALM_MINUTES = 30;
-    /** A minute belongs to a spell if it reaches this share of the spell's level. */
+    /** A minute is part of an anomaly if it reaches this fraction of the anomaly's level. */
     private static final double HIGH_FRACTION = 1 / 3.0;
-    /** A level is far from another if it is this many times as high. */
+    /** The factor by which a level must exceed another to be significantly higher. */
     private static final int DEVIATION_FACTOR = 4;
-    /** A nightly job starts a little early or late, and an hour off once the clocks have changed. */
+    /** Allows for nightly jobs that start slightly early or late, or an hour off after a DST change. */
     private static final Duration TIME_OF_DAY_TOLERANCE = Duration.ofMinutes(90);
 
     private final Indicator indicator;
     private final NavigableMap<Instant, Long> minutes;
 
-    /** @param minutes only those in which enough was measured */
+    /** @param minutes the values of the minutes that have enough measurements */
     Baseline(Indicator indicator, NavigableMap<Instant, Long> minutes) {
         this.indicator = indicator;
         this.minutes = minutes;
     }
 
-    /** Empty if the figure is harmless now, or has been as high for as long as the minutes go back. */
+    /**
+     * Returns the current anomaly, or empty if the value is harmless or has been this high throughout the recorded
+     * history.
+     */
     public Optional<Anomaly> anomaly(Instant now) {
         List<Long> last = minutes.tailMap(now.minus(DETECTION_WINDOW), true).descendingMap().values().stream()
                 .limit(MIN_ANOMALY_MINUTES + 1)
@@ -66,7 +70,10 @@ public final class Baseline {
                 : Optional.of(new Anomaly(indicator, since, level, median(before)));
     }
 
-    /** The minute from which on high minutes outnumber low ones the most, so a short lull does not end a spell. */
+    /**
+     * Returns the start minute that maximizes the excess of high minutes over low minutes, so that a short dip does not
+     * split an anomaly.
+     */
     private Instant start(double high) {
         Instant start = minutes.lastKey();
         int lead = 0;
@@ -83,7 +90,10 @@ public final class Baseline {
         return start;
     }
 
-    /** A spell is unusual if any of its hours is, so a nightly backup does not hide what began at noon. */
+    /**
+     * Classifies an anomaly. It is unusual if any of its hours is, so that a nightly backup does not mask a problem
+     * that began at noon.
+     */
     public AnomalyClassification classify(Anomaly anomaly, Instant now) {
         Baseline earlier = new Baseline(indicator, new TreeMap<>(minutes.headMap(anomaly.since(), false)));
         if (!earlier.hasEnoughHistory()) {
@@ -104,8 +114,9 @@ public final class Baseline {
     }
 
     /**
-     * The highest level that lasts for minutes around this time of day: on half of the earlier days, or on the same day
-     * a week ago, for the sake of weekly jobs. Empty if nothing was measured at this time of day.
+     * Returns the highest level that was sustained for several minutes around this time of day, either on half of the
+     * previous days or on the same day last week, which accounts for weekly jobs. Returns empty if there are no samples
+     * for this time of day.
      */
     public OptionalLong usualAt(Instant time) {
         Map<Integer, Long> byAge = new HashMap<>();

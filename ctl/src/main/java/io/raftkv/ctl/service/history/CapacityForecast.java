@@ -14,21 +14,25 @@ import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
-/** When a node's disk or memory will be full if it goes on growing as it has. */
+/** Predicts when a node's disk or memory will be full at the observed growth rate. */
 public sealed interface CapacityForecast {
-    /** Hours before this are not used, so there is no need to ask for them. */
+    /** The amount of history that a forecast uses. Older samples need not be fetched. */
     Duration LOOKBACK = Duration.ofDays(12 * GrowthRate.WEEK + 1);
-    /** What will be full within this time needs attention now. */
+    /** A resource that will be full within this time needs immediate attention. */
     Duration SOON = Duration.ofDays(30);
-    /** Nothing is foretold beyond this. */
+    /** The maximum range of a forecast. */
     Duration HORIZON = Duration.ofDays(3650);
-    /** A whole week lies between the first day and the last. */
+    /** The minimum number of days, so that a full week separates the first and the last. */
     int DAYS_NEEDED = GrowthRate.WEEK + 1;
 
-    /** What follows "the disk" or "the memory" in a sentence. */
+    /** Returns a phrase that follows "the disk" or "the memory" in a sentence. */
     String describe(ZoneId zone);
 
-    /** @param days on how many days the node has run */
+    /**
+     * There is too little history for a forecast.
+     *
+     * @param days the number of days on which the node has run
+     */
     record TooFewDays(int days) implements CapacityForecast {
         @Override
         public String describe(ZoneId zone) {
@@ -37,7 +41,7 @@ public sealed interface CapacityForecast {
         }
     }
 
-    /** It shrinks, only goes up and down, or grows too slowly to be full within the {@link #HORIZON}. */
+    /** Usage is shrinking, fluctuating, or growing too slowly to reach the limit within the {@link #HORIZON}. */
     record NotFilling(long bytesPerDay) implements CapacityForecast {
         @Override
         public String describe(ZoneId zone) {
@@ -45,7 +49,11 @@ public sealed interface CapacityForecast {
         }
     }
 
-    /** @param latest empty if the data also allow that it is never full */
+    /**
+     * The resource is expected to fill up.
+     *
+     * @param latest the latest estimate, or empty if the resource may never fill up
+     */
     record Full(long bytesPerDay, Instant likely, Instant earliest, Optional<Instant> latest)
             implements CapacityForecast {
         public boolean isSoon(Instant now) {
@@ -64,10 +72,10 @@ public sealed interface CapacityForecast {
     }
 
     /**
-     * When no more than {@code reserveBytes} will be free. The log is cut back after each snapshot, so it counts with
-     * its greatest size and not as growth. Files that come and go every day count with their usual size.
+     * Forecasts when free disk space will drop to {@code reserveBytes}. The WAL is compacted after each snapshot, so it
+     * counts at its peak size rather than as growth. Daily temporary files count at their typical size.
      *
-     * @param hours of one node, the oldest first
+     * @param hours one node's hourly samples, oldest first
      */
     static CapacityForecast ofDisk(List<HistorySample> hours, long reserveBytes) {
         NavigableMap<Integer, List<HistorySample>> days = days(hours, HistoryMetric.DISK_BYTES);
@@ -89,7 +97,7 @@ public sealed interface CapacityForecast {
                         .flatMap(List::stream)
                         .mapToDouble(hour -> hour.get(HistoryMetric.LOG_BYTES)),
                 0.95);
-        // Room that has just been made counts at once. A file that has just come may be gone in an hour.
+        // Freed space counts immediately, whereas a new file may be gone within an hour.
         double level = Math.min(used.applyAsDouble(last), levels.firstEntry().getValue() + halfDay);
         double headroom = last.get(HistoryMetric.DISK_BYTES) - reserveBytes - level;
         double sawtoothBytes = log + Math.max(0, transientBytes - halfDay);
@@ -97,10 +105,10 @@ public sealed interface CapacityForecast {
     }
 
     /**
-     * When what the collections leave on the heap will reach its maximum. They leave some garbage too, so a day counts
-     * with one of its lower hours.
+     * Forecasts when heap usage after garbage collection will reach the maximum heap size. Collections leave some
+     * garbage, so each day is represented by its lower quartile.
      *
-     * @param hours of one node, the oldest first
+     * @param hours one node's hourly samples, oldest first
      */
     static CapacityForecast ofMemory(List<HistorySample> hours) {
         NavigableMap<Integer, List<HistorySample>> days = days(hours, HistoryMetric.HEAP_BYTES);
@@ -117,7 +125,7 @@ public sealed interface CapacityForecast {
         return of(GrowthRate.of(levels), last.time(), last.get(HistoryMetric.HEAP_MAX_BYTES) - level, garbage);
     }
 
-    /** @param fluctuation how much of the level comes and goes, so that {@code headroom} is not known exactly */
+    /** @param fluctuation the fluctuating part of the usage, which makes {@code headroom} uncertain */
     private static CapacityForecast of(GrowthRate growth, Instant now, double headroom, double fluctuation) {
         long rate = Math.round(growth.likely());
         Optional<Instant> likely = after(now, growth.likelyDays(headroom));
@@ -125,7 +133,7 @@ public sealed interface CapacityForecast {
         if (lostInNoise || rate <= 0 || likely.isEmpty()) {
             return new NotFilling(rate);
         }
-        // It is the busiest day of a week that fills the last of the room.
+        // The last of the space is used up on the busiest day of a week.
         double uncertainty = fluctuation / 2 + 2 * growth.likely();
         return new Full(
                 rate,
@@ -141,7 +149,10 @@ public sealed interface CapacityForecast {
                         now.plusSeconds(Math.round(days * Duration.ofDays(1).toSeconds())));
     }
 
-    /** The hours that know {@code historyMetric}, by their age in days before the last one. Days with few are left out. */
+    /**
+     * Groups the hourly samples that contain {@code historyMetric} by their age in days, relative to the newest sample.
+     * Days with few samples are omitted.
+     */
     private static NavigableMap<Integer, List<HistorySample>> days(
             List<HistorySample> hours, HistoryMetric historyMetric) {
         List<HistorySample> known =

@@ -5,30 +5,35 @@ import java.util.NavigableMap;
 import java.util.stream.IntStream;
 
 /**
- * How fast something grows, in bytes a day, from its level on each day. Only whole weeks are compared, so that quiet
- * weekends cancel out. A rare jump, such as a mass deletion or a large file that came and went, is not growth.
+ * Estimates a growth rate, in bytes per day, from daily levels. Only whole weeks are compared, so that quiet weekends
+ * cancel out. Rare jumps, such as a mass deletion or a large temporary file, are excluded.
  *
- * @param likely the pace of the last four weeks
- * @param slowest the lowest pace that the data allow
- * @param fastest the highest
- * @param change by how much the pace itself has risen each day; that may go on or not
+ * @param likely the rate over the last four weeks
+ * @param slowest the lowest rate consistent with the data
+ * @param fastest the highest rate consistent with the data
+ * @param change the daily increase of the rate, which may or may not continue
  */
 record GrowthRate(double likely, double slowest, double fastest, double change) {
     static final int WEEK = 7;
 
     private static final int RECENT_WEEKS = 4;
-    /** A day is a jump if it moves this many times as far as the busiest day of an ordinary week. */
+    /** A daily change is a jump if it exceeds that of a typical week's busiest day by this factor. */
     private static final double JUMP_FACTOR = 3;
-    /** However even the past was, the future may differ from it by this share. */
+    /** The minimum relative uncertainty, however steady past growth was. */
     private static final double MIN_UNCERTAINTY = 0.07;
-    /** A pace that has changed by more than these shares a day has taken a step, and will not go on like that. */
+    /** A rate that changed by more than these fractions per day is treated as a one-time step, not as a trend. */
     private static final double MAX_ACCELERATION = 0.007;
 
     private static final double MAX_DECELERATION = 0.002;
-    /** A pace that rises by this share a day, and so doubles in about a year, is lost in the noise of a few weeks. */
+    /**
+     * A rate that rises by this fraction per day, doubling in about a year, is indistinguishable from noise over a few
+     * weeks.
+     */
     private static final double UNDETECTABLE_ACCELERATION = 0.002;
 
-    /** @param levels by the age of the day, 0 being the last; they span a week or more, and may have gaps */
+    /**
+     * @param levels the levels by age in days, where 0 is the newest; they must span at least a week and may have gaps
+     */
     static GrowthRate of(NavigableMap<Integer, Double> levels) {
         double[] dailyDeltas = dailyDeltas(levels);
         double limit = JUMP_FACTOR * Quantile.of(Arrays.stream(dailyDeltas).map(Math::abs), 1 - 1.0 / (WEEK + 2));
@@ -57,7 +62,7 @@ record GrowthRate(double likely, double slowest, double fastest, double change) 
                         Math.min(MAX_ACCELERATION * Math.abs(likely), change(weeks))));
     }
 
-    /** What each day has added, the last day first. The days of a gap share what was added during it. */
+    /** Returns each day's change, newest first. The change across a gap is divided evenly among its days. */
     private static double[] dailyDeltas(NavigableMap<Integer, Double> levels) {
         int first = levels.firstKey();
         double[] dailyDeltas = new double[levels.lastKey() - first];
@@ -68,7 +73,7 @@ record GrowthRate(double likely, double slowest, double fastest, double change) 
         return dailyDeltas;
     }
 
-    /** What jumps add a day if they come again and again and stay, as a monthly import does. */
+    /** Returns the daily growth from recurring permanent jumps, such as a monthly import. */
     private static double recurringJumps(double[] dailyDeltas, double limit) {
         double[] jumps = Arrays.stream(dailyDeltas)
                 .filter(delta -> Math.abs(delta) > limit)
@@ -83,7 +88,7 @@ record GrowthRate(double likely, double slowest, double fastest, double change) 
         return half == 0 ? 0 : (mean(weeks, 0, half) - mean(weeks, half, 2 * half)) / (half * WEEK);
     }
 
-    /** The standard deviation, taken from neighbours so that a trend does not count as noise. */
+    /** Estimates the standard deviation from successive differences, so that a trend does not count as noise. */
     private static double noise(double[] values) {
         return Math.sqrt(IntStream.range(1, values.length)
                         .mapToDouble(i -> Math.pow(values[i] - values[i - 1], 2))
@@ -110,7 +115,10 @@ record GrowthRate(double likely, double slowest, double fastest, double change) 
         return days(headroom, slowest, Math.min(0, change));
     }
 
-    /** Solves {@code headroom = pace * days + change * days^2 / 2}; infinite if the room is never used up. */
+    /**
+     * Solves {@code headroom = rate * days + change * days^2 / 2} for days. Returns infinity if the headroom is never
+     * used up.
+     */
     private static double days(double headroom, double rate, double change) {
         if (headroom <= 0) {
             return 0;

@@ -21,7 +21,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Asks nodes what they remember: the agent of a node that runs, the files on the machine of one that does not. */
+/** Fetches node histories: from the agent if a node is running, and otherwise from the files on its host. */
 public final class HistoryClient {
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
 
@@ -38,7 +38,10 @@ public final class HistoryClient {
         this.readFromHosts = readFromHosts;
     }
 
-    /** Asks all at once. A node that tells nothing is no error: {@link NodeHistory#missing} says why. */
+    /**
+     * Queries the nodes in parallel. An unavailable history is not an error; {@link NodeHistory#missing} gives the
+     * reason.
+     */
     public List<NodeHistory> fetch(List<NodeStatus> nodes, NodeHistoryQuery nodeHistoryQuery) {
         return Parallel.map(nodes, node -> fetch(node, nodeHistoryQuery));
     }
@@ -63,7 +66,7 @@ public final class HistoryClient {
 
     private NodeHistory fetchFromAgent(NodeStatus node, NodeHistoryQuery nodeHistoryQuery) {
         AgentClient agent = agents.agentOf(status, node).withTimeout(RESPONSE_TIMEOUT);
-        // Asked for nothing, it answers at once, so the time of that answer is known well.
+        // An empty query returns immediately, which gives an accurate clock offset.
         long before = System.currentTimeMillis();
         long nodeMillis = agent.history(nodeHistoryQuery.step(), Instant.EPOCH, Instant.EPOCH)
                 .nowMillis();

@@ -4,18 +4,18 @@ import io.raftkv.api.history.HistoryMetric;
 import io.raftkv.api.history.HistorySample;
 import java.util.Locale;
 
-/** A figure that rises when a cluster is unwell. Times are in microseconds. */
+/** A metric that rises when a cluster is unhealthy. Latencies are in microseconds. */
 public enum Indicator {
     PUTS(20_000),
     GETS(10_000),
-    /** Forcing the log. */
+    /** The WAL fsync latency. */
     DISK(10_000),
     /** The round trip from the leader to its slowest member. */
     NETWORK(10_000),
-    /** Requests that were refused or failed, of 1,000. */
+    /** The number of rejected or failed requests per 1,000. */
     FAILURES(10);
 
-    /** The percentile of fewer requests is chance. */
+    /** The minimum number of requests for a meaningful percentile. */
     private static final int REQUESTS_MIN = 20;
 
     private final long threshold;
@@ -24,7 +24,7 @@ public enum Indicator {
         this.threshold = threshold;
     }
 
-    /** Nobody is bothered by so little, however much less is usual. */
+    /** Returns whether the value is too low to matter, however far it is above the baseline. */
     boolean isHarmless(long value) {
         return value < threshold;
     }
@@ -39,7 +39,7 @@ public enum Indicator {
         };
     }
 
-    /** @param cluster the same minute of all nodes together, because only the leader counts writes */
+    /** @param cluster the same minute aggregated over all nodes, because only the leader counts writes */
     boolean isMeasured(HistorySample minute, HistorySample cluster) {
         return switch (this) {
             case PUTS -> of(minute) > 0 && cluster.get(HistoryMetric.PUTS) >= REQUESTS_MIN;

@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** The {@link Baseline} of each {@link Indicator}, for a cluster and for each of its nodes, by this machine's clock. */
+/**
+ * Provides the {@link Baseline} of each {@link Indicator} for a cluster and for each node. Times are converted to this
+ * machine's clock.
+ */
 public final class IndicatorBaselines {
     /** An agent is slow until its code is compiled and its caches are filled. */
     private static final Duration WARM_UP = Duration.ofMinutes(5);
@@ -18,7 +21,7 @@ public final class IndicatorBaselines {
     private final Map<String, Map<Instant, HistorySample>> nodes = new HashMap<>();
     private final Map<Instant, HistorySample> cluster = new HashMap<>();
 
-    /** @param minutes what each node remembers, by the minute */
+    /** @param minutes each node's per-minute history */
     public IndicatorBaselines(Iterable<NodeHistory> minutes) {
         for (NodeHistory node : minutes) {
             Map<Instant, HistorySample> warm = new HashMap<>();
@@ -38,7 +41,7 @@ public final class IndicatorBaselines {
         }
     }
 
-    /** Times are those of the slowest node. */
+    /** Returns the cluster-wide baseline, in which latencies are those of the slowest node. */
     public Baseline ofCluster(Indicator indicator) {
         return baseline(indicator, cluster);
     }

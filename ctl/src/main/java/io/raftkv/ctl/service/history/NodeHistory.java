@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What one node remembers of a stretch of time. All times are by the node's own clock.
+ * The metrics and events that one node recorded in a time range. All times are from the node's clock.
  *
- * @param samples the oldest first, like {@code events}
- * @param oldest the start of the oldest hour that it remembers at all
- * @param clockAhead how far its clock is ahead of this machine's; zero if that is less than asking can measure
- * @param missing why it told nothing, in words
+ * @param samples the samples, oldest first, like {@code events}
+ * @param oldest the start of the oldest hour that the node retains
+ * @param clockAhead the node's clock offset from this machine, or zero if it is within the measurement error
+ * @param missing the reason that the history is unavailable, if it is
  */
 public record NodeHistory(
         String id,
@@ -22,7 +22,7 @@ public record NodeHistory(
         Optional<Instant> oldest,
         Duration clockAhead,
         Optional<String> missing) {
-    /** Why an agent of version 1.0 or 1.1 tells nothing. */
+    /** The reason reported for agents of version 1.0 or 1.1. */
     public static final String TOO_OLD = "node history requires version 1.2 or later";
 
     public NodeHistory {
@@ -30,7 +30,7 @@ public record NodeHistory(
         events = List.copyOf(events);
     }
 
-    /** Of a node whose clock is right. */
+    /** Creates a history with no clock offset. */
     public static NodeHistory of(String id, List<HistorySample> samples, List<HistoryEvent> events) {
         return new NodeHistory(
                 id,

@@ -5,9 +5,10 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Its times are by this machine's clock. Each node is asked for the same stretch by its own.
+ * The resolution and time range of a history request. Times use this machine's clock and are adjusted for each node's
+ * clock offset.
  *
- * @param until exclusive
+ * @param until the exclusive end
  */
 public record NodeHistoryQuery(HistoryResolution step, Instant since, Instant until) {
     NodeHistoryQuery shiftedBy(Duration ahead) {

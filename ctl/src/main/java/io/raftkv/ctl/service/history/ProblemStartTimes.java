@@ -19,18 +19,18 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Since when a finding has been true, as far as the nodes remember. Times are by this machine's clock. */
+/** Determines from the node histories when each finding began. Times are converted to this machine's clock. */
 public final class ProblemStartTimes {
-    /** A new leader notices within this time that a member is silent. */
+    /** A new leader detects an unreachable member within this time. */
     private static final Duration DETECTION_TIME = Duration.ofSeconds(30);
-    /** A node that runs writes a sample more often than this. */
+    /** A running node writes samples more often than this. */
     private static final Duration MAX_SAMPLE_INTERVAL = Duration.ofMinutes(2);
 
     private final ClusterStatus status;
     private final List<NodeHistory> minutes;
     private final List<NodeHistory> hours;
     private final Instant now;
-    /** Of all nodes, the oldest first. */
+    /** The events of all nodes, oldest first. */
     private final List<ClockAdjustedEvent> events;
 
     private record ClockAdjustedEvent(String node, Instant time, HistoryEvent event) {
@@ -43,7 +43,10 @@ public final class ProblemStartTimes {
         }
     }
 
-    /** Either list may lack any node. The hours serve where the minutes do not go back far enough. */
+    /**
+     * Creates an instance. Either list may omit any node. Hourly samples are used where the per-minute samples do not
+     * reach back far enough.
+     */
     public ProblemStartTimes(ClusterStatus status, List<NodeHistory> minutes, List<NodeHistory> hours, Instant now) {
         this.status = status;
         this.minutes = minutes;
@@ -58,12 +61,18 @@ public final class ProblemStartTimes {
                 .toList();
     }
 
-    /** Each answer measures it anew. One figure for each node keeps an event that was told twice the same. */
+    /**
+     * Returns one clock offset per node. Each response measures the offset again, and using a single value lets
+     * duplicate events compare equal.
+     */
     private Duration clockAhead(String id) {
         return histories(id).findFirst().map(NodeHistory::clockAhead).orElse(Duration.ZERO);
     }
 
-    /** What has to be asked for to date a finding of {@code raftkvctl status}. Events come with either step. */
+    /**
+     * Returns the history resolutions needed to date a finding of {@code raftkvctl status}. Events are included at
+     * either resolution.
+     */
     public static Set<HistoryResolution> requiredResolutions(ClusterFinding finding) {
         return switch (finding.code()) {
             case "NO_LEADER", "LAG" -> Set.of(HistoryResolution.MINUTE, HistoryResolution.HOUR);
@@ -72,13 +81,13 @@ public final class ProblemStartTimes {
         };
     }
 
-    /** Since when the finding has been true, in this machine's time zone. */
+    /** Formats the finding's start time in this machine's time zone. */
     public static Optional<String> format(ClusterFinding finding) {
         return Optional.ofNullable(finding.sinceMillis())
                 .map(millis -> format(Instant.ofEpochMilli(millis), Instant.now(), ZoneId.systemDefault()));
     }
 
-    /** {@code 09:12 today}, {@code 23:40 yesterday} or {@code 2026-12-17 03:00}. */
+    /** Formats a time as {@code 09:12 today}, {@code 23:40 yesterday} or {@code 2026-12-17 03:00}. */
     public static String format(Instant time, Instant now, ZoneId zone) {
         LocalDate day = LocalDate.ofInstant(time, zone);
         LocalDate today = LocalDate.ofInstant(now, zone);
@@ -110,9 +119,10 @@ public final class ProblemStartTimes {
     }
 
     /**
-     * Its own files know best how it ended. A leader knows best when a node was killed or cut off.
+     * Returns when the node went down. Its own history is the best source for a recorded exit, and the leader's for a
+     * kill or a partition.
      *
-     * @param mayRunAfter with a later sign of life it may still run, and only be out of reach
+     * @param mayRunAfter a sample after this time means that the node may still be running and merely unreachable
      */
     private Optional<Instant> downSince(String id, Instant mayRunAfter) {
         Optional<ClockAdjustedEvent> lifecycleEvent =
@@ -130,8 +140,9 @@ public final class ProblemStartTimes {
     }
 
     /**
-     * Each new leader finds anew that a member is silent, which continues the silence. A leader that does not has heard
-     * the member, even if nobody wrote down that it came back.
+     * Returns when the member became unreachable. Each new leader reports an unreachable member again, which continues
+     * the same outage. A new leader that does not report it has reached the member, even if no recovery event was
+     * recorded.
      */
     private Optional<Instant> unreachableSince(String id) {
         List<Instant> unreachableTimes = events.stream()
@@ -153,7 +164,10 @@ public final class ProblemStartTimes {
                 .findFirst();
     }
 
-    /** A leader that dies writes nothing down, but the samples of the others show that they know none. */
+    /**
+     * Returns when the cluster lost its leader. A crashed leader records no event, but the other nodes' samples show
+     * that they have no leader.
+     */
     private Optional<Instant> leaderlessSince() {
         Optional<Instant> known = status.nodes().stream()
                 .flatMap(node -> lastHealthy(node.id(), sample -> sample.get(HistoryMetric.ROLE) != 0).stream())
@@ -165,7 +179,10 @@ public final class ProblemStartTimes {
         return Stream.concat(known.stream(), lost.stream()).max(Comparator.naturalOrder());
     }
 
-    /** The first such event since there was room, so that a restart does not make an old shortage a new one. */
+    /**
+     * Returns the time of the first low-disk event since space was last sufficient, so that a restart does not reset
+     * the start time.
+     */
     private Optional<Instant> lowDiskSince(String id) {
         long reserve = status.node(id).map(NodeStatus::diskReserveBytes).orElse(0L);
         Optional<Instant> lastHadSpace = Stream.concat(
@@ -182,7 +199,10 @@ public final class ProblemStartTimes {
                 < NodeStatus.DISK_WARNING_PERCENT;
     }
 
-    /** A member knows what it has not applied. Only its leader knows what it has not even received. */
+    /**
+     * Returns when the member began to lag. The member records its unapplied entries, but only the leader records
+     * entries that the member has not received.
+     */
     private Optional<Instant> laggingSince(String id) {
         return Stream.of(id, status.leader())
                 .flatMap(node ->
@@ -191,7 +211,7 @@ public final class ProblemStartTimes {
                 .filter(time -> time.isBefore(now));
     }
 
-    /** The end of the node's last minute, or else hour, in which it was well. */
+    /** Returns the end of the node's last healthy minute, or else of its last healthy hour. */
     private Optional<Instant> lastHealthy(String id, Predicate<HistorySample> healthy) {
         return lastHealthy(minutes, HistoryResolution.MINUTE, id, healthy)
                 .or(() -> lastHealthy(hours, HistoryResolution.HOUR, id, healthy));

@@ -2,11 +2,11 @@ package io.raftkv.ctl.service.history;
 
 import java.util.stream.DoubleStream;
 
-/** Figures that a few odd values do not move. */
+/** Computes quantiles, which are robust against outliers. */
 final class Quantile {
     private Quantile() {}
 
-    /** The value that {@code quantile} (0 to 1) of the values are below; 0 if there are none. */
+    /** Returns the quantile for {@code quantile} (0 to 1), or 0 if there are no values. */
     static double of(DoubleStream values, double quantile) {
         double[] sorted = values.sorted().toArray();
         if (sorted.length == 0) {

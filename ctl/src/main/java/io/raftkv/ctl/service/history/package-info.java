@@ -1,7 +1,8 @@
 /**
- * What the nodes remember, and what follows from it. {@link io.raftkv.ctl.service.history.HistoryClient} asks them, and gives a {@link
- * io.raftkv.ctl.service.history.NodeHistory} for each. {@link io.raftkv.ctl.service.history.Baseline} knows what is usual, {@link
- * io.raftkv.ctl.service.history.ProblemStartTimes} since when a fault has lasted, and {@link io.raftkv.ctl.service.history.CapacityForecast} when a disk or a heap
- * will be full. {@code doctor}, {@code status}, {@code timeline}, {@code report} and {@code support bundle} stand on this.
+ * Fetches and analyzes node histories. {@link io.raftkv.ctl.service.history.HistoryClient} returns a
+ * {@link io.raftkv.ctl.service.history.NodeHistory} for each node. {@link io.raftkv.ctl.service.history.Baseline}
+ * determines normal levels, {@link io.raftkv.ctl.service.history.ProblemStartTimes} determines when a fault began, and
+ * {@link io.raftkv.ctl.service.history.CapacityForecast} predicts when a disk or heap will be full. Used by
+ * {@code doctor}, {@code status}, {@code timeline}, {@code report} and {@code support bundle}.
  */
 package io.raftkv.ctl.service.history;

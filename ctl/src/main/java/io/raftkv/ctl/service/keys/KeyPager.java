@@ -14,13 +14,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
 /**
- * Walks over a range of keys, page by page. While one page is being used the next one is fetched: the agents' work and
- * ours overlap, and never more than two pages are in memory. Not for several threads.
+ * Iterates over a key range one page at a time. The next page is prefetched while the current page is consumed, so at
+ * most two pages are in memory. Not thread-safe.
  */
 public final class KeyPager {
     private static final int KEYS_PER_PAGE = 1000;
     private static final int FIRST_PAGE_WITH_VALUES = 50;
-    /** What a page with values should weigh, whatever the values' size. */
+    /** The target size of a page with values, regardless of the size of each value. */
     private static final long TARGET_PAGE_BYTES = 4L * 1024 * 1024;
 
     private final AgentClient client;
@@ -31,7 +31,7 @@ public final class KeyPager {
     private boolean lastPage;
     private long returned;
 
-    /** @param limit at most so many keys; 0 for all */
+    /** @param limit the maximum number of keys, or 0 for no limit */
     public KeyPager(AgentClient client, KeyQuery query, long limit) {
         this.client = client;
         this.limit = limit;
@@ -42,7 +42,7 @@ public final class KeyPager {
         return values ? FIRST_PAGE_WITH_VALUES : KEYS_PER_PAGE;
     }
 
-    /** The next key, as {@code GET /keys} shows it; empty at the end. */
+    /** Returns the next key in the format of {@code GET /keys}, or empty at the end. */
     public Optional<JsonNode> next() {
         if (limit > 0 && returned == limit) {
             return Optional.empty();

@@ -13,15 +13,16 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * A key with its value as JSON has it: {@code {"key","value","encoding","revision"}}, the form of {@code GET /keys}
- * with values and of each exported line. {@code key_encoding} appears only when a key is not UTF-8. The time that a
- * key has left is {@code expires_in_ms} in a list and {@code ttl_ms} in an export; a key of a session has {@code session}.
+ * A key and its value in the JSON form {@code {"key","value","encoding","revision"}}, used by {@code GET /keys} with
+ * values and by each line of an export. {@code key_encoding} appears only if the key is not UTF-8. The remaining TTL is
+ * {@code expires_in_ms} in a listing and {@code ttl_ms} in an export. A key that is attached to a session has
+ * {@code session}.
  */
 public record KeyRecord(byte[] key, byte[] value, long revision, KeyTtl life) {
     public static final String TTL = "ttl_ms";
     public static final String SESSION = "session";
     private static final String EXPIRES_IN = "expires_in_ms";
-    /** A follower's service clock lags, so it may show some seconds more than any ttl can have. */
+    /** A follower's service clock lags, so the follower may report a few seconds more than the maximum TTL. */
     private static final long REMAINING_MILLIS_MAX =
             ExpiryPolicy.Ttl.MAX.plusMinutes(1).toMillis();
 
@@ -32,7 +33,7 @@ public record KeyRecord(byte[] key, byte[] value, long revision, KeyTtl life) {
 
     private static final int DISPLAY_LENGTH_MAX = 200;
 
-    /** @throws IllegalArgumentException if it is not such an object */
+    /** @throws IllegalArgumentException if the JSON is not a valid key record */
     public static KeyRecord parse(JsonNode node) {
         JsonNode value = node.path("value");
         Check.argument(
@@ -59,7 +60,7 @@ public record KeyRecord(byte[] key, byte[] value, long revision, KeyTtl life) {
                 ttls.add(timed(field, remaining.isTextual() ? remaining.textValue() : remaining.toString()));
             }
         }
-        // Consul's sessions have the same field, but no numbers.
+        // Consul uses the same field, but its session IDs are not numeric.
         String session = node.path(SESSION).asText("");
         if (NUMBER.matcher(session).matches()) {
             ttls.add(new KeyTtl.OfSession(session));
@@ -80,9 +81,10 @@ public record KeyRecord(byte[] key, byte[] value, long revision, KeyTtl life) {
     }
 
     /**
-     * The same from separate texts; an encoding may be empty for text, and the ttl for a key that stays.
+     * Creates a record from separate fields. An empty encoding means text, and an empty TTL means that the key does not
+     * expire.
      *
-     * @throws IllegalArgumentException if a text is not in its encoding
+     * @throws IllegalArgumentException if a field does not match its encoding
      */
     public static KeyRecord of(String key, String keyEncoding, String value, String encoding, String ttlMillis) {
         KeyTtl life = ttlMillis.isBlank() ? KeyTtl.PERMANENT : timed(TTL, ttlMillis.strip());
@@ -108,7 +110,7 @@ public record KeyRecord(byte[] key, byte[] value, long revision, KeyTtl life) {
         };
     }
 
-    /** The program of that name breaks its lines. */
+    /** Decodes base64, ignoring whitespace because the base64 utility wraps its output. */
     public static byte[] base64(String text) {
         return Base64.getDecoder().decode(text.replaceAll("\\s+", ""));
     }

@@ -6,11 +6,11 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** Bytes as text, only when nothing gets lost. */
+/** Converts between text and UTF-8, rejecting input that cannot be converted losslessly. */
 public final class LosslessUtf8 {
     private LosslessUtf8() {}
 
-    /** @throws IllegalArgumentException if a character is not whole, which Java would replace */
+    /** @throws IllegalArgumentException if the text has an unpaired surrogate, which Java would silently replace */
     public static byte[] encode(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         boolean wellFormed = text.chars().noneMatch(each -> Character.isSurrogate((char) each))

@@ -17,14 +17,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** What a command has to know and to say before it writes keys with a ttl. */
+/**
+ * Checks that a cluster supports TTLs before a command writes them, and warns that their first use prevents a
+ * downgrade.
+ */
 public final class TtlSupportCheck {
     private final Supplier<AgentClient> client;
     private final Output output;
     private final Optional<byte[]> key;
     private final boolean isFirstUse;
 
-    /** @param key one of those that get a ttl; empty if none does, and then the cluster is asked nothing */
+    /** @param key any key that gets a TTL; if empty, the cluster is not contacted */
     public TtlSupportCheck(Supplier<AgentClient> client, Output output, Optional<byte[]> key) {
         this.client = client;
         this.output = output;
@@ -35,7 +38,7 @@ public final class TtlSupportCheck {
 
     /**
      * @param text {@code null} if the option was not given
-     * @throws CtlException unless an agent would accept it as the ttl of a key
+     * @throws CtlException if the text is not a valid key TTL
      */
     public static KeyTtl parseTtlOption(String name, String text) {
         if (text == null) {
@@ -55,7 +58,7 @@ public final class TtlSupportCheck {
         return new KeyTtl.Timed(ttl.toMillis());
     }
 
-    /** For the plan. */
+    /** Returns the consequences to show in the plan. */
     public List<String> consequences() {
         return isFirstUse
                 ? List.of("this is the cluster's first use of a TTL, which prevents a downgrade to version 1.1")
@@ -63,8 +66,9 @@ public final class TtlSupportCheck {
     }
 
     /**
-     * After the confirmation, so that a cluster which cannot take these keys gets none of the others either. Only a
-     * write finds that out for all members; this one has a condition that never holds.
+     * Verifies TTL support. Call this after confirmation and before any write, so that a cluster without support
+     * receives no keys at all. Only a write checks all members, so this method sends a write whose condition never
+     * holds.
      *
      * @throws AgentException with {@code NOT_SUPPORTED} if a member is too old
      */
@@ -81,7 +85,7 @@ public final class TtlSupportCheck {
                             Optional.of(SessionApi.TTL_MIN));
         } catch (AgentException e) {
             if (e.concernsOneKey()) {
-                return; // its own write will say so
+                return; // the key's actual write will report this error
             }
             if (e.errorCode() != ErrorCode.CONDITION_FAILED) {
                 throw e;

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** An archive that others than its owner can read, because its file system does not keep the mode that it was given. */
+/** Detects archives that other users can read because the file system does not preserve permissions. */
 public final class ArchivePermissions {
     static final String REMEDY =
             "mount the file system with file_mode=0600,dir_mode=0700 (CIFS) or umask=077 (FAT), or use a"
@@ -19,7 +19,7 @@ public final class ArchivePermissions {
         return isReadableByOthers(mode(archive), mode(directory));
     }
 
-    /** By the modes of POSIX. */
+    /** Returns whether the POSIX modes let other users read the archive. */
     public static boolean isReadableByOthers(int mode, int directoryMode) {
         return (mode & OTHERS_READ) != 0 && (directoryMode & OTHERS_EXECUTE) != 0;
     }

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A backup with all the earlier ones that it continues. A restore to its end needs them all, and can stop at any point
- * in them.
+ * A full backup and the incremental backups that follow it. A restore to the end of the chain needs all of them, and a
+ * restore can also stop at any earlier point.
  *
- * @param archives oldest first: one that stands alone, then each the continuation of the one before it
+ * @param archives the backups, oldest first; the first is a full backup, and each is the parent of the next
  */
 public record BackupChain(List<CatalogEntry> archives) {
     public BackupChain {
@@ -29,7 +29,7 @@ public record BackupChain(List<CatalogEntry> archives) {
         return new RecoveryPoint(first().id(), first().snapshot().index(), first().snapshotStampMillis());
     }
 
-    /** The first instant whose time is known: old entries of a catalogue lack that of the snapshot. */
+    /** Returns the earliest point with a known timestamp. Old catalog entries lack the snapshot's timestamp. */
     RecoveryPoint firstTimestampedPoint() {
         return first().snapshotStampMillis() != null
                 ? firstPoint()
@@ -40,7 +40,7 @@ public record BackupChain(List<CatalogEntry> archives) {
         return new RecoveryPoint(end().id(), end().last().index(), end().lastStampMillis());
     }
 
-    /** Whether the state that is asked for is surely in it. */
+    /** Returns whether the chain is guaranteed to contain the target state. */
     boolean covers(RestoreTarget target) {
         if (target instanceof RestoreTarget.AtIndex at) {
             return first().snapshot().index() <= at.wanted()
@@ -53,7 +53,7 @@ public record BackupChain(List<CatalogEntry> archives) {
         return true;
     }
 
-    /** Whether its end is asked for, and the catalogue knows the state there. */
+    /** Returns whether the target is the end of the chain and the catalog records the state at that point. */
     public boolean hasKnownEndState(RestoreTarget target) {
         long last = end().last().index();
         boolean atEnd = target instanceof RestoreTarget.AtIndex at
@@ -62,17 +62,19 @@ public record BackupChain(List<CatalogEntry> archives) {
         return atEnd && end().effectiveStateIndex() == last && archives.stream().noneMatch(CatalogEntry::isPlainTar);
     }
 
-    /** Whether entries of the same time as the target may have come after the end. */
+    /** Returns whether more entries with the target's timestamp may follow the end of the chain. */
     boolean endsAt(RestoreTarget target) {
         return target instanceof RestoreTarget.AtTime at && at.wanted().toEpochMilli() == end().lastStampMillis();
     }
 
-    /** The first of its archives that was never read back successfully; a restore may still find it intact. */
+    /** Returns the first archive that has never been verified successfully. It may still be intact. */
     Optional<CatalogEntry> firstUnverified() {
         return archives.stream().filter(entry -> !entry.isVerified()).findFirst();
     }
 
-    /** A problem that the last check of one of its archives found, though a restore may still be possible; in words. */
+    /**
+     * Describes a problem found by the last verification of any archive in the chain. A restore may still be possible.
+     */
     public Optional<String> verificationWarning() {
         return archives.stream().flatMap(entry -> entry.checkFailure().stream()).findFirst();
     }
@@ -81,7 +83,7 @@ public record BackupChain(List<CatalogEntry> archives) {
         return archives.stream().anyMatch(entry -> entry.id().equals(id));
     }
 
-    /** Of all its archives together. */
+    /** Returns the total size of all archives. */
     public long sizeBytes() {
         return archives.stream().mapToLong(CatalogEntry::sizeBytes).sum();
     }

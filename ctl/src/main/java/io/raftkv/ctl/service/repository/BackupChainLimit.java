@@ -11,18 +11,20 @@ import java.time.ZoneOffset;
 import java.util.Optional;
 
 /**
- * How long a chain may grow: a restore reads all of it, and one damaged archive makes all that follow useless.
+ * Limits the length of a backup chain, because a restore reads the whole chain and one corrupt archive invalidates all
+ * later archives.
  *
- * @param fullEvery how old the backup may be that stands alone at its beginning
- * @param fullAt instead: the first backup after this time of the day, in the zone, stands alone
+ * @param fullEvery the maximum age of the chain's full backup
+ * @param fullAt an alternative to the age limit: the first backup after this time of day in {@code zone} is a full
+ *     backup
  */
 public record BackupChainLimit(Duration fullEvery, Optional<LocalTime> fullAt, ZoneId zone) {
-    /** Hourly backups of a week fit in. */
+    /** Large enough for a week of hourly backups. */
     public static final int LENGTH_MAX = 200;
 
     public static final Duration DEFAULT_FULL_INTERVAL = Duration.ofDays(7);
 
-    /** Timers are not exact: what is due within this time counts as due now. */
+    /** Allows for timer inaccuracy: a full backup that is due within this time is treated as due. */
     private static final Duration JITTER = Duration.ofMinutes(10);
 
     public BackupChainLimit {
@@ -40,14 +42,14 @@ public record BackupChainLimit(Duration fullEvery, Optional<LocalTime> fullAt, Z
         return new BackupChainLimit(DEFAULT_FULL_INTERVAL, Optional.of(time), zone);
     }
 
-    /** The last time that it was that time of the day. */
+    /** Returns the most recent occurrence of the time of day. */
     private static Instant lastOccurrence(LocalTime time, ZoneId zone, Instant now) {
         LocalDate today = now.atZone(zone).toLocalDate();
         Instant due = today.atTime(time).atZone(zone).toInstant();
         return due.isAfter(now) ? today.minusDays(1).atTime(time).atZone(zone).toInstant() : due;
     }
 
-    /** Why another backup must not continue it, in words. */
+    /** Returns the reason that the chain must not be extended, if any. */
     Optional<String> fullBackupReason(BackupChain chain, Instant now) {
         if (chain.archives().size() >= LENGTH_MAX) {
             return Optional.of("the chain up to " + chain.end().id() + " has "

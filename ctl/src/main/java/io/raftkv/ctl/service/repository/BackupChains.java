@@ -12,20 +12,20 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 /**
- * Which points in time a catalogue can restore, and from which archives: a function of its entries.
+ * Computes from a catalog's entries which points in time can be restored, and from which archives.
  *
- * <p>Within one epoch of one cluster there is one log, so any chain that holds an instant is right, and the one with
- * the least to read is taken. After a restore the same indexes are given again in another epoch: then the newest
- * history that holds the target wins, unless a backup is named.
+ * <p>One epoch of one cluster has a single log, so any chain that covers the target is correct, and the chain with the
+ * least to read is chosen. After a restore, the same indexes are reused in another epoch; the newest history that
+ * covers the target then wins, unless a backup is named.
  */
 public final class BackupChains {
-    /** The least to do first: a late beginning, then few archives; the newest of equal ones. */
+    /** Orders the cheapest restore first: latest snapshot, then fewest archives, then newest backup. */
     private static final Comparator<BackupChain> CHEAPEST_FIRST = Comparator.comparingLong(
                     (BackupChain chain) -> -chain.first().snapshot().index())
             .thenComparingInt(chain -> chain.archives().size())
             .thenComparing(chain -> chain.end().backupId(), Comparator.reverseOrder());
 
-    /** If two are equally good, the one whose own test restore did not fail. */
+    /** Prefers chains whose last backup has not failed a drill. */
     private static final Comparator<BackupChain> FAILED_DRILLS_LAST =
             Comparator.comparing(chain -> chain.end().failedToRestore());
 
@@ -38,19 +38,23 @@ public final class BackupChains {
         entries.forEach(entry -> resolve(entry.id()));
     }
 
-    /** @param entries in any order; without those whose archive is not there */
+    /**
+     * Resolves the chain of each entry.
+     *
+     * @param entries the entries whose archives exist, in any order
+     */
     public static BackupChains of(Collection<CatalogEntry> entries) {
         return new BackupChains(entries);
     }
 
-    /** One history: the log of a cluster from one founding to the next. */
+    /** Identifies a cluster's log within one epoch. */
     private record History(String clusterId, long epoch) {
         static History of(BackupChain chain) {
             return new History(chain.end().clusterId(), chain.end().epoch());
         }
     }
 
-    /** From the end of a backup back to the one that stands alone; an archive that is known to be damaged ends it. */
+    /** Follows a backup's parents to its full backup. An archive that is known to be corrupt breaks the chain. */
     private void resolve(String id) {
         List<CatalogEntry> unresolved = new ArrayList<>();
         String at = id;
@@ -106,26 +110,26 @@ public final class BackupChains {
         intactChains.put(entry.id(), new BackupChain(archives));
     }
 
-    /** Everything that a restore of this backup needs; empty if any part is missing or damaged. */
+    /** Returns all archives needed to restore the backup, or empty if any is missing or corrupt. */
     public Optional<BackupChain> chain(String id) {
         return Optional.ofNullable(intactChains.get(id));
     }
 
-    /** Why {@link #chain} is empty, in words. */
+    /** Returns the reason why {@link #chain} is empty. */
     public Optional<String> problem(String id) {
         return Optional.ofNullable(problemsById.get(id));
     }
 
-    /** The backup that can be restored and reaches furthest, in the newest history. */
+    /** Returns the restorable backup with the highest log position in the newest history. */
     public Optional<BackupChain> newest() {
         return newestHistory().stream().max(Comparator.comparing(BackupChain::end, CatalogEntry.BY_LOG_POSITION));
     }
 
     /**
-     * The same, but without backups whose own test restore failed: in an emergency, people need one that works. A doubt
-     * about an earlier backup in the chain does not count: that would lose everything after it, and a restore verifies
-     * the chain before it stops anything. If all backups of that history failed, it is the newest: an older history
-     * would lose everything since.
+     * Returns the newest backup that has not failed its own drill, because an emergency needs a backup that works. A
+     * failed check of an earlier backup in the chain is ignored: skipping the chain would lose everything after that
+     * backup, and a restore verifies the chain before it stops anything. If all backups of the newest history failed,
+     * returns the newest anyway, because an older history would lose all later writes.
      */
     public Optional<BackupChain> newestUsable() {
         return newestHistory().stream()
@@ -141,19 +145,19 @@ public final class BackupChains {
     }
 
     /**
-     * In the newest history that holds the target.
+     * Selects a chain from the newest history that covers the target.
      *
-     * @param location for an error: the repository
-     * @throws PointNotCoveredException if none does
+     * @param location the repository, for error messages
+     * @throws PointNotCoveredException if no history covers the target
      */
     public ChainSelection choose(RestoreTarget target, String location) {
         return choose(new ArrayList<>(intactChains.values()), target, location);
     }
 
     /**
-     * Among the backups that this one continues, itself, and those that continue it.
+     * Selects a chain from the given backup, its ancestors and its descendants.
      *
-     * @throws PointNotCoveredException if none of them holds the target
+     * @throws PointNotCoveredException if none of them covers the target
      */
     public ChainSelection chooseWith(String id, RestoreTarget target, String location) {
         BackupChain own = intactChains.get(id);
@@ -199,7 +203,10 @@ public final class BackupChains {
                 .toList();
     }
 
-    /** A history is no newer than one that followed it in its cluster, even if a backup has a date in the future. */
+    /**
+     * Returns the entry that dates a history. A history is never newer than a later epoch of its cluster, even if a
+     * backup is dated in the future.
+     */
     private static CatalogEntry effectiveEnd(History history, Map<History, CatalogEntry> newestEntries) {
         return newestEntries.entrySet().stream()
                 .filter(each -> each.getKey().clusterId().equals(history.clusterId())
@@ -226,7 +233,7 @@ public final class BackupChains {
         Optional<RecoveryPoint> before = Optional.empty();
         Optional<RecoveryPoint> after = Optional.empty();
         if (target instanceof RestoreTarget.AtIndex at) {
-            // Indexes of two histories say nothing of each other: the newest one that has something on that side.
+            // Indexes of different histories are not comparable, so use the newest history with a point on that side.
             for (List<BackupChain> history : newestHistoryFirst(chains)) {
                 before = before.or(() -> last(history, at.wanted(), RecoveryPoint::index));
                 after = after.or(() -> first(history, BackupChain::firstPoint, at.wanted(), RecoveryPoint::index));

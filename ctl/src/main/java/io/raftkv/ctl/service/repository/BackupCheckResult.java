@@ -13,7 +13,11 @@ public record BackupCheckResult(long atMillis, boolean good, VerificationLevel p
         return new BackupCheckResult(atMillis, false, verificationLevel, problem);
     }
 
-    /** @param verificationLevel that was tried */
+    /**
+     * Creates the result of a failed check.
+     *
+     * @param verificationLevel the level that was attempted
+     */
     public static BackupCheckResult of(BackupInvalidException bad, VerificationLevel verificationLevel, long atMillis) {
         return bad(
                 atMillis,
@@ -21,7 +25,7 @@ public record BackupCheckResult(long atMillis, boolean good, VerificationLevel p
                 bad.reason());
     }
 
-    /** Whether the disk could not read it: the next check may succeed. */
+    /** Returns whether the check failed with a read error, so that the next check may succeed. */
     boolean failedTransiently() {
         return !good && proof == VerificationLevel.UNREAD;
     }

@@ -11,8 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * How a backup is called: {@code b-20261122T020001Z}, with a number behind it when several began in one second. Strict:
- * what is not called so is not ours, and is left alone.
+ * A backup's ID, such as {@code b-20261122T020001Z}, with a numeric suffix if several backups started in the same
+ * second. Parsing is strict: files with other names do not belong to the repository and are left untouched.
  */
 public record BackupId(String value) implements Comparable<BackupId> {
     private static final Pattern VALUE = Pattern.compile("b-\\d{8}T\\d{6}Z(-[2-9]|-[1-9]\\d)?");
@@ -21,19 +21,23 @@ public record BackupId(String value) implements Comparable<BackupId> {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("'b-'yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
     private static final int TIME_LENGTH = "b-20261122T020001Z".length();
-    /** So many backups may begin in one second. */
+    /** The maximum number of backups that can start in one second. */
     static final int NUMBER_MAX = 99;
 
     public BackupId {
         Check.argument(VALUE.matcher(value).matches(), "'%s' is not a backup ID", value);
     }
 
-    /** When it was begun, by the clock of the machine that made it; whole seconds. */
+    /** Returns the start time in whole seconds, by the clock of the machine that created the backup. */
     public Instant startedAt() {
         return Instant.from(TIME.parse(value.substring(0, TIME_LENGTH)));
     }
 
-    /** @param number 1 for the first of a second */
+    /**
+     * Creates an ID.
+     *
+     * @param number the sequence number within the second, starting at 1
+     */
     static BackupId of(Instant startedAt, int number) {
         return new BackupId(TIME.format(startedAt) + (number == 1 ? "" : "-" + number));
     }
@@ -43,8 +47,8 @@ public record BackupId(String value) implements Comparable<BackupId> {
     }
 
     /**
-     * Whether a backup of a repository is meant: by its id, by the beginning of it, or by the name of its archive. A
-     * file of that name goes first.
+     * Returns whether the text refers to a backup in a repository by ID, ID prefix or archive name. Except for a full
+     * ID, an existing file of that name takes precedence.
      */
     public static boolean isReference(String text) {
         boolean partialMatch =
@@ -52,7 +56,7 @@ public record BackupId(String value) implements Comparable<BackupId> {
         return isId(text) || partialMatch && !Files.exists(Path.of(text));
     }
 
-    /** The id in an archive's file name; empty for a name that the repository did not give. */
+    /** Parses the ID from an archive's file name. Returns empty if the repository did not generate the name. */
     static Optional<BackupId> ofArchive(String fileName) {
         Matcher matcher = ARCHIVE.matcher(fileName);
         return matcher.matches() ? Optional.of(new BackupId(matcher.group(1))) : Optional.empty();

@@ -1,6 +1,9 @@
 package io.raftkv.ctl.service.repository;
 
-/** The label {@code kind}: of a run what it was asked for, of everything else what the backup is. */
+/**
+ * The value of the {@code kind} label: the requested kind for run metrics, and the backup's actual kind for all other
+ * metrics.
+ */
 public enum BackupMetricKind {
     FULL,
     INCREMENTAL,

@@ -20,8 +20,8 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
- * How old the backups of a repository are, for the textfile collector of node_exporter. The times of success come from
- * the catalogue, where only a success is recorded; a failed run leaves them as they were.
+ * Writes a repository's backup metrics for the node_exporter textfile collector. Success timestamps come from the
+ * catalog, which records only successes, so a failed run leaves them unchanged.
  */
 public final class BackupMetricsFile {
     private static final String PREFIX = "raftkv_backup_";
@@ -64,15 +64,20 @@ public final class BackupMetricsFile {
     }
 
     /**
-     * @param directory that node_exporter reads
-     * @param cluster name of the cluster, as its dashboards know it
+     * Returns the metrics file for backups.
+     *
+     * @param directory the directory that node_exporter reads
+     * @param cluster the cluster's name in dashboards
      */
     public static BackupMetricsFile ofBackups(Disk disk, Path directory, String cluster, RepositoryIdentity owner)
             throws IOException {
         return new BackupMetricsFile(disk, directory, cluster, owner, label(disk, directory, cluster, owner), "");
     }
 
-    /** How the runs of drills end, in a file of its own; when the last good one was stays with the backups. */
+    /**
+     * Returns the separate metrics file for drill runs. The time of the last successful drill stays in the file for
+     * backups.
+     */
     public static BackupMetricsFile ofDrills(Disk disk, Path directory, String cluster, RepositoryIdentity owner)
             throws IOException {
         return new BackupMetricsFile(
@@ -80,8 +85,8 @@ public final class BackupMetricsFile {
     }
 
     /**
-     * The label {@code repo}. If two repositories had the same one, the backups of one would hide that there are none
-     * of the other.
+     * Returns a unique {@code repo} label. With a shared label, one repository's backups would mask another's missing
+     * backups.
      */
     private static String label(Disk disk, Path directory, String cluster, RepositoryIdentity owner)
             throws IOException {
@@ -103,9 +108,9 @@ public final class BackupMetricsFile {
     }
 
     /**
-     * Removes what runs have left about one repository, for all clusters.
+     * Deletes a repository's metrics files for all clusters.
      *
-     * @return the paths
+     * @return the deleted paths
      */
     public static List<String> remove(Disk disk, Path directory, RepositoryIdentity owner) throws IOException {
         List<String> removed = new ArrayList<>();
@@ -122,7 +127,11 @@ public final class BackupMetricsFile {
         return removed;
     }
 
-    /** @param requested what the run was to make; it may have made a full backup where an incremental one could not be */
+    /**
+     * Records a successful backup run.
+     *
+     * @param requested the requested kind; the run may have fallen back from an incremental to a full backup
+     */
     public void recordBackup(BackupMetricKind requested, List<CatalogEntry> oldestFirst, long durationMillis)
             throws IOException {
         Map<Series, String> values = withBackups(oldestFirst);
@@ -130,7 +139,10 @@ public final class BackupMetricsFile {
         write(values);
     }
 
-    /** How the schedule's last run ended stays. No file is begun, because nobody would keep it fresh. */
+    /**
+     * Records a manual backup, keeping the result of the last scheduled run. Never creates the file, because nothing
+     * would keep it up to date.
+     */
     public void recordManualBackup(List<CatalogEntry> oldestFirst) throws IOException {
         if (disk.exists(file)) {
             write(withBackups(oldestFirst));
@@ -162,14 +174,14 @@ public final class BackupMetricsFile {
         return values;
     }
 
-    /** After a good drill; the rest stays as it is. */
+    /** Updates only the drill timestamps, after a successful drill. */
     public void recordDrill(List<CatalogEntry> entries) throws IOException {
         Map<Series, String> values = read();
         putDrillTimestamps(values, entries);
         write(values);
     }
 
-    /** For runs that make no backup. */
+    /** Records a successful run that creates no backup. */
     public void recordSuccess(BackupMetricKind requested, long durationMillis) throws IOException {
         Map<Series, String> values = read();
         recordSuccess(values, requested, durationMillis);
@@ -197,8 +209,7 @@ public final class BackupMetricsFile {
     public void recordFailure(BackupMetricKind requested, int exitCode) throws IOException {
         Map<Series, String> values = read();
         if (requested == BackupMetricKind.COPY) {
-            // The alarm for old backups sees only repositories that have a date: one that never got a copy is to ring,
-            // too.
+            // The stale backup alert needs a timestamp, and must also fire for a repository that never received a copy.
             values.putIfAbsent(new Series(PREFIX + "last_verified_timestamp_seconds", BackupMetricKind.FULL), "0");
         }
         values.put(new Series(PREFIX + "last_exit_code", requested), String.valueOf(exitCode));
@@ -222,14 +233,14 @@ public final class BackupMetricsFile {
                 + series.kind().name().toLowerCase(Locale.ROOT) + "\"} ";
     }
 
-    /** In the order of the file. */
+    /** Returns all series in file order. */
     private static List<Series> allSeries() {
         return HELP.keySet().stream()
                 .flatMap(name -> Stream.of(BackupMetricKind.values()).map(kind -> new Series(name, kind)))
                 .toList();
     }
 
-    /** What is there, as far as it was written by this class. */
+    /** Reads the current values, ignoring lines that this class did not write. */
     private Map<Series, String> read() throws IOException {
         Map<Series, String> values = new HashMap<>();
         if (!disk.exists(file)) {

@@ -16,13 +16,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Deletes what no rule keeps, under a lock held alone. */
+/** Deletes the backups that no retention rule keeps, under an exclusive lock. */
 public final class BackupPruner {
     private final Repository repository;
     private final RepositoryLock lock;
     private final Clock clock;
 
-    /** @param lock held alone, from before the decisions until after the last deletion */
+    /**
+     * Creates a pruner.
+     *
+     * @param lock an exclusive lock, held from before the decisions until after the last deletion
+     */
     public BackupPruner(Repository repository, RepositoryLock lock, Clock clock) {
         this.repository = repository;
         this.lock = lock;
@@ -30,9 +34,11 @@ public final class BackupPruner {
     }
 
     /**
-     * @param clusters ids of those whose backups may go; empty for all that share the repository
-     * @throws CtlException {@link ExitCode#REFUSED} while an archive is not in the catalogue: nobody knows what it
-     *     needs
+     * Decides which backups to keep.
+     *
+     * @param clusters the IDs of the clusters to prune; empty for all clusters in the repository
+     * @throws CtlException {@link ExitCode#REFUSED} if an archive is not in the catalog, because its dependencies are
+     *     unknown
      */
     public List<RetentionDecision> decide(BackupRetentionPolicy policy, Set<String> clusters) throws IOException {
         for (RepositoryIssue each : new RepositoryCheck(repository).run()) {
@@ -64,10 +70,10 @@ public final class BackupPruner {
     }
 
     /**
-     * Ends deletions that a crash left unfinished, then deletes; a backup before the one that it continues, so that a
-     * crash never leaves one whose beginning is gone.
+     * Completes deletions that a crash interrupted, then deletes the selected backups. Children are deleted before
+     * their parents, so a crash never leaves an orphan.
      *
-     * @param deleted hears of each
+     * @param deleted called for each deleted backup
      */
     public void execute(List<RetentionDecision> decisions, Consumer<CatalogEntry> deleted) throws IOException {
         for (CatalogEntry partlyDeleted : repository.catalog().leaving()) {
@@ -96,19 +102,21 @@ public final class BackupPruner {
     }
 
     /**
-     * Which backups stay, and why: a function of the catalogue. Clusters are judged apart from each other. Kept
-     * whatever the policy says: the newest that can be restored by verified archives alone; all of a cluster that has
-     * none; what a kept one, or one that is being made, continues. One that is damaged, or continues a damaged or
-     * missing one, does not count for a rule. An archive that is missing may have been moved and may come back, and one
-     * that could not be read may become readable: until that is known, their entries stay, and so do the backups that
-     * continue them.
+     * Decides from the catalog which backups to keep and why, separately for each cluster.
+     *
+     * <p>Regardless of the policy, it keeps the newest backup with a fully verified chain, all backups of a cluster
+     * without such a backup, and the ancestors of kept or in-progress backups. A backup that is corrupt, or depends on
+     * a corrupt or missing backup, does not count toward any rule. Missing or unreadable archives may become available
+     * again, so their entries and descendants are kept until that is resolved.
      */
     public static final class RetentionEvaluator {
         private RetentionEvaluator() {}
 
         /**
-         * @param present those of the entries whose archive is there
-         * @param pinned ids that stay whatever the policy says, with the reason
+         * Applies the policy.
+         *
+         * @param present the entries whose archives exist
+         * @param pinned the IDs to keep regardless of the policy, with the reason for each
          * @return a decision for each entry, newest first
          */
         static List<RetentionDecision> evaluate(
@@ -168,14 +176,14 @@ public final class BackupPruner {
             }
         }
 
-        /** Checks the whole chain: a restore is only as good as the worst archive in it. */
+        /** Checks the whole chain, because a restore needs every archive in it. */
         private static boolean isVerified(BackupChains chains, CatalogEntry entry) {
             return chains.chain(entry.id())
                     .filter(chain -> chain.firstUnverified().isEmpty())
                     .isPresent();
         }
 
-        /** As far as is known now. */
+        /** Returns whether the chain has no known problem. */
         private static boolean isUsable(BackupChains chains, CatalogEntry entry) {
             return chains.chain(entry.id())
                     .filter(chain -> chain.archives().stream().noneMatch(RetentionEvaluator::hasTransientFailure))
@@ -214,7 +222,7 @@ public final class BackupPruner {
             }
         }
 
-        /** A restore of a backup needs all that it continues. */
+        /** Keeps the ancestors of every kept backup, because a restore needs them. */
         private static void keepAncestors(List<CatalogEntry> entries, Map<String, List<String>> reasons) {
             Map<String, CatalogEntry> byId = new LinkedHashMap<>();
             entries.forEach(entry -> byId.put(entry.id(), entry));

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * How many backups each rule keeps. The rules for hours, days, ISO weeks and months, all in UTC, keep the newest
- * backup of each such period. Periods without a backup do not count.
+ * The number of backups that each retention rule keeps. The rules for hours, days, ISO weeks and months, all in UTC,
+ * keep the newest backup of each period. Periods without a backup do not count.
  */
 public record BackupRetentionPolicy(int last, int hourly, int daily, int weekly, int monthly) {
     public BackupRetentionPolicy {
@@ -23,7 +23,7 @@ public record BackupRetentionPolicy(int last, int hourly, int daily, int weekly,
                 "no retention rule was specified, which would delete everything");
     }
 
-    /** One rule: as many buckets as it keeps, each named by the time it covers. */
+    /** A retention rule, which groups backups into buckets named after their period. */
     enum Rule {
         LAST,
         HOURLY,
@@ -67,7 +67,7 @@ public record BackupRetentionPolicy(int last, int hourly, int daily, int weekly,
         };
     }
 
-    /** For the plan: {@code last 3, daily 7}. */
+    /** Formats the policy for the plan, such as {@code last 3, daily 7}. */
     public String describe() {
         List<String> describe = new ArrayList<>();
         for (Rule rule : Rule.values()) {

@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the catalogue says.
+ * The contents of a repository's catalog.
  *
- * @param entries oldest first; without those being deleted
- * @param leaving whose deletion began and did not end
- * @param damaged that cannot be believed
+ * @param entries the entries that are not being deleted, oldest first
+ * @param leaving the entries whose deletion started but did not finish
+ * @param damaged the errors for corrupt entries
  */
 public record Catalog(List<CatalogEntry> entries, List<CatalogEntry> leaving, List<CorruptCatalogException> damaged) {
     public Catalog {

@@ -9,8 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
 /**
- * The bytes of a catalogue entry: its JSON on one line, then {@code sha256} and the digest of that line. So a
- * person can read it, {@code head -n 1} can extract it, and a flipped bit is noticed.
+ * Encodes a catalog entry as one line of JSON, followed by {@code sha256} and that line's digest. The format is
+ * human-readable, {@code head -n 1} extracts the JSON, and bit flips are detected.
  */
 final class CatalogCodec {
     static final int FORMAT_VERSION = 1;
@@ -28,8 +28,9 @@ final class CatalogCodec {
     }
 
     /**
-     * @throws CorruptCatalogException if it is not, byte for byte, what was written, or written by a newer
-     *     version
+     * Decodes an entry.
+     *
+     * @throws CorruptCatalogException if the entry is corrupt or was written by a newer version
      */
     static CatalogEntry decode(String name, byte[] bytes) throws CorruptCatalogException {
         String text = new String(bytes, StandardCharsets.UTF_8);

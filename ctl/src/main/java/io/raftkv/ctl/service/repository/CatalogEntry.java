@@ -15,23 +15,26 @@ import java.util.UUID;
 import java.util.function.BinaryOperator;
 
 /**
- * What the catalogue says about one archive: everything needed to choose one without opening any.
+ * The catalog's metadata for one archive, sufficient to select a backup without opening any archive.
  *
- * @param archive its file name
- * @param sizeBytes of the file
- * @param sha256 of the file, as it lies there
- * @param keyId of the key that it is encrypted with; {@code null} when it is not
- * @param parent id of the backup that this one continues; {@code null} when it stands alone
- * @param snapshot position that its log follows: of its snapshot, or of the last entry of {@code parent}
- * @param snapshotStampMillis leader's time at its snapshot; {@code null} without one, and in entries of older programs
- * @param keyCount of the state after the entry {@code stateIndex}, like {@code stateHash}
- * @param stateIndex that of {@code last}; for archives that know it of their snapshot only, the index of that, and
- *     {@code null} in entries of older programs
- * @param contentBytes that a restore writes
- * @param createdMillis when it was begun, as in its id: by the clock that its age is judged by, not by that of the node
- * @param verification the last one; {@code null} when it was never read back
- * @param drill the last test restore; {@code null} when there was none
- * @param deletingSinceMillis set when a deletion has begun: it is no backup any more; {@code null} otherwise
+ * @param archive the file name
+ * @param sizeBytes the file size
+ * @param sha256 the digest of the file as stored
+ * @param keyId the encryption key's ID, or {@code null} if unencrypted
+ * @param parent the parent backup's ID, or {@code null} for a full backup
+ * @param snapshot the position that precedes the archived log: the snapshot's, or the last entry of {@code parent}
+ * @param snapshotStampMillis the leader's time at the snapshot; {@code null} without a snapshot and in entries from
+ *     older versions
+ * @param keyCount the number of keys at {@code stateIndex}, to which {@code stateHash} also refers
+ * @param stateIndex the index of {@code last}, or of the snapshot if the archive records only that state; {@code null}
+ *     in entries from older versions
+ * @param contentBytes the number of bytes that a restore writes
+ * @param createdMillis the start time as in the ID, by the clock that determines the backup's age rather than the
+ *     node's clock
+ * @param verification the last verification, or {@code null} if never verified
+ * @param drill the last test restore, or {@code null} if there was none
+ * @param deletingSinceMillis the time at which deletion began, after which the entry no longer counts as a backup;
+ *     otherwise {@code null}
  */
 public record CatalogEntry(
         String id,
@@ -68,7 +71,7 @@ public record CatalogEntry(
         Check.argument(snapshot != null && last != null, "the log position is missing");
     }
 
-    /** What made an archive that says nothing of itself. */
+    /** The creator recorded for an archive without a manifest. */
     private static final String PLAIN_TAR = "plain tar";
 
     /**
@@ -83,8 +86,9 @@ public record CatalogEntry(
             Comparator.comparingLong(CatalogEntry::createdMillis).thenComparing(CatalogEntry::backupId);
 
     /**
-     * The one that a restore would take: of one cluster, that which reaches furthest, whatever the clocks said when it
-     * was made. The positions of two clusters cannot be compared, so of their newest ones the last that was made.
+     * Returns the backup that a restore would use. Within a cluster, this is the backup with the highest log position,
+     * regardless of timestamps. Positions are not comparable across clusters, so creation time decides between
+     * clusters.
      */
     public static Optional<CatalogEntry> newest(Collection<CatalogEntry> entries) {
         Map<String, CatalogEntry> furthest = new HashMap<>();
@@ -92,7 +96,7 @@ public record CatalogEntry(
         return furthest.values().stream().max(BY_CREATION_TIME);
     }
 
-    /** Of an archive that has just been read back. */
+    /** Creates the entry for an archive that has just been verified. */
     static CatalogEntry of(BackupId id, StoredArchive stored, VerifiedBackup read, long verifiedMillis) {
         ArchivedState state = read.knownState();
         return new CatalogEntry(
@@ -123,17 +127,20 @@ public record CatalogEntry(
         return new BackupId(id);
     }
 
-    /** Where a backup goes on that continues this one. */
+    /** Returns the starting point for an incremental backup based on this backup. */
     public BackupStart.Continuation continuation() {
         return new BackupStart.Continuation(id, UUID.fromString(clusterId), epoch, last, lastStampMillis);
     }
 
-    /** The entry after which the state has {@link #keyCount} and {@link #stateHash}. */
+    /** Returns the log index to which {@link #keyCount} and {@link #stateHash} refer. */
     public long effectiveStateIndex() {
         return stateIndex == null ? snapshot.index() : stateIndex;
     }
 
-    /** Whether the archive may hold what only reading it shows, such as a log that cannot be used. */
+    /**
+     * Returns whether the archive is a plain tar, which may have problems that only reading it reveals, such as an
+     * unusable log.
+     */
     boolean isPlainTar() {
         return PLAIN_TAR.equals(createdBy);
     }
@@ -142,18 +149,18 @@ public record CatalogEntry(
         return Optional.ofNullable(parent);
     }
 
-    /** Read back and found right; and its last test restore, if it had one, did not fail. */
+    /** Returns whether verification passed and the last drill, if any, did not fail. */
     public boolean isVerified() {
         boolean restorable = drill == null || drill.good();
         return restorable && verification != null && verification.good();
     }
 
-    /** Whether a test restore failed to bring back what it should. */
+    /** Returns whether the last drill failed. */
     boolean failedToRestore() {
         return drill != null && !drill.good();
     }
 
-    /** Why it may not restore correctly; a backup that was never checked is not in doubt. */
+    /** Returns the reason why the backup may not restore correctly. Empty if no check failed, including if none ran. */
     public Optional<String> checkFailure() {
         if (failedToRestore()) {
             return Optional.of("the test restore of " + id + " failed: " + drill.problem());

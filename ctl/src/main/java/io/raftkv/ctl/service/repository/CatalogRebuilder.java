@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Corrects the catalogue from the archives. Archives are read, never changed. If an entry has to be made again, the
- * record of its last drill is lost, because only the entry had it.
+ * Repairs the catalog from the archives, which are never modified. A recreated entry loses its record of the last
+ * drill.
  */
 public final class CatalogRebuilder {
     private final Repository repository;
@@ -24,8 +24,10 @@ public final class CatalogRebuilder {
     private final boolean encrypted;
 
     /**
-     * @param lock held alone
-     * @param encrypted whether all archives here are: another one is not catalogued
+     * Creates a rebuilder.
+     *
+     * @param lock an exclusive lock
+     * @param encrypted whether all archives must be encrypted; if so, unencrypted archives are not cataloged
      */
     public CatalogRebuilder(Repository repository, RepositoryLock lock, Disk disk, Clock clock, boolean encrypted) {
         this.repository = repository;

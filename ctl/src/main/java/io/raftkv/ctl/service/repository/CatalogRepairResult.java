@@ -1,4 +1,4 @@
 package io.raftkv.ctl.service.repository;
 
-/** What came of one difference. */
+/** The result of an attempt to repair one issue. */
 public record CatalogRepairResult(RepositoryIssue difference, boolean repaired, String words) {}

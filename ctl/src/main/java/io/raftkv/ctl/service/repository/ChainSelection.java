@@ -3,8 +3,10 @@ package io.raftkv.ctl.service.repository;
 import java.util.List;
 
 /**
- * @param chain ends with the first archive that holds the target
- * @param others that hold something else under the same index or time: the best of each other history
+ * The backup chain selected for a restore target, and its alternatives.
+ *
+ * @param chain the chain that ends with the first archive covering the target
+ * @param others the best chain of each other history, which has different data at the same index or time
  */
 public record ChainSelection(BackupChain chain, List<BackupChain> others) {
     public ChainSelection {

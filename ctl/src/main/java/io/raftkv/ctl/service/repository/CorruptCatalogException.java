@@ -2,7 +2,7 @@ package io.raftkv.ctl.service.repository;
 
 import java.io.IOException;
 
-/** An entry of the catalogue cannot be trusted; it can be made again from the archive beside it. */
+/** Thrown when a catalog entry is corrupt. The entry can be rebuilt from its archive. */
 public final class CorruptCatalogException extends IOException {
     private static final long serialVersionUID = 1L;
 

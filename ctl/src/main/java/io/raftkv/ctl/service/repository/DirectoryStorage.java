@@ -27,14 +27,14 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * A directory of this machine, on its own disk or mounted. Only its owner may read it: archives hold every value. What
- * root adds, by hand or by a timer, belongs to that owner, too.
+ * Stores a repository in a local or mounted directory. Only the directory's owner can read it, because archives contain
+ * every value. Files that root adds, manually or from a timer, are assigned to that owner.
  */
 public final class DirectoryStorage implements RepositoryStorage {
-    /** Where archives lie until they are proven, with the marks of those who make them. */
+    /** The staging directory for unverified archives and their writers' marker files. */
     public static final String INCOMING = "incoming";
 
-    /** Catalogue entries, locks and markers have less than two kilobytes. */
+    /** The size limit for catalog entries, locks and markers, which are normally under two kilobytes. */
     private static final int SMALL_BYTES_MAX = 1 << 20;
 
     private static final Set<PosixFilePermission> PRIVATE_DIRECTORY = PosixFilePermissions.fromString("rwx------");
@@ -47,7 +47,7 @@ public final class DirectoryStorage implements RepositoryStorage {
     private final PermissionSetter permissionSetter;
     private final Consumer<String> warnings;
 
-    /** What {@code chmod} does. Shares refuse it, or only pretend. */
+    /** Sets permissions like {@code chmod}. Network shares may reject or silently ignore the change. */
     interface PermissionSetter {
         void set(Path path, Set<PosixFilePermission> mode) throws IOException;
     }
@@ -67,7 +67,11 @@ public final class DirectoryStorage implements RepositoryStorage {
         return new DirectoryStorage(new LocalDisk(), directory);
     }
 
-    /** @param warnings hears of each archive that others can read */
+    /**
+     * Creates the storage.
+     *
+     * @param warnings receives a warning for each archive that other users can read
+     */
     public static DirectoryStorage of(Path directory, Consumer<String> warnings) {
         return new DirectoryStorage(new LocalDisk(), directory, Files::setPosixFilePermissions, warnings);
     }
@@ -136,7 +140,10 @@ public final class DirectoryStorage implements RepositoryStorage {
         return true;
     }
 
-    /** Written as a whole: half a lock, left by a killed process, would block everybody for five minutes. */
+    /**
+     * Creates the file atomically where hard links are supported. A partial lock file left by a killed process would
+     * block all other processes for five minutes.
+     */
     private void createAtomically(Path path, Path whole, byte[] content) throws IOException {
         try {
             Files.createLink(path, whole);
@@ -151,7 +158,7 @@ public final class DirectoryStorage implements RepositoryStorage {
         return path.resolveSibling(temporaryName(path.getFileName().toString()));
     }
 
-    /** For a small file in the same directory until it is written. What is left of it later is cleared away. */
+    /** Returns a temporary name in the same directory for writing a small file. Leftovers are cleaned up later. */
     public static String temporaryName(String name) {
         int slash = name.lastIndexOf('/') + 1;
         return name.substring(0, slash) + "." + name.substring(slash) + "." + UUID.randomUUID() + ".new";
@@ -172,7 +179,7 @@ public final class DirectoryStorage implements RepositoryStorage {
         disk.syncDirectory(path.getParent());
     }
 
-    /** Whether this is what {@link #create} and {@link #put} write before they give it its name. */
+    /** Returns whether the name is that of a temporary file from {@link #create} or {@link #put}. */
     static boolean isTemporary(String name) {
         return name.startsWith(".") && name.endsWith(".new");
     }
@@ -194,7 +201,7 @@ public final class DirectoryStorage implements RepositoryStorage {
         } catch (NoSuchFileException gone) {
             return false;
         }
-        // It may have been removed between the two; then what was written went nowhere.
+        // If the file was deleted between the open and the write, the write was lost.
         return disk.exists(path);
     }
 
@@ -265,14 +272,19 @@ public final class DirectoryStorage implements RepositoryStorage {
     private void createPrivateDirectory(Path path) throws IOException {
         if (!disk.isDirectory(path)) {
             disk.createDirectories(path.getParent());
-            // With its mode from the start: some shares take one only then.
+            // Some network shares accept permissions only at creation.
             Files.createDirectories(path, PosixFilePermissions.asFileAttribute(PRIVATE_DIRECTORY));
             disk.syncDirectory(path.getParent());
             restrict(path);
         }
     }
 
-    /** @return false if the file system refuses; only archives hold values, and {@link #publish} looks at each */
+    /**
+     * Restricts access to the owner.
+     *
+     * @return false if the file system rejects the change; only archives contain values, and {@link #publish} checks
+     *     each archive
+     */
     private boolean restrict(Path path) throws IOException {
         boolean set = true;
         try {
@@ -294,7 +306,7 @@ public final class DirectoryStorage implements RepositoryStorage {
                 own.setOwner(whole.owner());
                 own.setGroup(whole.group());
             } catch (FileSystemException ignored) {
-                // A mount that gives all files one owner, or one that trusts no other machine's root.
+                // The mount has a fixed owner for all files, or squashes root.
             }
         }
     }

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A backup being made. Its mark is in the repository from before the first byte until after the last, so that nobody
- * takes its files for leftovers, or deletes the backup that it continues.
+ * A backup that is being written to a repository. Its marker file exists for the whole write, so that other processes
+ * neither treat its files as leftovers nor delete its parent.
  */
 public final class IncomingBackup implements AutoCloseable {
     private final Repository repository;
@@ -39,7 +39,7 @@ public final class IncomingBackup implements AutoCloseable {
             if (!storage.create(markerName(id), marker)) {
                 continue;
             }
-            // Looked at under the mark: before it, the last one who had it could still publish this id.
+            // Check only while holding the marker, because its previous holder could still publish this ID until then.
             if (!isTaken(repository, id)) {
                 lock.keepAlive(markerName(id), marker);
                 return new IncomingBackup(repository, lock, id, encrypted);
@@ -51,9 +51,10 @@ public final class IncomingBackup implements AutoCloseable {
     }
 
     /**
-     * One that another repository has. It keeps its id, because others may continue it.
+     * Starts copying a backup from another repository. The copy keeps its ID, because incremental backups may refer to
+     * it.
      *
-     * @throws CtlException {@link ExitCode#LOCKED} while somebody else copies it
+     * @throws CtlException {@link ExitCode#LOCKED} if another process is copying the backup
      */
     static IncomingBackup copyOf(Repository repository, RepositoryLock lock, CatalogEntry entry) throws IOException {
         BackupId id = entry.backupId();
@@ -67,7 +68,10 @@ public final class IncomingBackup implements AutoCloseable {
         return new IncomingBackup(repository, lock, id, entry.keyId() != null);
     }
 
-    /** An entry whose archive was lost is no obstacle: the copy brings it back. */
+    /**
+     * Checks that the ID is available. A matching entry whose archive was lost is allowed, because the copy replaces
+     * the archive.
+     */
     private static void requireFree(Repository repository, CatalogEntry original) throws IOException {
         Optional<CatalogEntry> known = repository.catalog().entries().stream()
                 .filter(entry -> entry.id().equals(original.id()))
@@ -101,7 +105,11 @@ public final class IncomingBackup implements AutoCloseable {
         return DirectoryStorage.INCOMING + "/" + id + Repository.SUFFIX;
     }
 
-    /** @param now by the clock of the place */
+    /**
+     * Lists the markers.
+     *
+     * @param now the current time by the storage's clock
+     */
     static List<IncomingBackupMarker> listMarkers(Repository repository, Instant now) throws IOException {
         List<IncomingBackupMarker> listMarkers = new ArrayList<>();
         for (StorageItem item : repository.storage().list(DirectoryStorage.INCOMING)) {
@@ -124,10 +132,10 @@ public final class IncomingBackup implements AutoCloseable {
     }
 
     /**
-     * Removes what dead processes left behind, and catalogues any archive that they had verified and published. The
-     * mark goes last: without it, nobody would know whose the rest is.
+     * Removes the leftovers of dead processes and catalogs any archive that they had verified and published. The marker
+     * is removed last, because it identifies the other files.
      *
-     * @return the backups that were never finished
+     * @return the backups that never finished
      */
     static List<BackupId> cleanUpAbandoned(Repository repository, RepositoryLock lock) throws IOException {
         List<BackupId> abandoned = new ArrayList<>();
@@ -153,7 +161,7 @@ public final class IncomingBackup implements AutoCloseable {
         return abandoned;
     }
 
-    /** Small files whose writer was killed before it could rename them. */
+    /** Deletes temporary files whose writer was killed before renaming them. */
     private static void deleteTemporaryFiles(Repository repository, Instant now) throws IOException {
         for (String directory : List.of(
                 "", Repository.CATALOG + "/", DirectoryStorage.INCOMING + "/", RepositoryLock.DIRECTORY + "/")) {
@@ -166,7 +174,7 @@ public final class IncomingBackup implements AutoCloseable {
         }
     }
 
-    /** The entry still missing for an archive that already has its final name; empty if none is missing. */
+    /** Returns the pending catalog entry of an archive that already has its final name, or empty if there is none. */
     static Optional<CatalogEntry> pendingEntry(Repository repository, BackupId id) throws IOException {
         RepositoryStorage storage = repository.storage();
         if (storage.read(Repository.CATALOG + "/" + id + Repository.SUFFIX).isPresent()) {
@@ -186,7 +194,7 @@ public final class IncomingBackup implements AutoCloseable {
         return Optional.empty();
     }
 
-    /** Lies beside the staged archive, and goes with it. */
+    /** Returns the name of the pending entry, which is stored and discarded with the staged archive. */
     private static String pendingEntryName(String archive) {
         return DirectoryStorage.INCOMING + "/" + archive + ".entry";
     }
@@ -195,7 +203,7 @@ public final class IncomingBackup implements AutoCloseable {
         return id;
     }
 
-    /** Where to write the archive. */
+    /** Returns the path to write the archive to. */
     public Path file() throws IOException {
         return repository.storage().stage(archive());
     }
@@ -205,22 +213,22 @@ public final class IncomingBackup implements AutoCloseable {
     }
 
     /**
-     * Gives the archive its name, and then its entry. The entry is written beside the staged archive first: who is
-     * killed between the two leaves to the next one all that it takes to end it.
+     * Renames the archive to its final name, then adds it to the catalog. The entry is first written next to the staged
+     * archive, so that the next process can finish after a crash between the two steps.
      *
-     * @param read what was read back from {@link #file}
-     * @throws CtlException {@link ExitCode#LOCKED} when the lock was lost: the archive is not published;
-     *     {@link ExitCode#PARTIAL} when it is, but its entry found no room, which the next one to come here enters; or
-     *     when it could not be locked
+     * @param read the result of verifying {@link #file}
+     * @throws CtlException {@link ExitCode#LOCKED} if the repository lock was lost and the archive is not published;
+     *     {@link ExitCode#PARTIAL} if the archive is published but could not be locked, or there was no space for its
+     *     entry, which the next process then adds
      */
     public CatalogEntry publish(VerifiedBackup read, StoredArchive stored, Instant now) throws IOException {
         return publish(CatalogEntry.of(id, stored, read, now.toEpochMilli()));
     }
 
     /**
-     * The same for a copy, whose bytes were read back and are those that {@code original} tells.
+     * Publishes a copy whose bytes have been verified against {@code original}.
      *
-     * @param original of the other repository
+     * @param original the source repository's entry
      */
     public CatalogEntry publishCopy(CatalogEntry original, Instant now) throws IOException {
         return publish(original.withVerification(BackupCheckResult.good(now.toEpochMilli(), VerificationLevel.BYTES)));
@@ -261,14 +269,14 @@ public final class IncomingBackup implements AutoCloseable {
         }
     }
 
-    /** What {@link #publish} is told of the file, computed by whoever wrote it. */
+    /** Wraps the file properties that the writer computed, for {@link #publish}. */
     public StoredArchive stored(long sizeBytes, String sha256, Optional<String> keyId) {
         return new StoredArchive(archive(), sizeBytes, sha256, keyId);
     }
 
     /**
-     * An archive with its final name is never given up: what its entry still needs stays, with the mark that points to
-     * it.
+     * Discards the staged files. If a published archive is not yet in the catalog, keeps its pending entry and marker
+     * so that the backup is not lost.
      */
     @Override
     public void close() throws IOException {

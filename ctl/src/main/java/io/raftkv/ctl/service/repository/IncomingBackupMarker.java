@@ -1,4 +1,4 @@
 package io.raftkv.ctl.service.repository;
 
-/** The mark of a backup being made, or of one whose maker died. */
+/** The marker of a backup that is in progress or whose writer has died. */
 record IncomingBackupMarker(BackupId id, RepositoryLockHolder maker, boolean stale) {}

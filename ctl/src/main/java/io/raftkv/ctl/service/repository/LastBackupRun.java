@@ -5,10 +5,10 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * How the last run of a backup ended.
+ * The result of the last backup run.
  *
- * @param backup id of the backup; {@code null} when there is none
- * @param problem {@code null} when it ended well
+ * @param backup the backup's ID, or {@code null} if none was created
+ * @param problem the error, or {@code null} on success
  */
 public record LastBackupRun(long endedMillis, int exitCode, String backup, String problem) {
     byte[] encode() {

@@ -1,8 +1,10 @@
 package io.raftkv.ctl.service.repository;
 
 /**
- * @param good {@code null} when there was none
- * @param failed {@code null} when there was none
+ * A cluster's most recent successful and failed drills.
+ *
+ * @param good the last successful drill, or {@code null}
+ * @param failed the last failed drill, or {@code null}
  */
 public record LastClusterDrills(RecordedDrill good, RecordedDrill failed) {
     static final LastClusterDrills NONE = new LastClusterDrills(null, null);

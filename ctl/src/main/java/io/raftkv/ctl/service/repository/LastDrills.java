@@ -7,10 +7,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The last test restores. They are remembered beside the catalogue, which forgets a backup when it is pruned,
- * mostly long before the next drill.
+ * The most recent drills. They are stored outside the catalog, because a backup's entry is usually pruned long before
+ * the next drill.
  *
- * @param clusters by id
+ * @param clusters the drills by cluster ID
  */
 public record LastDrills(Map<String, LastClusterDrills> clusters) {
     static final LastDrills NONE = new LastDrills(Map.of());
@@ -19,7 +19,11 @@ public record LastDrills(Map<String, LastClusterDrills> clusters) {
         clusters = clusters == null ? Map.of() : Map.copyOf(clusters);
     }
 
-    /** @param cluster id of the only one that counts; empty for the last ones of all */
+    /**
+     * Returns the most recent drills.
+     *
+     * @param cluster a cluster ID, or empty for the most recent across all clusters
+     */
     public LastClusterDrills of(Optional<String> cluster) {
         return cluster.map(id -> clusters.getOrDefault(id, LastClusterDrills.NONE))
                 .orElseGet(() -> clusters.values().stream().reduce(LastClusterDrills.NONE, LastClusterDrills::with));
@@ -37,7 +41,7 @@ public record LastDrills(Map<String, LastClusterDrills> clusters) {
         return Json.bytes(this);
     }
 
-    /** What cannot be read is as good as forgotten: the next drill writes it anew. */
+    /** Decodes the file. A corrupt file counts as empty, and the next drill rewrites it. */
     static LastDrills decode(byte[] bytes) {
         try {
             return Json.mapper().readValue(bytes, LastDrills.class);

@@ -12,8 +12,8 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * The archives of a remote place as files of this machine: made here before they are sent, and brought here to be read.
- * All are gone when the process ends.
+ * Holds local copies of a remote repository's archives, either staged for upload or downloaded for reading. The copies
+ * are deleted when the process exits.
  */
 public final class LocalArchiveCache {
     private static final Path DEFAULT_PARENT = Path.of("/var/tmp");
@@ -22,19 +22,23 @@ public final class LocalArchiveCache {
     private final Output output;
     private ScratchDirectory scratch;
 
-    /** Below {@code TMPDIR}, or else {@code /var/tmp}. */
+    /** Creates a cache under {@code TMPDIR}, or {@code /var/tmp} by default. */
     public static LocalArchiveCache of(Map<String, String> environment, Output output) {
         String variable = environment.getOrDefault("TMPDIR", "");
         return new LocalArchiveCache(variable.isBlank() ? DEFAULT_PARENT : Path.of(variable), output);
     }
 
-    /** @param parent has room for the largest archive and all that it continues */
+    /**
+     * Creates a cache.
+     *
+     * @param parent a directory with space for the largest archive and all its ancestors
+     */
     public LocalArchiveCache(Path parent, Output output) {
         this.parent = parent;
         this.output = output;
     }
 
-    /** Moves the bytes of one archive between this machine and the place. */
+    /** Uploads or downloads one archive. */
     public interface Transfer {
         void run(Path file, BackupProgress progress) throws IOException;
     }
@@ -48,7 +52,7 @@ public final class LocalArchiveCache {
                 try {
                     claimed.close();
                 } catch (IOException ignored) {
-                    // Which tells these files from those in use by their lock.
+                    // The next process removes these files, which it recognizes as unused by their lock.
                 }
             });
             scratch = claimed;
@@ -56,21 +60,21 @@ public final class LocalArchiveCache {
         return scratch.path();
     }
 
-    /** A file to write a new archive to. */
+    /** Returns the path to write a new archive to. */
     public Path staged(String archive) throws IOException {
         return directory().resolve(archive);
     }
 
-    /** Sends what was written to {@link #staged}. */
+    /** Uploads the file that was written to {@link #staged}. */
     public void upload(String archive, Transfer transfer) throws IOException {
         Path file = staged(archive);
         transferWithProgress("send " + archive, Files.size(file), file, transfer);
     }
 
     /**
-     * Brings an archive here, unless it is here already.
+     * Downloads an archive unless it is already cached.
      *
-     * @throws InsufficientSpaceException before the first byte comes
+     * @throws InsufficientSpaceException if the archive would not fit, before the download starts
      */
     public Path fetch(String archive, long sizeBytes, Transfer transfer) throws IOException {
         Path file = staged(archive);
@@ -97,7 +101,7 @@ public final class LocalArchiveCache {
         }
     }
 
-    /** Its file is not needed any more, whole or not. */
+    /** Deletes the archive's local copy, whether or not it is complete. */
     public void release(String archive) throws IOException {
         if (scratch != null) {
             Files.deleteIfExists(staged(archive));

@@ -7,16 +7,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Keeps files from everybody, also from whoever has all rights there. It can be extended, but neither shortened nor
- * taken back.
+ * Protects files from deletion, even by administrators. A retention period can be extended, but never shortened or
+ * removed.
  */
 public interface ObjectRetention {
-    /** Nobody can destroy them before that time. One that is kept longer already stays so. */
+    /** Locks the files until the given time. Longer existing locks are unchanged. */
     void extend(Collection<String> names, Instant until) throws IOException;
 
-    /** Until when they are kept; without those that are not. */
+    /** Returns each file's lock expiry, omitting unlocked files. */
     Map<String, Instant> until(Collection<String> names) throws IOException;
 
-    /** Other contents that a small file had, and that are still kept; none where this user may not see them. */
+    /** Returns a small file's earlier versions that are still retained, or none if this user may not read them. */
     List<byte[]> previousVersions(String name) throws IOException;
 }

@@ -5,16 +5,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Which backup the next one can continue: the newest of the same cluster and epoch, when all of its chain is sound.
+ * The parent for the next incremental backup: the newest backup of the same cluster and epoch, if its whole chain is
+ * verified.
  *
- * @param parent empty when the next one has to stand alone
- * @param reason why it has to, in words; empty when it can continue
+ * @param parent empty if a full backup is required
+ * @param reason the reason why a full backup is required; empty otherwise
  */
 public record ParentBackupSelection(Optional<CatalogEntry> parent, String reason) {
 
     /**
-     * @param entries whose archives are there
-     * @param epoch of the cluster now
+     * Selects the parent.
+     *
+     * @param entries the entries whose archives exist
+     * @param epoch the cluster's current epoch
      */
     public static ParentBackupSelection of(
             List<CatalogEntry> entries, String clusterId, long epoch, BackupChainLimit limit, Instant now) {

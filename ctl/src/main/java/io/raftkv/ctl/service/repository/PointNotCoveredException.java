@@ -6,11 +6,11 @@ import io.raftkv.ctl.base.output.CtlException;
 import java.time.Instant;
 import java.util.Optional;
 
-/** No backup holds the instant that was asked for. Names the nearest ones that can be brought back. */
+/** Thrown when no backup covers the restore target. Reports the nearest restorable points. */
 public final class PointNotCoveredException extends CtlException {
     private static final long serialVersionUID = 1L;
 
-    /** The first epoch raises the revisions to this; few logs ever get so far. */
+    /** The first epoch raises revisions to this value, which few log indexes ever reach. */
     private static final long FIRST_EPOCH_REVISION = 1L << 32;
 
     private final transient Optional<RecoveryPoint> before;
@@ -31,7 +31,7 @@ public final class PointNotCoveredException extends CtlException {
         this.after = after;
     }
 
-    /** Usually such a moment lies after the last backup, and the nodes still have what was written since. */
+    /** Returns the hint for a target after the last backup. The nodes usually still have the later writes. */
     private static String hintAfterLastBackup(RestoreTarget target, String location, String nearest) {
         if (target instanceof RestoreTarget.AtIndex index && index.wanted() >= FIRST_EPOCH_REVISION) {
             return "if " + index.wanted()

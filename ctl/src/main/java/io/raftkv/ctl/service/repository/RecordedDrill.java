@@ -1,4 +1,8 @@
 package io.raftkv.ctl.service.repository;
 
-/** @param backup id of the backup that was restored */
+/**
+ * The recorded result of one drill.
+ *
+ * @param backup the ID of the restored backup
+ */
 public record RecordedDrill(String backup, BackupCheckResult outcome) {}

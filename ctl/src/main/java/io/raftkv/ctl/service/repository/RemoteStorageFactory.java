@@ -3,14 +3,14 @@ package io.raftkv.ctl.service.repository;
 import io.raftkv.ctl.base.context.RepositoryAddress;
 import java.util.Map;
 
-/** One kind of remote place. */
+/** Opens one kind of remote storage. */
 public interface RemoteStorageFactory {
     /**
-     * Sends nothing yet.
+     * Opens the storage without sending any request.
      *
-     * @param environment of this process
-     * @param location for people, and for {@code --repo}
-     * @param copies where archives are made and read
+     * @param environment this process's environment
+     * @param location the location for display and for {@code --repo}
+     * @param copies the local cache in which archives are written and read
      */
     RepositoryStorage open(
             RepositoryAddress address, Map<String, String> environment, String location, LocalArchiveCache copies);

@@ -20,9 +20,9 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Archives in one place, and what is known of them. */
+/** A backup repository: the archives in one storage location, and their catalog. */
 public final class Repository {
-    /** In place of an id: the newest backup. */
+    /** An alias for the newest backup's ID. */
     public static final String LATEST = "latest";
 
     static final String CATALOG = "catalogue";
@@ -30,7 +30,9 @@ public final class Repository {
     static final String LAST_DRILLS = "last-drills.json";
     static final String SUFFIX = ".json";
 
-    /** Rules and scripts that delete old files must never find the marker old. */
+    /**
+     * The marker is rewritten at this age, so that lifecycle rules and cleanup scripts never delete it as an old file.
+     */
     private static final Duration MARKER_AGE_MAX = Duration.ofDays(1);
 
     private final RepositoryStorage storage;
@@ -44,11 +46,11 @@ public final class Repository {
     }
 
     /**
-     * Makes a repository of an empty directory, or of one that does not exist.
+     * Creates a repository in an empty or nonexistent directory.
      *
-     * @param keyId of the key for new archives
-     * @param lockFor how long each backup is kept from everybody, if it is
-     * @throws CtlException when something is in it, or when nothing can be locked there
+     * @param keyId the ID of the key that encrypts new archives
+     * @param lockFor the object lock period for each backup, if any
+     * @throws CtlException if the directory is not empty, or the storage does not support the requested locking
      */
     public static Repository init(
             RepositoryStorage storage, Optional<String> keyId, Optional<Duration> lockFor, Instant now)
@@ -88,7 +90,7 @@ public final class Repository {
         return repository;
     }
 
-    /** By locking the first file: many stores know nothing of locks, or only in some buckets. */
+    /** Tests object lock by locking the marker. Many stores do not support it, or only in some buckets. */
     private void verifyObjectLockSupport() throws IOException {
         try {
             lock(List.of(RepositoryMarker.FILE_NAME));
@@ -111,8 +113,8 @@ public final class Repository {
     }
 
     /**
-     * Opens a repository, and writes its own file again if that is gone and there are backups: they show with which key,
-     * and for how long they are locked.
+     * Opens a repository, recreating a missing marker file if backups exist. The key ID and lock period are inferred
+     * from the newest backup.
      */
     public static Repository openOrRepair(RepositoryStorage storage, Consumer<String> repaired) throws IOException {
         List<StorageItem> items = storage.list("");
@@ -152,7 +154,11 @@ public final class Repository {
         return storage.read(RepositoryMarker.FILE_NAME).isPresent();
     }
 
-    /** @throws CtlException when there is none */
+    /**
+     * Opens an existing repository.
+     *
+     * @throws CtlException if the storage contains no repository
+     */
     public static Repository open(RepositoryStorage storage) throws IOException {
         return open(storage, RepositoryLockTiming.DEFAULT);
     }
@@ -205,7 +211,7 @@ public final class Repository {
         return entry;
     }
 
-    /** The id in the name of a catalogue entry; empty for a file that is none. */
+    /** Parses the ID from a catalog entry's file name. Returns empty for other files. */
     static Optional<BackupId> entryId(String fileName) {
         return Optional.of(fileName)
                 .filter(name -> name.endsWith(SUFFIX))
@@ -215,8 +221,8 @@ public final class Repository {
     }
 
     /**
-     * Of the catalogue, those whose archive lies there as large as it was: others can be neither restored nor
-     * continued.
+     * Returns the entries whose archives exist with the recorded size. Other backups can be neither restored nor used
+     * as parents.
      */
     public List<CatalogEntry> availableEntries() throws IOException {
         Map<String, Long> sizes = new HashMap<>();
@@ -226,7 +232,7 @@ public final class Repository {
                 .toList();
     }
 
-    /** Those that were read back, with all that they continue; oldest first. */
+    /** Returns the entries whose whole chain is verified, oldest first. */
     public List<CatalogEntry> verifiedEntries() throws IOException {
         List<CatalogEntry> availableEntries = availableEntries();
         BackupChains chains = BackupChains.of(availableEntries);
@@ -237,7 +243,7 @@ public final class Repository {
                 .toList();
     }
 
-    /** Why a backup cannot be restored, by its id; without those that can. */
+    /** Returns the reason why each unrestorable backup cannot be restored, by ID. */
     public Map<String, String> problems() throws IOException {
         BackupChains chains = BackupChains.of(availableEntries());
         Map<String, String> problems = new TreeMap<>();
@@ -249,7 +255,7 @@ public final class Repository {
         return problems;
     }
 
-    /** What the catalogue has of one cluster, oldest first. */
+    /** Returns one cluster's entries, oldest first. */
     public List<CatalogEntry> ofCluster(String clusterId) throws IOException {
         return catalog().entries().stream()
                 .filter(entry -> entry.clusterId().equals(clusterId))
@@ -257,8 +263,10 @@ public final class Repository {
     }
 
     /**
-     * @param id of a backup, the beginning of one, the name of its archive, or {@link #LATEST}
-     * @throws CtlException when there is none, or more than one that begins like this
+     * Looks up a backup.
+     *
+     * @param id a backup ID, an ID prefix, an archive name or {@link #LATEST}
+     * @throws CtlException if no backup matches or the prefix is ambiguous
      */
     public CatalogEntry require(String id) throws IOException {
         Catalog catalog = catalog();
@@ -286,44 +294,45 @@ public final class Repository {
         return exactMatch.orElseGet(() -> matches.get(0));
     }
 
-    /** The newest backup of one cluster. */
+    /** Returns a cluster's newest backup. */
     public CatalogEntry requireLatest(String clusterId) throws IOException {
         return CatalogEntry.newest(ofCluster(clusterId))
                 .orElseThrow(() ->
                         new CtlException(ExitCode.NOT_FOUND, location() + " has no backup of cluster " + clusterId));
     }
 
-    /** Of this machine; empty for a remote repository. */
+    /** Returns the local directory, or empty for a remote repository. */
     public Optional<Path> directory() {
         return storage.directory();
     }
 
-    /** For people: where the archive is. */
+    /** Returns the archive's location for display. */
     public String displayLocation(CatalogEntry entry) {
         return storage.displayLocation(entry.archive());
     }
 
-    /** The archive as a file on this machine, which is there until {@link #release}, or as long as this process. */
+    /** Returns the archive as a local file, which is valid until {@link #release} or process exit. */
     public Path file(CatalogEntry entry) throws IOException {
         return storage.file(entry.archive());
     }
 
-    /** Where {@link #file} has it, without bringing it here. */
+    /** Returns the path that {@link #file} would return, without downloading the archive. */
     public Path localPath(CatalogEntry entry) throws IOException {
         return storage.localPath(entry.archive());
     }
 
-    /** Its file is not read any more. */
+    /** Releases the archive's local file once it is no longer needed. */
     public void release(CatalogEntry entry) throws IOException {
         storage.release(entry.archive());
     }
 
     /**
-     * To add to it; on a full disk there is no point in that.
+     * Acquires a shared lock for adding backups. Does not use the reserved space, because a backup would not fit on a
+     * full disk anyway.
      *
-     * @param schedule that this is a run of, if it is one
-     * @throws CtlException {@link ExitCode#LOCKED} while somebody works on it alone, or the schedule's last run still
-     *     does
+     * @param schedule the schedule that started this run, if any
+     * @throws CtlException {@link ExitCode#LOCKED} if another process holds an exclusive lock, or the schedule's
+     *     previous run is still active
      */
     public RepositoryLock lockToAdd(String operation, Optional<String> schedule, Consumer<String> onTakeover)
             throws IOException {
@@ -333,8 +342,8 @@ public final class Repository {
     }
 
     /**
-     * Before a backup is added: writes the marker again if it is old, or was made to lock less. Whoever can write can
-     * replace it, but cannot remove the locked version behind it.
+     * Rewrites the marker before a backup is added, if the marker is old or its lock period was shortened. Anyone with
+     * write access can replace the marker, but cannot delete its locked earlier version.
      */
     public void renewMarker(Consumer<String> repaired) throws IOException {
         Optional<ObjectRetention> retention = storage.retention();
@@ -366,18 +375,18 @@ public final class Repository {
     }
 
     /**
-     * To read what is in it, also on a full disk.
+     * Acquires a shared lock for reading, even on a full disk.
      *
-     * @throws CtlException {@link ExitCode#LOCKED} while somebody works on it alone
+     * @throws CtlException {@link ExitCode#LOCKED} if another process holds an exclusive lock
      */
     public RepositoryLock lockShared(String operation, Consumer<String> onTakeover) throws IOException {
         return lockOnFullDisk(operation, false, onTakeover);
     }
 
     /**
-     * To delete from it or to repair it, also on a full disk.
+     * Acquires an exclusive lock for deletion or repair, even on a full disk.
      *
-     * @throws CtlException {@link ExitCode#LOCKED} while somebody works on it
+     * @throws CtlException {@link ExitCode#LOCKED} if another process holds any lock
      */
     public RepositoryLock lockExclusive(String operation, Consumer<String> onTakeover) throws IOException {
         return lockOnFullDisk(operation, true, onTakeover);
@@ -409,24 +418,24 @@ public final class Repository {
                 storage, times, RepositoryLockHolder.ofThisProcess(operation, exclusive, Instant.now()), onTakeover);
     }
 
-    /** Everybody who has a lock now, judged by the clock of this machine. */
+    /** Returns all current locks, evaluated by the local clock. */
     public List<RepositoryLockFile> holders() throws IOException {
         return RepositoryLock.holders(storage, times, Instant.now());
     }
 
-    /** Removes a lock whoever has it, and finds out when it is gone already. */
+    /** Removes a lock regardless of its holder. Returns false if it was already gone. */
     public boolean removeLock(RepositoryLockFile repositoryLockFile) throws IOException {
         return storage.revoke(repositoryLockFile.name());
     }
 
-    /** How long nobody can delete a backup; empty if they are not locked, as in a copy of the repository on a disk. */
+    /** Returns the object lock period, or empty if backups are not locked, as in a copy of the repository on a disk. */
     public Optional<Duration> lockFor() {
         return storage.retention().flatMap(retention -> marker.lockFor());
     }
 
     /**
-     * Locks all that a restore of this backup needs, from now on for as long as each backup of this repository is. Does
-     * nothing if it has no such backup, or no locks.
+     * Applies object lock to every file needed to restore the backup, for a full lock period from now. Locks no archive
+     * if the backup does not exist or the repository does not use object lock.
      */
     void applyObjectLock(String id) throws IOException {
         if (lockFor().isEmpty()) {
@@ -448,7 +457,7 @@ public final class Repository {
                 .extend(files, Instant.now().plus(lockFor().orElseThrow()));
     }
 
-    /** Until when nobody can delete the archives of these backups, by id; without those that can be deleted. */
+    /** Returns the object lock expiry of the given backups by ID, omitting backups that can be deleted. */
     public Map<String, Instant> lockedUntil(Collection<CatalogEntry> entries) throws IOException {
         Map<String, Instant> locked = new TreeMap<>();
         if (lockFor().isPresent()) {
@@ -465,23 +474,23 @@ public final class Repository {
         return locked;
     }
 
-    /** Claims an id, and a place to write the archive to. */
+    /** Reserves an ID and a staging path for a new backup. */
     public IncomingBackup begin(RepositoryLock lock, Instant startedAt, boolean encrypted, Optional<String> parent)
             throws IOException {
         return IncomingBackup.begin(this, lock, startedAt, encrypted, parent);
     }
 
-    /** Begins the copy of a backup that another repository has. */
+    /** Starts copying a backup from another repository. */
     public IncomingBackup beginCopy(RepositoryLock lock, CatalogEntry original) throws IOException {
         return IncomingBackup.copyOf(this, lock, original);
     }
 
-    /** Clears away what makers left behind that are gone. */
+    /** Removes the leftovers of dead backup writers. */
     public List<BackupId> cleanUpAbandoned(RepositoryLock lock) throws IOException {
         return IncomingBackup.cleanUpAbandoned(this, lock);
     }
 
-    /** Writes what was found out about an archive into its entry, as it stands now. */
+    /** Records a verification or drill result in the backup's current catalog entry. */
     public CatalogEntry record(RepositoryLock lock, String id, BackupCheckResult backupCheckResult) throws IOException {
         lock.requireHeld();
         CatalogEntry entry = require(id);
@@ -503,7 +512,8 @@ public final class Repository {
     }
 
     /**
-     * Deletes a backup. Its entry says so first: after a crash anybody knows that what is left of it was meant to go.
+     * Deletes a backup. The entry is marked first, so that the remains are recognized as an unfinished deletion after a
+     * crash.
      */
     void delete(RepositoryLock lock, CatalogEntry entry, Instant now) throws IOException {
         lock.requireHeld();
@@ -515,13 +525,13 @@ public final class Repository {
         storage.delete(CATALOG + "/" + entry.id() + SUFFIX);
     }
 
-    /** How the last run that made a backup here ended. */
+    /** Returns the result of the last backup run. */
     public Optional<LastBackupRun> lastRun() throws IOException {
         Optional<byte[]> bytes = storage.read(LAST_RUN);
         return bytes.isEmpty() ? Optional.empty() : LastBackupRun.decode(bytes.get());
     }
 
-    /** Also of backups that are gone. */
+    /** Returns the last drills, including drills of deleted backups. */
     public LastDrills lastDrills() throws IOException {
         LastDrills drills = storage.read(LAST_DRILLS).map(LastDrills::decode).orElse(LastDrills.NONE);
         for (CatalogEntry entry : catalog().entries()) {

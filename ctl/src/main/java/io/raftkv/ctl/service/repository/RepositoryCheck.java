@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BinaryOperator;
 
-/** Compares the catalogue with the archives. Reads names, sizes and entries, but no archive. */
+/** Compares the catalog with the archives, using only file names, sizes and catalog entries. */
 public final class RepositoryCheck {
     private static final Set<String> REPOSITORY_FILES = Set.of(
             RepositoryMarker.FILE_NAME,
@@ -33,8 +33,9 @@ public final class RepositoryCheck {
     }
 
     /**
-     * Under a lock that keeps deletions out. Backups may be made meanwhile: the catalogue is read before the archives,
-     * and of an archive that is not in it the mark before the entry, in the order in which their maker lets go of them.
+     * Runs the check. The caller must hold a lock that excludes deletions. Concurrent backups are allowed, because the
+     * read order matches the writer's steps: the catalog before the archives and, for an uncataloged archive, the
+     * marker before the entry.
      */
     public List<RepositoryIssue> run() throws IOException {
         List<RepositoryIssue> issues = new ArrayList<>();
@@ -64,8 +65,9 @@ public final class RepositoryCheck {
     }
 
     /**
-     * A backup is locked once it is in the catalogue, and anew with each one that continues it. As long as it has its mark,
-     * somebody still has to do that: its maker, or the next one after a dead maker.
+     * Reports backups with a missing object lock. A backup is locked once it is cataloged, and again with each
+     * descendant. While its marker exists, the lock is still to be applied by the writer or, if the writer died, by the
+     * next process.
      */
     private void checkObjectLocks(List<CatalogEntry> entries, List<RepositoryIssue> issues) throws IOException {
         Optional<Duration> lockFor = repository.lockFor();
@@ -99,7 +101,10 @@ public final class RepositoryCheck {
                 .anyMatch(mark -> mark.id().value().equals(id) && !mark.stale());
     }
 
-    /** Already found, as a leftover: the next backup puts its entry into the catalogue. */
+    /**
+     * Returns whether the archive has a pending entry. It is already reported as a leftover, and the next backup
+     * catalogs it.
+     */
     private boolean hasPendingEntry(String id) throws IOException {
         return IncomingBackup.pendingEntry(repository, new BackupId(id)).isPresent();
     }

@@ -12,13 +12,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The repository that a file on this machine belongs to: a schedule, or metrics. Two repositories may have the same
- * name, so the file says whose it is.
+ * Identifies the repository that a local schedule or metrics file belongs to. Two repositories can have the same name,
+ * so each file records its repository.
  *
- * @param name is part of the file's name
- * @param address of the repository
- * @param named whether the operator gave it that name. Such a repository stays the same when it moves to another
- *     place
+ * @param name the name used in the file name
+ * @param address the repository's address
+ * @param named whether the operator assigned the name; a named repository keeps its identity when its address changes
  */
 public record RepositoryIdentity(String name, RepositoryAddress address, boolean named) {
     private static final Pattern LINE = Pattern.compile("(?m)^# Repository(?: (\\S+))?: (.+)$");
@@ -29,25 +28,29 @@ public record RepositoryIdentity(String name, RepositoryAddress address, boolean
         address = address.absolute();
     }
 
-    /** Whether a file can be called so. */
+    /** Returns whether the text is valid as part of a file name. */
     public static boolean isValidName(String text) {
         return text.matches("[A-Za-z0-9][A-Za-z0-9._-]*");
     }
 
-    /** What {@code --repo} takes for it. */
+    /** Returns the {@code --repo} argument for this repository. */
     public String repoArgument() {
         return named ? name : address.text();
     }
 
-    /** A comment that the file contains; its format is understood by systemd, cron and node_exporter. */
+    /**
+     * Returns the comment line that identifies the repository, in a syntax that systemd, cron and node_exporter accept.
+     */
     public String commentLine() {
         return "# Repository" + (named ? " " + name : "") + ": "
                 + address.text().replaceAll("\\p{Cntrl}", "?") + "\n";
     }
 
     /**
-     * @param name that the file has
-     * @return empty for a file that does not say it, as those of version 1.0.0
+     * Parses the repository comment from a file's content.
+     *
+     * @param name the repository name in the file name
+     * @return empty if the comment is missing, as in files from version 1.0.0
      */
     public static Optional<RepositoryIdentity> parse(String file, String name) {
         Matcher commentLine = LINE.matcher(file);
@@ -73,7 +76,7 @@ public record RepositoryIdentity(String name, RepositoryAddress address, boolean
                 && Files.isSameFile(one.get(), other.get());
     }
 
-    /** For its files where another repository already uses the plain name. */
+    /** Returns the name to use for files if another repository already uses the plain name. */
     public String uniqueName() {
         byte[] own = address.key().getBytes(StandardCharsets.UTF_8);
         return name + "-" + UUID.nameUUIDFromBytes(own).toString().substring(0, DIGITS);

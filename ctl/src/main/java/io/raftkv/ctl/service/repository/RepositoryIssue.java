@@ -1,4 +1,8 @@
 package io.raftkv.ctl.service.repository;
 
-/** @param name of the backup, or of the file that is none */
+/**
+ * An issue found by a repository check.
+ *
+ * @param name the backup ID, or the name of a foreign file
+ */
 public record RepositoryIssue(RepositoryIssueKind kind, String name) {}

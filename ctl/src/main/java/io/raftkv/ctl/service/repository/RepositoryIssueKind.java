@@ -1,6 +1,6 @@
 package io.raftkv.ctl.service.repository;
 
-/** What can be wrong. */
+/** The kinds of issue that a repository check reports. */
 public enum RepositoryIssueKind {
     ARCHIVE_MISSING(true, "its archive is missing"),
     ENTRY_MISSING(true, "it is not in the catalog"),
@@ -21,7 +21,7 @@ public enum RepositoryIssueKind {
         this.description = description;
     }
 
-    /** Whether somebody has to act on it, or it is only good to know. */
+    /** Returns whether the issue requires action, as opposed to being informational. */
     public boolean isProblem() {
         return problem;
     }

@@ -18,12 +18,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The right to work on a repository, beside others or alone, for as long as this is open.
+ * A shared or exclusive lock on a repository, held until it is closed.
  *
- * <p>Each holder has a file of its own. It is written first and the others are read after that, so that of two who come
- * at the same time at least one sees the other. A file that was not touched for {@code LockTimes#expiry} counts for
- * nothing, and nor does that of a process which is known to be gone. Whoever was stopped for so long that others may
- * have taken over finds out by {@link #requireHeld} before it publishes or deletes.
+ * <p>Each holder writes its own lock file before reading the others, so at least one of two concurrent contenders sees
+ * the other. A lock file is stale if it was not refreshed for {@code RepositoryLockTiming#expiry} or its process is
+ * known to be dead. Holders call {@link #requireHeld} before publishing or deleting, to detect a pause long enough for
+ * a takeover.
  */
 public final class RepositoryLock implements AutoCloseable {
     static final String DIRECTORY = "locks";
@@ -52,8 +52,10 @@ public final class RepositoryLock implements AutoCloseable {
     }
 
     /**
-     * @param onTakeover hears of locks that counted for nothing and were removed
-     * @throws CtlException {@link ExitCode#LOCKED} while somebody is in the way
+     * Acquires a lock.
+     *
+     * @param onTakeover receives a message for each stale lock that is removed
+     * @throws CtlException {@link ExitCode#LOCKED} if a conflicting lock is held
      */
     static RepositoryLock acquire(
             RepositoryStorage storage,
@@ -107,7 +109,7 @@ public final class RepositoryLock implements AutoCloseable {
         return conflict;
     }
 
-    /** The time of the place: that of the file which was just written. */
+    /** Returns the modification time of a file that was just written, which serves as the storage's clock. */
     private static Instant modified(RepositoryStorage storage, String name) throws IOException {
         return storage.list(DIRECTORY).stream()
                 .filter(item -> name.equals(DIRECTORY + "/" + item.name()))
@@ -117,7 +119,7 @@ public final class RepositoryLock implements AutoCloseable {
                         ExitCode.LOCKED, "another process removed the lock on " + storage.location(), "try again"));
     }
 
-    /** Everybody who has a file there, whether it still counts or not. */
+    /** Lists all lock files, including stale ones. */
     static List<RepositoryLockFile> holders(RepositoryStorage storage, RepositoryLockTiming times, Instant now)
             throws IOException {
         List<RepositoryLockFile> holders = new ArrayList<>();
@@ -145,7 +147,10 @@ public final class RepositoryLock implements AutoCloseable {
         return modified.plus(times.expiry()).isBefore(now) || holder.isKnownDead();
     }
 
-    /** Somebody who is writing the lock right now, or was killed while doing so: treated as exclusive, to be safe. */
+    /**
+     * Returns a placeholder for a lock file that is being written, or whose writer was killed. It counts as exclusive
+     * for safety.
+     */
     private static RepositoryLockHolder unknown(Instant since) {
         return new RepositoryLockHolder(
                 "an unknown operation", true, "?", "?", null, "", since.toEpochMilli(), null, null, null);
@@ -173,12 +178,12 @@ public final class RepositoryLock implements AutoCloseable {
         heartbeat.scheduleWithFixedDelay(this::sendHeartbeat, pause, pause, TimeUnit.MILLISECONDS);
     }
 
-    /** If the storage does not answer, the next heartbeat tries again; a lock file that is gone is not made again. */
+    /** Refreshes the lock. After a storage error, the next heartbeat retries. A deleted lock file is not recreated. */
     private void sendHeartbeat() {
         try {
             refresh();
         } catch (IOException ignored) {
-            // What matters is asked again in requireHeld, with the time that went by.
+            // requireHeld checks again, taking the elapsed time into account.
         }
     }
 
@@ -192,7 +197,10 @@ public final class RepositoryLock implements AutoCloseable {
         lastRefreshNanos = started;
     }
 
-    /** From now on kept alive with the lock, and lost with it: whoever removes one has given up this process. */
+    /**
+     * Refreshes the file together with the lock. Removal of either file loses the lock, because another process has
+     * then declared this process dead.
+     */
     void keepAlive(String file, byte[] content) {
         heartbeatFiles.put(file, content);
     }
@@ -205,26 +213,28 @@ public final class RepositoryLock implements AutoCloseable {
         return holder;
     }
 
-    /** Done once this lock is released. */
+    /** Sets an action to run after the lock is released. */
     void onRelease(Runnable action) {
         onRelease = action;
     }
 
-    /** The time of the place, as of now. */
+    /** Returns the current time by the storage's clock. */
     Instant now() throws IOException {
         requireHeld();
         return modified(storage, name);
     }
 
     /**
-     * @throws CtlException {@link ExitCode#LOCKED} when somebody removed it, or could have taken it over; nothing may
-     *     be published or deleted any more
+     * Checks that the lock is still held.
+     *
+     * @throws CtlException {@link ExitCode#LOCKED} if the lock was removed or may have been taken over; the caller must
+     *     not publish or delete anything further
      */
     void requireHeld() throws IOException {
         if (isTrusted() && !lost) {
             refresh();
         }
-        // Also after a refresh, which may have taken long.
+        // Check again, because the refresh may have been slow.
         if (!isTrusted() || lost) {
             lost = true;
             throw new CtlException(

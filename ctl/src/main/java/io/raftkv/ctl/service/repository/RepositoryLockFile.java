@@ -2,5 +2,5 @@ package io.raftkv.ctl.service.repository;
 
 import java.time.Instant;
 
-/** Someone who holds a lock, and the name of its file. */
+/** An existing lock file and its holder. */
 public record RepositoryLockFile(String name, RepositoryLockHolder holder, Instant lastSeen, boolean stale) {}

@@ -12,14 +12,14 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Who is working on a repository, as written in a lock or in the mark of a backup being made.
+ * Identifies a process that is using a repository, as recorded in a lock file or an incoming backup's marker.
  *
- * @param exclusive whether nobody else may work on it meanwhile
- * @param process pid, start and boot of the process
- * @param pidNamespace where that pid counts: a container on the same machine has pids of its own
- * @param schedule that this is a run of, by the name of its context; {@code null} for anything else
- * @param subject id of the backup being made, or {@code null}
- * @param parent of that backup, or {@code null}
+ * @param exclusive whether the lock excludes all other processes
+ * @param process the PID, start time and boot ID
+ * @param pidNamespace the PID's namespace, because containers on the same machine have their own PIDs
+ * @param schedule the context name of the schedule that started this run, or {@code null}
+ * @param subject the ID of the backup being created, or {@code null}
+ * @param parent that backup's parent, or {@code null}
  */
 public record RepositoryLockHolder(
         String operation,
@@ -60,8 +60,8 @@ public record RepositoryLockHolder(
     }
 
     /**
-     * Whether the two exclude each other. A machine never runs the same schedule twice at once, however long a run
-     * takes.
+     * Returns whether the two holders conflict. Runs of the same schedule on one machine never overlap, however long
+     * they take.
      */
     boolean conflictsWith(RepositoryLockHolder other) {
         boolean sameRun = schedule != null && schedule.equals(other.schedule) && host.equals(other.host);
@@ -69,7 +69,8 @@ public record RepositoryLockHolder(
     }
 
     /**
-     * A process of another boot is gone, though its lock looks held until it expires; or it is on another machine.
+     * Returns whether the boot IDs differ. The other process is then either dead, although its lock has not expired, or
+     * on another machine.
      */
     private boolean hasDifferentBootId(RepositoryLockHolder other) {
         return process != null && other.process != null && !Objects.equals(process.bootId(), other.process.bootId());
@@ -79,7 +80,7 @@ public record RepositoryLockHolder(
         return Json.bytes(this);
     }
 
-    /** Empty while its owner is still writing it, or if it was cut off: then only its age counts. */
+    /** Decodes a lock file. Returns empty if the file is incomplete, in which case only its age matters. */
     static Optional<RepositoryLockHolder> decode(byte[] bytes) {
         try {
             return Optional.of(Json.mapper().readValue(bytes, RepositoryLockHolder.class));
@@ -88,7 +89,10 @@ public record RepositoryLockHolder(
         }
     }
 
-    /** Whether the process is known to be gone; not known of another machine, another boot or another container. */
+    /**
+     * Returns whether the process is known to be dead. This cannot be determined for another machine, boot or
+     * container.
+     */
     boolean isKnownDead() throws IOException {
         boolean observable = process != null
                 && process.bootId().equals(ProcessIdentity.ofThisProcess().bootId())
@@ -100,7 +104,7 @@ public record RepositoryLockHolder(
         return Files.readSymbolicLink(PID_NAMESPACE).toString();
     }
 
-    /** For people: {@code backup create by root on ops1, process 4711, for 3m}. */
+    /** Formats the holder for display: {@code backup create by root on ops1, process 4711, for 3m}. */
     public String describe(Instant now) {
         return operation + " by " + user + " on " + host + ", process " + (process == null ? "?" : process.pid())
                 + ", for "

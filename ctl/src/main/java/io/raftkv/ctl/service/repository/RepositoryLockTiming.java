@@ -4,10 +4,10 @@ import io.raftkv.util.Check;
 import java.time.Duration;
 
 /**
- * How long a lock lasts without a sign of life.
+ * The expiry and heartbeat interval of a repository lock.
  *
- * @param expiry after which others may take it over; measured by the clock of the place
- * @param heartbeat pause between two signs of life
+ * @param expiry the time without a heartbeat after which the lock can be taken over, by the storage's clock
+ * @param heartbeat the interval between heartbeats
  */
 public record RepositoryLockTiming(Duration expiry, Duration heartbeat) {
     public static final RepositoryLockTiming DEFAULT =
@@ -21,7 +21,10 @@ public record RepositoryLockTiming(Duration expiry, Duration heartbeat) {
                 expiry);
     }
 
-    /** A holder gives up this long before the expiry: in between, nobody believes that they have the lock. */
+    /**
+     * Returns how long a holder relies on its last heartbeat. Between then and the expiry, no process considers itself
+     * the holder.
+     */
     Duration validity() {
         return expiry.dividedBy(2);
     }

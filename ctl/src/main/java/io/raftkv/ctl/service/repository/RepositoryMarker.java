@@ -9,11 +9,11 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The file that makes a directory a repository.
+ * The marker file that identifies a directory as a repository.
  *
- * @param repositoryId random, so that a copy or another disk under the same mount point can be told apart
- * @param keyId of the key that new archives are encrypted with; {@code null} when they are not
- * @param lockForMillis how long nobody can delete a backup; {@code null} when they are not locked
+ * @param repositoryId a random ID that distinguishes a copy, or another disk at the same mount point
+ * @param keyId the ID of the key that encrypts new archives, or {@code null} without encryption
+ * @param lockForMillis the object lock period, or {@code null} if backups are not locked
  */
 public record RepositoryMarker(
         int formatVersion, String repositoryId, String keyId, long createdMillis, Long lockForMillis) {
@@ -28,7 +28,11 @@ public record RepositoryMarker(
         return (Json.text(this) + "\n").getBytes(java.nio.charset.StandardCharsets.UTF_8);
     }
 
-    /** @throws CtlException if there is none, or if its version is not known here */
+    /**
+     * Reads the marker.
+     *
+     * @throws CtlException if it is missing or has an unsupported version
+     */
     static RepositoryMarker read(RepositoryStorage storage) throws IOException {
         Optional<byte[]> bytes = storage.read(FILE_NAME);
         if (bytes.isEmpty() && Repository.containsBackups(storage.list(""))) {

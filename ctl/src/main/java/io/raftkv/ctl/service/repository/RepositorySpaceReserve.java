@@ -4,28 +4,32 @@ import java.io.IOException;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * A file that only takes up space, and is deleted when the disk is full. Even deleting backups begins with writing
- * a lock and a mark; without this space, the one command that frees space would be the first to fail.
+ * A placeholder file that reserves space in a repository and is deleted when the disk is full. Even deleting backups
+ * first writes a lock and a marker, so without this space, pruning would fail on a full disk.
  */
 record RepositorySpaceReserve(RepositoryStorage storage) {
     static final String FILE = "spare-room";
 
-    /** A lock, a mark and what is written beside them, in blocks of 4 KiB. */
+    /** Enough for a lock, a marker and their accompanying files, in 4 KiB blocks. */
     private static final int BYTES = 64 << 10;
 
     /** Reserves the space if there is any. */
     void reserve() {
         byte[] content = new byte[BYTES];
-        // A file system that compresses would give zeros no room.
+        // Zeros would reserve no space on a compressing file system.
         ThreadLocalRandom.current().nextBytes(content);
         try {
             storage.put(FILE, content);
         } catch (IOException noSpace) {
-            // Then there is none to spare; the next prune makes some.
+            // No space is available. The next prune frees some.
         }
     }
 
-    /** @return whether there was some */
+    /**
+     * Releases the space.
+     *
+     * @return whether any space was reserved
+     */
     boolean release() {
         try {
             return storage.delete(FILE);

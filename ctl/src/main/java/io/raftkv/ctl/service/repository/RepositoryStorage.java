@@ -9,40 +9,38 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * A place that keeps the files of a repository, by names such as {@code catalogue/b-20261122T020001Z.json}. What a
- * method returned from is durable, and seen by everybody who asks after that. Archives are written and read as files of
- * this machine; a remote place brings them there and back. Nothing here may take longer than {@code
- * RepositoryLock.LockTimes#expiry} allows, but {@link #uploadStaged} and {@link #file}.
+ * A storage backend that holds a repository's files under names such as {@code catalogue/b-20261122T020001Z.json}. When
+ * a method returns, its effects are durable and visible to all clients. Archives are written and read as local files,
+ * which a remote backend uploads and downloads. Only {@link #uploadStaged} and {@link #file} may take longer than
+ * {@code RepositoryLockTiming#expiry} allows.
  */
 public interface RepositoryStorage {
 
-    /** For people, and for {@code --repo}: where it is. */
+    /** Returns the location for display and for {@code --repo}. */
     String location();
 
-    /** For people: where an archive is. */
+    /** Returns an archive's location for display. */
     default String displayLocation(String archive) {
         return location() + "/" + archive;
     }
 
-    /** Of this machine; empty for a remote place. */
+    /** Returns the local directory, or empty for remote storage. */
     default Optional<Path> directory() {
         return Optional.empty();
     }
 
-    /**
-     * What is directly in a directory, sorted by name; empty when there is no such directory. {@code ""} is the top.
-     */
+    /** Lists a directory's direct children, sorted by name. A missing directory is empty; {@code ""} is the root. */
     List<StorageItem> list(String directory) throws IOException;
 
-    /** Empty for a place that cannot keep its files from their owner. */
+    /** Returns the object lock API, or empty if the storage does not support it. */
     default Optional<ObjectRetention> retention() {
         return Optional.empty();
     }
 
-    /** A small file's content; empty when it does not exist. */
+    /** Reads a small file. Returns empty if it does not exist. */
     Optional<byte[]> read(String name) throws IOException;
 
-    /** The content of the small files directly in a directory, by name, as far as they are wanted. */
+    /** Reads the matching small files directly in a directory, by name. */
     default Map<String, byte[]> readAll(String directory, Predicate<String> filter) throws IOException {
         Map<String, byte[]> contents = new TreeMap<>();
         for (StorageItem item : list(directory)) {
@@ -53,54 +51,62 @@ public interface RepositoryStorage {
         return contents;
     }
 
-    /** @return false when the name is taken: of two who ask at the same time, at most one gets it */
+    /**
+     * Creates a small file. At most one of several concurrent callers succeeds.
+     *
+     * @return false if the file already exists
+     */
     boolean create(String name, byte[] content) throws IOException;
 
-    /** Writes a small file, whole or not at all, in place of what was there. */
+    /** Creates or replaces a small file atomically. */
     void put(String name, byte[] content) throws IOException;
 
     /**
-     * Writes the same content again, so that it counts as modified now.
+     * Rewrites the same content to update the modification time.
      *
-     * @return false when somebody revoked it; it stays removed
+     * @return false if the file was revoked; it is not recreated
      */
     boolean refresh(String name, byte[] content) throws IOException;
 
-    /** @return false when there was none */
+    /**
+     * Deletes a file.
+     *
+     * @return false if it did not exist
+     */
     boolean delete(String name) throws IOException;
 
     /**
-     * Deletes a file that somebody else may be refreshing.
+     * Deletes a file that another process may be refreshing.
      *
-     * @return false when there was none
+     * @return false if it did not exist
      */
     default boolean revoke(String name) throws IOException {
         return delete(name);
     }
 
-    /** Gives what others have added to the owner of the place, where this user may do that. */
+    /** Assigns files that other users added to the storage's owner, if permitted. */
     default void normalizeOwnership() throws IOException {}
 
-    /** A file on this machine that does not exist yet, to write an archive to before {@link #publish}. */
+    /** Returns an unused local path to write an archive to before {@link #publish}. */
     Path stage(String archive) throws IOException;
 
-    /** Brings what was staged to the place, and makes sure that every byte arrived. Nobody sees it there yet. */
+    /** Uploads a staged archive and verifies the transfer. The archive is not yet visible to other clients. */
     default void uploadStaged(String archive) throws IOException {}
 
-    /** Gives what was delivered its name. An archive that has the name is never replaced. */
+    /** Gives an uploaded archive its final name. Never replaces an existing archive. */
     void publish(String archive) throws IOException;
 
-    /** Removes what was staged or delivered under this name, or is beside it, as far as it is there. */
+    /** Removes any staged or uploaded data for the archive, and its accompanying files. */
     void discard(String archive) throws IOException;
 
-    /** An archive, as a file that can be read on this machine. */
+    /** Returns an archive as a readable local file. */
     Path file(String archive) throws IOException;
 
-    /** What {@link #file} answers, without bringing the archive here. */
+    /** Returns the path that {@link #file} would return, without downloading the archive. */
     default Path localPath(String archive) throws IOException {
         return file(archive);
     }
 
-    /** That file is not read any more: where it is a copy, it may go. */
+    /** Releases an archive's local file, which may be deleted if it is a copy. */
     default void release(String archive) throws IOException {}
 }

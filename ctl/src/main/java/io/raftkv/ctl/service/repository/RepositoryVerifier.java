@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Optional;
 
-/** Reads back archives of a repository, and records the results in the catalogue. */
+/** Verifies a repository's archives and records the results in the catalog. */
 public final class RepositoryVerifier {
     private final Repository repository;
     private final RepositoryLock lock;
@@ -28,20 +28,19 @@ public final class RepositoryVerifier {
     }
 
     /**
-     * Whether the file is, byte for byte, the one that was catalogued. Needs no key.
+     * Verifies that the file is byte for byte identical to the cataloged file. Requires no key.
      *
-     * @throws BackupInvalidException if not; the catalogue then says so
+     * @throws BackupInvalidException if it differs; the failure is recorded in the catalog
      */
     public CatalogEntry verifyBytes(CatalogEntry entry, BackupProgress progress) throws IOException {
         return verifyAndRecord(entry, VerificationLevel.BYTES, () -> requireSameBytes(entry, progress));
     }
 
     /**
-     * Whether a restore can use it: it is unpacked, and all that is in it compared with its manifest.
+     * Verifies that the archive is restorable by unpacking it and comparing its contents with its manifest.
      *
-     * @throws BackupInvalidException if not; the catalogue then says so
-     * @throws io.raftkv.backup.BackupKeyException if the key is missing or another one; the catalogue is not
-     *     touched
+     * @throws BackupInvalidException if verification fails; the failure is recorded in the catalog
+     * @throws io.raftkv.backup.BackupKeyException if the key is missing or wrong; the catalog is unchanged
      */
     public CatalogEntry verifyContents(CatalogEntry entry, Optional<BackupKey> key, BackupProgress progress)
             throws IOException {
@@ -70,14 +69,14 @@ public final class RepositoryVerifier {
             verification.run();
         } catch (NoSuchFileException e) {
             if (archiveExists(entry)) {
-                throw e; // something else is missing, as a directory for temporary files
+                throw e; // another path is missing, such as the temporary directory
             }
             BackupInvalidException missing = new BackupInvalidException(displayPath(entry), "it is missing");
             record(entry, BackupCheckResult.bad(clock.millis(), verificationLevel, missing.reason()));
             throw missing;
         } catch (BackupInvalidException e) {
             record(entry, BackupCheckResult.of(e, verificationLevel, clock.millis()));
-            // Nobody looks for the copy of a remote archive on this machine, which is gone when this is read.
+            // Do not report the path of a remote archive's local copy, which is about to be deleted.
             throw repository.directory().isPresent() ? e : new BackupInvalidException(displayPath(entry), e.reason());
         } finally {
             repository.release(entry);

@@ -2,7 +2,11 @@ package io.raftkv.ctl.service.repository;
 
 import java.util.List;
 
-/** @param reasons why it is kept; for one that goes, one that says why no rule holds it */
+/**
+ * The decision to keep or delete one backup.
+ *
+ * @param reasons the reasons for keeping the backup, or a single reason why no rule keeps it
+ */
 public record RetentionDecision(CatalogEntry entry, boolean kept, List<String> reasons) {
     public RetentionDecision {
         reasons = List.copyOf(reasons);

@@ -17,8 +17,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 
 /**
- * A directory for large files that only this process needs. Beside it is a lock file, whose lock the kernel releases
- * when the process ends, however it ends: so the next command can tell leftovers of a killed one from files in use.
+ * A private temporary directory for large files. The kernel releases the lock on an adjacent lock file however the
+ * process exits, so the next command can distinguish a killed process's leftovers from files in use.
  */
 public final class ScratchDirectory implements AutoCloseable {
     private static final String PREFIX = "raftkv-drill-";
@@ -35,10 +35,10 @@ public final class ScratchDirectory implements AutoCloseable {
     }
 
     /**
-     * Makes one, after clearing away those whose process is gone.
+     * Creates a directory after deleting the directories of dead processes.
      *
-     * @param parent that exists
-     * @param cleared hears of each that was left
+     * @param parent an existing directory
+     * @param cleared called for each abandoned directory
      */
     public static ScratchDirectory create(Path parent, Consumer<Path> cleared) throws IOException {
         deleteAbandoned(parent, cleared);
@@ -47,7 +47,7 @@ public final class ScratchDirectory implements AutoCloseable {
                     + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
             Path lockFile = parent.resolve(name + LOCK_SUFFIX);
             FileChannel channel = FileChannel.open(lockFile, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-            // Between the two, another command may have taken it for a leftover.
+            // Another command may have deleted the file as a leftover before it was locked.
             if (tryLock(channel) && Files.exists(lockFile)) {
                 Path path = Files.createDirectory(
                         parent.resolve(name),
@@ -88,7 +88,7 @@ public final class ScratchDirectory implements AutoCloseable {
         }
     }
 
-    /** The lock file goes last: without it nobody would clear the rest away. */
+    /** Deletes the lock file last, because cleanup finds the directory through it. */
     private static void remove(Path path, Path lockFile) throws IOException {
         new LocalDisk().deleteTree(path);
         Files.deleteIfExists(lockFile);
@@ -98,7 +98,7 @@ public final class ScratchDirectory implements AutoCloseable {
         return path;
     }
 
-    /** The same as {@link #close}, which may still come. */
+    /** Deletes the directory. {@link #close} may still be called afterward. */
     public void remove() throws IOException {
         remove(path, lockFile);
     }

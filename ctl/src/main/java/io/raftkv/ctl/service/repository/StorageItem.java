@@ -3,7 +3,9 @@ package io.raftkv.ctl.service.repository;
 import java.time.Instant;
 
 /**
- * @param name without its directory
- * @param modified by the clock of the place, which is the only one that all its users share
+ * A file or directory in a storage listing.
+ *
+ * @param name the name without its directory
+ * @param modified the modification time by the storage's clock, the only clock that all clients share
  */
 public record StorageItem(String name, boolean directory, long sizeBytes, Instant modified) {}

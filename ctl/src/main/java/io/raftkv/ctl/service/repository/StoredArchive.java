@@ -11,15 +11,19 @@ import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /**
- * An archive as a file, without a look at what it holds.
+ * The file-level properties of an archive, independent of its contents.
  *
- * @param sha256 of its bytes
- * @param keyId of the key that it is encrypted with
+ * @param sha256 the digest of the file
+ * @param keyId the encryption key's ID
  */
 public record StoredArchive(String name, long sizeBytes, String sha256, Optional<String> keyId) {
     private static final int BUFFER_BYTES = 1 << 20;
 
-    /** @param progress is told the bytes read so far */
+    /**
+     * Reads the file to compute its size and digest.
+     *
+     * @param progress receives the number of bytes read so far
+     */
     public static StoredArchive read(Path file, String name, Optional<String> keyId, LongConsumer progress)
             throws IOException {
         MessageDigest digest = Sha256.newDigest();

@@ -1,13 +1,13 @@
 package io.raftkv.ctl.service.repository;
 
-/** What was checked. */
+/** The depth to which a backup was verified. */
 public enum VerificationLevel {
-    /** The file is, byte for byte, the one that was catalogued. */
+    /** The file is byte for byte identical to the cataloged file. */
     BYTES,
-    /** It was unpacked: every file and every entry of the log is what its manifest says. */
+    /** The archive was unpacked, and every file and log entry matches its manifest. */
     CONTENTS,
-    /** An agent was started with it. */
+    /** An agent was started from the backup. */
     RESTORED,
-    /** Nothing: the disk could not read it. */
+    /** Nothing was verified because of a read error. */
     UNREAD
 }

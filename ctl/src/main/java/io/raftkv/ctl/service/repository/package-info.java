@@ -1,16 +1,18 @@
 /**
- * The repository: archives in one place with a catalogue, which many machines may write to.
+ * Backup repositories: archives and their catalog in one location, which many machines can write to.
  *
- * <p>{@link io.raftkv.ctl.service.repository.RepositoryStorage} is all that it asks of a place; {@link
- * io.raftkv.ctl.service.repository.DirectoryStorage} is a local or mounted directory. A remote place makes and reads archives
- * as {@link io.raftkv.ctl.service.repository.LocalArchiveCache}. Invariants: what carries the name of an archive is whole and was
- * read back; a file that the repository did not name is never touched; the catalogue says nothing that the archives
- * could not say again; whoever deletes holds the lock alone, and looks whether that is still so before each deletion.
- * Bytes are described in {@code agent/docs/formats/repository.md}.
+ * <p>{@link io.raftkv.ctl.service.repository.RepositoryStorage} is the backend interface, and
+ * {@link io.raftkv.ctl.service.repository.DirectoryStorage} implements it for a local or mounted directory. Remote
+ * backends write and read archives through {@link io.raftkv.ctl.service.repository.LocalArchiveCache}.
  *
- * <p>Threads: a lock has one of its own, for its heartbeat; everything else serves its caller. Neighbours: {@code
- * context} for addresses, {@code hosts} to tell whether a process is alive, {@code output}, the agent's {@code backup}
- * and {@code disk}; {@code s3} and {@code sftp} are remote places. Used by {@code backup}, {@code restore}, {@code kv}
- * and {@code doctor}.
+ * <p>Invariants: a file with an archive's name is complete and verified; foreign files are never touched; the catalog
+ * can be rebuilt from the archives; deletion requires the exclusive lock, which is rechecked before each deletion. The
+ * format is described in {@code agent/docs/formats/repository.md}.
+ *
+ * <p>Threading: each lock has a heartbeat thread; everything else runs on the caller's thread.
+ *
+ * <p>Depends on {@code context} for addresses, {@code hosts} for process liveness, {@code output}, and the agent's
+ * {@code backup} and {@code disk}. {@code s3} and {@code sftp} are remote backends. Used by {@code backup},
+ * {@code restore}, {@code kv} and {@code doctor}.
  */
 package io.raftkv.ctl.service.repository;

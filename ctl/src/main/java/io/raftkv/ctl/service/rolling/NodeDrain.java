@@ -13,15 +13,15 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Takes one node out of service: leadership first, while it still serves, so that clients wait for one short election
- * and for nothing else; then its readiness; then the requests under way.
+ * Takes a node out of service. Leadership is transferred first, while the node still serves, so that clients wait only
+ * for one short election. The node is then marked not ready, and in-flight requests are allowed to finish.
  */
 public final class NodeDrain {
     private final Cluster cluster;
     private final String node;
     private final Set<String> preferredSuccessors;
 
-    /** @param preferredSuccessors who should lead next, when they can; of equals, the one that has run longest does */
+    /** @param preferredSuccessors the preferred next leaders, if eligible; ties go to the longest uptime */
     public NodeDrain(Cluster cluster, String node, Set<String> preferredSuccessors) {
         this.cluster = cluster;
         this.node = node;
@@ -29,10 +29,11 @@ public final class NodeDrain {
     }
 
     /**
-     * Returns when nothing is left to wait for; the node leads still when nobody else can.
+     * Drains the node and waits for completion. The node remains the leader if no other node can take over.
      *
-     * @param listener hears what is waited for
-     * @throws CtlException {@link ExitCode#TIMEOUT} when requests or leadership stay; the node stays drained
+     * @param listener receives progress messages
+     * @throws CtlException with {@link ExitCode#TIMEOUT} if requests do not finish or leadership does not move; the
+     *     node stays drained
      */
     public DrainResponse run(Consumer<String> listener) {
         Deadline deadline = Deadline.in(cluster.timeouts().stop());
@@ -56,7 +57,7 @@ public final class NodeDrain {
         }
     }
 
-    /** @return who leads instead, or shall; empty when nobody else can */
+    /** @return the new or intended leader, or empty if there is no candidate */
     private Optional<String> transferLeadership(Consumer<String> listener) {
         ClusterStatus status = cluster.status();
         if (!status.leader().equals(node)) {
@@ -72,7 +73,7 @@ public final class NodeDrain {
                     throw e;
                 }
                 listener.accept("leadership could not be transferred yet: "
-                        + e.getMessage()); // the drain itself tries it again
+                        + e.getMessage()); // the drain request retries the transfer
             }
         });
         return successor;
@@ -90,12 +91,12 @@ public final class NodeDrain {
                 .map(NodeStatus::id);
     }
 
-    /** A process is slow until its code is compiled. That counts only among those that keep up. */
+    /** Ranks caught-up nodes by uptime, because a JVM is slow until its code is JIT-compiled. */
     private static long warmUpScore(NodeStatus node) {
         return node.isCaughtUp() && node.uptimeSeconds() != null ? node.uptimeSeconds() : 0;
     }
 
-    /** What is left, in figures, such as {@code 3 requests under way, node1 leads}. */
+    /** Describes the remaining work, such as {@code 3 requests in progress, node1 is the leader}. */
     public static String describeRemaining(DrainResponse drain) {
         String requests = drain.inFlight() + (drain.inFlight() == 1 ? " request" : " requests") + " in progress";
         return requests + ", " + (drain.leader().isEmpty() ? "no leader" : drain.leader() + " is the leader");

@@ -9,9 +9,9 @@ import io.raftkv.util.Sha256;
 import java.util.function.Function;
 
 /**
- * The file of one node, as a journal has it.
+ * A node's file, as recorded in the operation journal.
  *
- * @param sha256 of what it was when the operation began
+ * @param sha256 the file's hash when the operation began
  */
 public record NodeFile(String node, String path, String sha256) {
     public static NodeFile of(String node, RemoteFile file) {
@@ -19,9 +19,9 @@ public record NodeFile(String node, String path, String sha256) {
     }
 
     /**
-     * The configuration that a node runs with.
+     * Returns the configuration file that a node is running with.
      *
-     * @param path as the node tells it; {@code null} if it has none
+     * @param path the path that the node reports, or {@code null} if it has no file
      */
     public static NodeFile ofConfiguration(
             Hosts hosts, Function<String, NodeEntry> inventory, String node, String path) {

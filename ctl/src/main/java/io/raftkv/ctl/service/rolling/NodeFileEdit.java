@@ -11,7 +11,7 @@ import io.raftkv.util.Sha256;
 import java.util.List;
 import java.util.function.Function;
 
-/** One file of each node gets another text while the node is down. The text of before is kept beside it. */
+/** Rewrites one file on each node while the node is stopped. The original is saved next to the file for rollback. */
 public abstract class NodeFileEdit implements NodeUpdate {
     public static final String ORIGINAL_SUFFIX = ".before";
 
@@ -25,10 +25,14 @@ public abstract class NodeFileEdit implements NodeUpdate {
         this.files = files;
     }
 
-    /** What the text of that node's file becomes. Applied to its own result, it changes nothing. */
+    /** Returns the new text of a node's file. Must be idempotent. */
     protected abstract String rewrite(NodeFile file, String text);
 
-    /** @throws CtlException if the agent of one of these nodes would not start with its changed file as its configuration */
+    /**
+     * Validates the edited files with each node's agent.
+     *
+     * @throws CtlException if any agent would not start with its edited file as its configuration
+     */
     public void requireValid(List<String> nodes) {
         Parallel.map(nodes, this::problems).stream()
                 .flatMap(List::stream)
@@ -100,7 +104,7 @@ public abstract class NodeFileEdit implements NodeUpdate {
         file.resolveLinks().write(original, file.permissions());
     }
 
-    /** Once nothing can be taken back any more. */
+    /** Deletes the saved originals. Call this only when rollback is no longer possible. */
     public void deleteOriginals() {
         files.forEach(each -> file(each.node()).withSuffix(ORIGINAL_SUFFIX).delete());
     }

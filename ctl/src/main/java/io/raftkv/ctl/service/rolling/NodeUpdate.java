@@ -3,19 +3,19 @@ package io.raftkv.ctl.service.rolling;
 import java.time.Duration;
 
 /**
- * What is different on a node once it was restarted: its program, its configuration, or nothing but its process. What is
- * there is looked at, and remembered nowhere, so each of these can be repeated.
+ * A change that is applied to a node during a restart: a new binary, a new configuration, or only the restart itself.
+ * Implementations inspect the node instead of keeping state, so every method is idempotent.
  */
 public interface NodeUpdate {
-    /** For the plan, a few words such as {@code install raftkv-agent 1.1.0}. */
+    /** Returns a short description for the plan, such as {@code install raftkv-agent 1.1.0}. */
     String describe(RollingUpdateTarget node);
 
-    /** For how long a node has to serve without trouble, and log no error, before the next one is touched. */
+    /** Returns how long a node must stay healthy, without logging an error, before the next node is updated. */
     default Duration observationPeriod() {
         return Duration.ofSeconds(10);
     }
 
-    /** Whether a node that has it should lead rather than one that has not, however briefly it has run. */
+    /** Returns whether updated nodes are preferred as the leader, regardless of their uptime. */
     default boolean prefersUpdatedLeader() {
         return true;
     }
@@ -23,25 +23,25 @@ public interface NodeUpdate {
     boolean isApplied(String node);
 
     /**
-     * While the node still serves: waits for what would keep it down for longer than necessary.
+     * Waits, while the node is still serving, for anything that would prolong its downtime.
      *
-     * @throws io.raftkv.ctl.base.output.CtlException when it could not be changed
+     * @throws io.raftkv.ctl.base.output.CtlException if the node cannot be updated
      */
     default void prepare(String node) {}
 
-    /** Only while the node is down. */
+    /** Applies the change. The node must be stopped. */
     void apply(String node);
 
-    /** Whether the node has what it had before. */
+    /** Returns whether the node is in its original state. */
     boolean isRolledBack(String node);
 
-    /** Only while the node is down. */
+    /** Reverts the change. The node must be stopped. */
     void rollBack(String node);
 
     /**
-     * Looks at the node that serves again.
+     * Verifies the change after the node is serving again.
      *
-     * @throws io.raftkv.ctl.base.output.CtlException when it does not run with what was made
+     * @throws io.raftkv.ctl.base.output.CtlException if the change has not taken effect
      */
     default void verify(String node) {}
 }

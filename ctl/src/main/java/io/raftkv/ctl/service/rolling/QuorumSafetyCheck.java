@@ -10,11 +10,11 @@ import io.raftkv.ctl.base.output.CtlException;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Whether a cluster goes on serving while one of its nodes is stopped, restarted, drained or upgraded. */
+/** Checks that a cluster stays available while one node is stopped, restarted, drained or upgraded. */
 public final class QuorumSafetyCheck {
     private QuorumSafetyCheck() {}
 
-    /** @return what speaks against it, in words */
+    /** Returns the reason that the node cannot be taken out of service, or empty if doing so is safe. */
     public static Optional<String> rejectionReason(ClusterStatus status, String node) {
         Optional<NodeStatus> target = status.node(node);
         if (target.isEmpty()) {
@@ -39,7 +39,7 @@ public final class QuorumSafetyCheck {
                 : Optional.empty();
     }
 
-    /** Who of the others does not count, and why. */
+    /** Lists the other voters that do not count toward quorum, with reasons. */
     private static String describeUnavailableVoters(ClusterStatus status, String node) {
         String reasons = status.nodes().stream()
                 .filter(each -> each.isVoter() && !each.isAble() && !each.id().equals(node))
@@ -58,25 +58,23 @@ public final class QuorumSafetyCheck {
         return voter.lag() == null ? "does not report its replication lag" : "is " + voter.lag() + " entries behind";
     }
 
-    /**
-     * Whether what speaks against it may pass by itself: an election, or others that are only behind while many write.
-     */
+    /** Returns whether the problem may be temporary, such as an election or followers that lag under heavy writes. */
     public static boolean isTransient(ClusterStatus status, String node) {
         Quorum quorum = new Quorum(status.voters());
         return quorum.isReachedBy(status.others(node, NodeStatus::votes))
                 && !(status.hasLeader() && quorum.isReachedBy(status.others(node, NodeStatus::isAble)));
     }
 
-    /** Whether no other voter could lead in its place. */
+    /** Returns whether no other voter could become the leader. */
     public static boolean hasNoSuccessor(ClusterStatus status, String node) {
         return status.others(node, each -> each.isAble() && !each.isDraining()) == 0;
     }
 
     /**
-     * Waits for what passes by itself, such as an election.
+     * Requires that the node can be stopped safely, waiting out transient conditions such as an election.
      *
-     * @param outageAccepted whether the operator wants it also where one or two voters leave no choice
-     * @throws CtlException {@link ExitCode#REFUSED} when it does not pass
+     * @param outageAccepted whether the operator accepted the outage that is unavoidable with one or two voters
+     * @throws CtlException with {@link ExitCode#REFUSED} if the problem persists
      */
     static void require(Cluster cluster, String node, boolean outageAccepted) {
         cluster.timeouts()
@@ -93,7 +91,10 @@ public final class QuorumSafetyCheck {
                                 ExitCode.REFUSED, node + " was not changed: " + message, "raftkvctl status"));
     }
 
-    /** With two voters the other one has to be there: it could not be told what became of this one otherwise. */
+    /**
+     * Returns whether an accepted outage may proceed. With two voters, the other voter must be available, because the
+     * outcome for this node could not be determined otherwise.
+     */
     private static boolean isAcceptable(ClusterStatus status, String node) {
         return status.needs(node)
                 && status.hasLeader()

@@ -16,7 +16,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
-/** What a node would lose with its process, or would find changed by somebody else when it starts again. */
+/**
+ * Checks that a restart would neither lose data that only the running process still holds nor pick up incompatible
+ * secrets.
+ */
 final class RestartSafetyCheck {
     private static final Set<String> MISSING_FILE_CODES =
             Set.of(HealthProblem.FILES_MISSING, HealthProblem.FILES_DELETED);
@@ -27,7 +30,7 @@ final class RestartSafetyCheck {
 
     private RestartSafetyCheck() {}
 
-    /** @throws CtlException when one of these nodes must not be restarted */
+    /** @throws CtlException if any of the nodes must not be restarted */
     static void require(
             Cluster cluster, AgentClient client, BooleanSupplier hasToken, ClusterStatus status, List<String> ids) {
         List<NodeStatus> up = status.nodes().stream().filter(NodeStatus::isUp).toList();
@@ -53,7 +56,7 @@ final class RestartSafetyCheck {
                 }));
     }
 
-    /** Empty for a node that does not tell: it may be the very one that needs a restart. */
+    /** Returns the node's settings, or empty if it does not respond, which may be the reason for the restart. */
     private static Optional<ConfigResponse> settingsOf(AgentClient client, NodeStatus node) {
         try {
             return Optional.of(
@@ -71,7 +74,10 @@ final class RestartSafetyCheck {
         }
     }
 
-    /** A node whose secret was wrong, and is put right, fits the others: that restart is let through. */
+    /**
+     * Checks that the node's next secrets are compatible with a running node's. This permits a restart that corrects a
+     * wrong secret.
+     */
     static void requireSecrets(ConfigResponse next, List<ConfigResponse> running) {
         for (String key : SECRETS) {
             boolean compatible = running.stream()
@@ -87,7 +93,7 @@ final class RestartSafetyCheck {
         }
     }
 
-    /** The operation would lose its own access half way. */
+    /** Checks that the caller's token stays valid, so that the operation does not lose access midway. */
     private static void requireOwnToken(AgentClient client, ConfigResponse next) {
         if (next.value(JWT_SECRET + SECONDARY_SUFFIX).isEmpty() && isSignedWithSecondSecret(client)) {
             throw new CtlException(

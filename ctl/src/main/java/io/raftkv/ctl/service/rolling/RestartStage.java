@@ -1,10 +1,10 @@
 package io.raftkv.ctl.service.rolling;
 
-/** Whether the node runs its old process or a new one. */
+/** Indicates whether a node is running its original process, no process or a new process. */
 enum RestartStage {
-    /** The process that is to be replaced. */
+    /** The original process is still running. */
     BEFORE,
     DOWN,
-    /** Another process, whoever started it. */
+    /** A new process is running, regardless of who started it. */
     AFTER
 }

@@ -15,7 +15,7 @@ import io.raftkv.ctl.base.output.CtlException;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** What has happened to one node since a rolling change began, as reported by the node itself and by its service. */
+/** Tracks one node's progress through a rolling update by querying the node and its service. */
 final class RestartTracker {
     private final Cluster cluster;
     private final RollingUpdate change;
@@ -30,8 +30,8 @@ final class RestartTracker {
     }
 
     /**
-     * A node that does not answer may run all the same, with a closed port or in one failing start after another: then
-     * it has to be stopped first.
+     * Marks an unresponsive node as hung if its service is running, for example with a closed port or in a crash loop.
+     * Such a node must be stopped first.
      */
     static RollingUpdateTarget withServiceState(Cluster cluster, RollingUpdateTarget observed) {
         if (observed.bootId() != null) {
@@ -41,7 +41,7 @@ final class RestartTracker {
             boolean running = !cluster.node(observed.id()).service().status().isDown();
             return new RollingUpdateTarget(observed.id(), null, observed.voter(), observed.led(), running);
         } catch (HostException unreachable) {
-            return observed; // its step says why; a plan can be shown without the host
+            return observed; // the node's step reports the error; the plan can be shown without the host
         }
     }
 
@@ -54,10 +54,10 @@ final class RestartTracker {
     }
 
     /**
-     * Waits while this is not known: a process that is starting or stopping does not answer. One that did not from the
-     * beginning is the old one until another answers.
+     * Returns the stage, waiting while a starting or stopping process does not respond. A process that was hung from
+     * the start counts as the original until a new process responds.
      *
-     * @throws CtlException {@link ExitCode#TIMEOUT} when it stays so
+     * @throws CtlException with {@link ExitCode#TIMEOUT} if the stage remains unknown
      */
     RestartStage stage() {
         if (initial.hung()) {
@@ -74,7 +74,7 @@ final class RestartTracker {
                                         + ", then resume"));
     }
 
-    /** Whether its process has ended. Somebody's stop that is under way comes to its end first. */
+    /** Returns whether the process has exited, first waiting for any stop in progress. */
     boolean isDown() {
         if (node.service().status().state() == ServiceState.STOPPING) {
             node.service().stop(cluster.timeouts().stop());
@@ -82,12 +82,12 @@ final class RestartTracker {
         return node.service().status().isDown();
     }
 
-    /** Whether nobody has stopped it yet, as far as that is known now. */
+    /** Returns whether the original process is still running, as far as can be determined without waiting. */
     boolean isOriginalProcess() {
         return observedStage().map(RestartStage.BEFORE::equals).orElse(initial.hung());
     }
 
-    /** Empty while its process runs and does not answer. */
+    /** Returns the current stage, or empty if the process is running but does not respond. */
     private Optional<RestartStage> observedStage() {
         Optional<NodeStatus> observed = cluster.status().node(id()).filter(NodeStatus::isUp);
         if (observed.isPresent() && observed.get().bootId() != null) {
@@ -99,7 +99,7 @@ final class RestartTracker {
         return status.isDown() || status.isAwaitingRestart() ? Optional.of(RestartStage.DOWN) : Optional.empty();
     }
 
-    /** @throws CtlException when it answers from another cluster, or another epoch of it */
+    /** @throws CtlException if the node reports a different cluster or epoch */
     private void requireSameCluster(String tag) {
         String expected = change.clusterId() + "/" + change.epoch();
         if (tag != null && !tag.equals(expected)) {
@@ -110,7 +110,7 @@ final class RestartTracker {
         }
     }
 
-    /** Whether its old process has ended, maybe with its whole machine. */
+    /** Returns whether the original process has exited. An unreachable host counts as an exit. */
     boolean hasOriginalProcessExited() {
         try {
             return initial.bootId() != null && stage() != RestartStage.BEFORE;
@@ -122,7 +122,9 @@ final class RestartTracker {
         }
     }
 
-    /** Whether its new process serves and has caught up. Waits for temporary problems, such as an election, to pass. */
+    /**
+     * Returns whether the new process is serving and has caught up. Waits out transient problems such as an election.
+     */
     boolean isRecovered() {
         try {
             cluster.timeouts()
@@ -140,7 +142,7 @@ final class RestartTracker {
         }
     }
 
-    /** @return what it lacks */
+    /** Returns the reason that the node has not recovered yet, if any. */
     Optional<UnmetCondition> unmetCondition(ClusterStatus clusterStatus) {
         NodeStatus observed = clusterStatus.node(id()).orElse(null);
         if (observed == null || !observed.isUp() || observed.bootId() == null) {
@@ -172,12 +174,12 @@ final class RestartTracker {
     }
 
     /**
-     * Starts what is down, and returns when the node serves.
+     * Starts the node if it is down, and waits until it is serving.
      *
-     * @throws CtlException when its service ends instead, or the node gets no further and does not serve
+     * @throws CtlException if the service exits, or the node stops making progress before it is ready
      */
     void startAndAwaitReady(Consumer<String> listener) {
-        // One that systemd has tried in vain is started at once, and says why it ends.
+        // If systemd is waiting to retry a failed start, start the service immediately to get its exit reason.
         if (isDown() || node.service().status().isAwaitingRestart()) {
             listener.accept("its service is starting");
             node.service().start(cluster.timeouts().start());
@@ -198,7 +200,7 @@ final class RestartTracker {
                                 "raftkvctl node logs " + id()));
     }
 
-    /** A service that ends at each start is started again by systemd, so it never looks as if it were down. */
+    /** Detects a crash loop. systemd keeps restarting such a service, so it never appears to be down. */
     private static final class CrashLoopDetector {
         private static final int MAX = 3;
 

@@ -23,13 +23,14 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
- * Nodes changed one after another while the cluster serves, as a journal has it: a restart, another program, another
- * configuration. What is different is a {@link NodeUpdate}.
+ * The journaled parameters of a rolling restart, upgrade or configuration change, which updates one node at a time
+ * while the cluster keeps serving. A {@link NodeUpdate} defines the change itself.
  *
- * @param cluster name of the context
- * @param epoch of the cluster when it began: a node that comes back in another one is not the cluster's any more
- * @param outageAccepted whether the operator said yes to a cluster of one or two voters that does not serve meanwhile
- * @param nodes in the order in which they are changed
+ * @param cluster the context name
+ * @param epoch the cluster's epoch at the start; a node that returns with another epoch no longer belongs to the
+ *     cluster
+ * @param outageAccepted whether the operator accepted the outage of a cluster with one or two voters
+ * @param nodes the nodes, in update order
  */
 public record RollingUpdate(
         String cluster, String clusterId, long epoch, boolean outageAccepted, List<RollingUpdateTarget> nodes) {
@@ -38,9 +39,9 @@ public record RollingUpdate(
     }
 
     /**
-     * Of these nodes, as the cluster is now.
+     * Plans an update of the given nodes from the cluster's current status.
      *
-     * @throws CtlException when the first of them could not be touched
+     * @throws CtlException if the first node cannot be stopped safely
      */
     public static RollingUpdate plan(
             String context,
@@ -52,7 +53,7 @@ public record RollingUpdate(
         if (status.clusterId() == null || !status.hasLeader()) {
             throw noLeaderError(context, status);
         }
-        ids.forEach(id -> cluster.node(id).service()); // all are in the inventory, before any is touched
+        ids.forEach(id -> cluster.node(id).service()); // fail early if any node is missing from the inventory
         RestartSafetyCheck.require(cluster, client, hasToken, status, ids);
         List<RollingUpdateTarget> nodes = order(status, ids).stream()
                 .map(node -> RestartTracker.withServiceState(cluster, node))
@@ -82,7 +83,7 @@ public record RollingUpdate(
                         + " page restart)");
     }
 
-    /** @throws CtlException when one of them is no member, or keeps its boot id to itself */
+    /** @throws CtlException if a node is not a member or does not report its boot ID */
     static List<RollingUpdateTarget> order(ClusterStatus status, List<String> ids) {
         return ids.stream()
                 .map(status::require)
@@ -109,7 +110,10 @@ public record RollingUpdate(
                 node.id(), node.bootId(), node.isVoter(), node.id().equals(status.leader()), node.isHung());
     }
 
-    /** Ids of the nodes that were asked for, or of all members: whoever else answers is named, and left alone. */
+    /**
+     * Returns the requested node IDs, or all member IDs if none were requested. In the latter case, nonmembers are
+     * skipped with a warning.
+     */
     public static List<String> selectNodes(String context, Output output, ClusterStatus status, List<String> only) {
         only.forEach(status::require);
         if (status.verdict() == ClusterVerdict.UNREACHABLE) {
@@ -126,7 +130,7 @@ public record RollingUpdate(
         return ids;
     }
 
-    /** As a journal has it. */
+    /** Parses the parameters stored in an operation journal. */
     public static RollingUpdate of(JsonNode json) {
         return Procedure.readParameters(json, RollingUpdate.class);
     }
@@ -135,12 +139,12 @@ public record RollingUpdate(
         return Json.mapper().valueToTree(this);
     }
 
-    /** In the order in which they are changed. */
+    /** Returns the node IDs in update order. */
     public List<String> ids() {
         return nodes.stream().map(RollingUpdateTarget::id).toList();
     }
 
-    /** A step for each node. */
+    /** Returns one step for each node. */
     public List<Step> steps(Cluster live, NodeUpdate edit) {
         List<RestartTracker> trackers =
                 nodes.stream().map(node -> new RestartTracker(live, this, node)).toList();
@@ -184,7 +188,10 @@ public record RollingUpdate(
         return lines;
     }
 
-    /** Where a cluster has to do without a leader meanwhile, nobody can say whether the lease is in force. */
+    /**
+     * Returns the steps that need the lease. None do during an accepted outage, because the lease cannot be verified
+     * without a leader.
+     */
     public LeasePolicy lease() {
         return new LeasePolicy(step -> !outageAccepted, true, true);
     }

@@ -19,11 +19,11 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * One node changed while the others serve: drained, stopped, edited, started, and watched. A node that does not do well
- * with what is new gets back what it had, and the operation ends there.
+ * Updates one node while the others keep serving: drains, stops, modifies, starts and monitors it. If the node is
+ * unhealthy afterward, its change is rolled back and the operation stops.
  *
- * @param later the nodes that come after this one
- * @param before the nodes that were changed already: see {@link NodeUpdate#prefersUpdatedLeader}
+ * @param later the nodes that are updated after this one
+ * @param before the nodes that were already updated; see {@link NodeUpdate#prefersUpdatedLeader}
  */
 record RollingUpdateStep(
         String name,
@@ -34,7 +34,7 @@ record RollingUpdateStep(
         NodeUpdate edit,
         boolean outageAccepted)
         implements Step {
-    /** The level, in both formats of the agent's log. */
+    /** Matches the ERROR level in both agent log formats. */
     private static final Pattern ERROR = Pattern.compile(" ERROR |\"level\":\"ERROR\"");
 
     private static final int LINES_MAX = 2000;
@@ -43,7 +43,10 @@ record RollingUpdateStep(
         return life.id();
     }
 
-    /** Once a later node was touched, this step was done: while that node is away, this one may miss a leader. */
+    /**
+     * Skips the health check once work on a later node has begun, because this node may have no leader while that node
+     * is down.
+     */
     @Override
     public boolean isComplete() {
         return edit.isApplied(id())
@@ -141,7 +144,7 @@ record RollingUpdateStep(
     private RuntimeException rollBackAfterFailure(ProgressListener listener, RuntimeException failure) {
         boolean altered = !edit.isRolledBack(id());
         if (!altered && edit.isApplied(id()) && !life.isOriginalProcess()) {
-            return failure; // it has had nothing else, so another start would be the same
+            return failure; // nothing to roll back, so another start would fail the same way
         }
         String reason = ErrorMessages.of(failure);
         try {

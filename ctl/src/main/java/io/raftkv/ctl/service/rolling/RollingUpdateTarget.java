@@ -1,14 +1,18 @@
 package io.raftkv.ctl.service.rolling;
 
 /**
- * @param bootId of the process that is to be replaced; {@code null} for a node that was down, and is only started
- * @param led whether it led when this began: it may not any more when its turn comes, and another one may
- * @param hung whether its process ran when this began, and did not answer; then there is no boot id
+ * A node's state at the start of a rolling update.
+ *
+ * @param bootId the boot ID of the process to replace, or {@code null} if the node was down and only needs to be
+ *     started
+ * @param led whether the node was the leader; leadership may have moved by the time it is updated
+ * @param hung whether the process was running but unresponsive, in which case there is no boot ID
  */
 public record RollingUpdateTarget(String id, String bootId, boolean voter, boolean led, boolean hung) {
     /**
-     * First the nodes that are down, so that the cluster is complete before any node is stopped; then the nonvoters,
-     * where a change that does not start does no harm; then the followers; the leader last.
+     * Returns the position in the update order. Down nodes come first, so that the cluster is complete before any node
+     * is stopped. Nonvoters are next, because their failure to start is harmless, then followers, and finally the
+     * leader.
      */
     int rank() {
         if (bootId == null) {

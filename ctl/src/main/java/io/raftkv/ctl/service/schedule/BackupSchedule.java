@@ -14,15 +14,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * A backup that is made, copied or tried, again and again.
+ * A recurring backup, copy or drill, which can be rendered as systemd units or as a crontab.
  *
- * @param repository that its files belong to
- * @param name of the units and of the crontab, from that of the repository
- * @param copiedTo another repository that gets what is new in this one after each run
- * @param when {@code OnCalendar=} of systemd, or the five fields of cron
- * @param user that runs it; only cron asks
- * @param commands one after the other, each as words, also after one that failed: a full disk stops the backup, and
- *     only the pruning after it makes room for the next one
+ * @param repository the repository that owns the schedule's files
+ * @param name the name used for the units and the crontab, derived from the repository's name
+ * @param copiedTo another repository that receives the new backups after each run
+ * @param when a systemd {@code OnCalendar=} expression, or the five cron fields
+ * @param user the user that runs the commands; used only by cron
+ * @param commands the argument lists to run in order, even after a failure, because when a full disk fails the backup,
+ *     only the subsequent prune frees space for the next one
  */
 public record BackupSchedule(
         ScheduledJobKind purpose,
@@ -33,31 +33,34 @@ public record BackupSchedule(
         String user,
         List<List<String>> commands) {
 
-    /** The first option of a command that says whose backups these are. */
+    /** Matches the option that identifies the cluster being backed up. */
     private static final Pattern CLUSTER = Pattern.compile(" --(context|endpoints) \\S+");
 
     private static final Pattern METRICS = Pattern.compile(" --metrics-dir (\"[^\"]+\"|'[^']+'|\\S+)");
 
     private static final Pattern REPOSITORY = Pattern.compile(" --repo (\\S+)");
 
-    /** A word that neither a shell, nor systemd, nor cron reads anything into. */
+    /** Matches an argument that needs no quoting in a shell, systemd or cron. */
     private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_./:=@,+-]+");
 
-    /** In quotes, all other characters mean themselves; only backslashes do not mean the same to all versions of cron. */
+    /**
+     * Matches an argument that can be quoted safely. Backslashes are excluded, because cron versions treat them
+     * differently.
+     */
     private static final Pattern QUOTABLE = Pattern.compile("[^\\p{Cntrl}\\\\]+");
 
-    /** Before the lines that say which repository gets the copies. */
+    /** Precedes the lines that identify the repository that receives the copies. */
     private static final String COPIED_TO = "# Copied to:\n";
 
     /**
-     * Spreads the load of many hosts, and always by the same time on one: a random delay starves what reboots often.
+     * Spreads the load across hosts. The delay is fixed per host, because a new random delay could starve a host that
+     * reboots often.
      */
     private static final String RANDOMIZED_DELAY = "10m";
 
-    /** Longer lines are not run by cron. */
+    /** The longest line that cron runs. */
     private static final int CRON_LINE_MAX = 998;
 
-    /** Where cron looks for programs. */
     public static final String CRON_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
     private static final String GENERATED_HEADER =
@@ -79,7 +82,7 @@ public record BackupSchedule(
         }
     }
 
-    /** Whose schedule a unit or a crontab is that was written before; empty for a file of somebody else. */
+    /** Returns the cluster that an existing unit or crontab backs up, or empty for an unrelated file. */
     public static Optional<String> parseCluster(String file) {
         return CLUSTER.matcher(file)
                 .results()
@@ -88,11 +91,11 @@ public record BackupSchedule(
     }
 
     /**
-     * Whose a unit or a crontab is. Version 1.0.0 did not write that down. There, a name that is not that of the
-     * directory was given by the operator.
+     * Returns the repository that owns a unit or crontab. Version 1.0.0 did not record the owner; in its files, a name
+     * that differs from the directory's name was chosen by the operator.
      *
-     * @param name of the schedule
-     * @return empty for one that starts no command of ours
+     * @param name the schedule's name
+     * @return empty if the file runs no raftkvctl command
      */
     public static Optional<RepositoryIdentity> parseOwner(String file, String name) {
         return REPOSITORY
@@ -104,7 +107,7 @@ public record BackupSchedule(
                         .orElseGet(() -> new RepositoryIdentity(name, address, !name.equals(address.defaultName()))));
     }
 
-    /** Where the runs of a unit or a crontab leave their figures. */
+    /** Returns the directory to which a unit or crontab writes its metrics. */
     static Optional<Path> parseMetricsDirectory(String file) {
         return METRICS.matcher(file)
                 .results()
@@ -112,7 +115,7 @@ public record BackupSchedule(
                 .findFirst();
     }
 
-    /** The repository that gets the copies of what a unit or a crontab backs up. */
+    /** Returns the repository to which a unit or crontab copies its backups. */
     static Optional<RepositoryIdentity> parseCopyTarget(String file) {
         int lines = file.indexOf(COPIED_TO);
         return (lines < 0
@@ -137,7 +140,7 @@ public record BackupSchedule(
                 .collect(Collectors.joining(" "));
     }
 
-    /** For the shell; before it comes cron itself, which ends the command at a percent sign. */
+    /** Quotes a command for the shell, and escapes percent signs, which cron treats as the end of the command. */
     private static String forCron(List<String> command) {
         return command.stream()
                 .map(word -> PLAIN.matcher(word).matches()
@@ -146,7 +149,6 @@ public record BackupSchedule(
                 .collect(Collectors.joining(" "));
     }
 
-    /** Whether it has a timer of its own. */
     public boolean hasTimer() {
         return purpose != ScheduledJobKind.COPY;
     }
@@ -155,7 +157,7 @@ public record BackupSchedule(
         return purpose.unitPrefix + name + ".timer";
     }
 
-    /** The line with which systemd starts the copies after a backup, whether that went well or not. */
+    /** Returns the unit line that starts the copy service after a backup, even a failed one. */
     private String copyTriggerLine(String setting) {
         return purpose == ScheduledJobKind.BACKUP && copiedTo.isPresent()
                 ? setting + "=-/bin/systemctl start --no-block " + ScheduledJobKind.COPY.unitPrefix + name
@@ -171,12 +173,15 @@ public record BackupSchedule(
         return purpose.unitPrefix + name + "-failed.service";
     }
 
-    /** The name of the file in {@code /etc/cron.d}, which ignores names with a dot. */
+    /** Returns the file name for {@code /etc/cron.d}, where cron ignores names that contain a dot. */
     public String crontab() {
         return purpose.unitPrefix + name.replace('.', '-');
     }
 
-    /** Unit files by name. A backup has little weight: units are weighed against each other, an agent's among them. */
+    /**
+     * Returns the unit files by name. The service has a low CPU weight, because it competes with other units, including
+     * the agent's.
+     */
     public Map<String, String> units() {
         String description = purpose.description + name;
         StringBuilder run = new StringBuilder(header())
@@ -212,7 +217,10 @@ public record BackupSchedule(
         return units;
     }
 
-    /** Mails what is printed: nothing on success, one line on a failure. */
+    /**
+     * Returns the crontab. Because cron mails any output, the commands print nothing on success and one line on
+     * failure.
+     */
     public String cron() {
         List<String> runs = new ArrayList<>();
         commands.forEach(command -> runs.add(forCron(command)));

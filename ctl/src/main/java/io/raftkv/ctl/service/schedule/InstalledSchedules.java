@@ -16,19 +16,19 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The schedules that lie in one directory. Two repositories may have the same name, so what a schedule belongs to is
+ * Finds the backup schedules installed in one directory. Two repositories may share a name, so each schedule's owner is
  * read from its files.
  *
- * @param cron whether they are written for cron, not for systemd
+ * @param cron true for crontabs, false for systemd units
  */
 public record InstalledSchedules(Path directory, boolean cron) {
     public static final Path SYSTEMD = Path.of("/etc/systemd/system");
     public static final Path CRON = Path.of("/etc/cron.d");
 
-    /** Where systemd looks for units instead, separated by colons (systemd.unit(5)). */
+    /** The variable that overrides systemd's unit search path with a colon-separated list; see systemd.unit(5). */
     private static final String UNIT_PATH = "SYSTEMD_UNIT_PATH";
 
-    /** Whose the files of one name are. */
+    /** The owner of the files with a given schedule name. */
     private enum Owner {
         NOBODY,
         THIS_REPOSITORY,
@@ -42,7 +42,7 @@ public record InstalledSchedules(Path directory, boolean cron) {
                 new InstalledSchedules(CRON, true));
     }
 
-    /** The repositories that get copies of what goes into this one. */
+    /** Returns the repositories that receive copies of this repository's backups. */
     List<RepositoryIdentity> copyTargetsOf(RepositoryIdentity repository) throws IOException {
         List<RepositoryIdentity> copies = new ArrayList<>();
         for (BackupSchedule schedule : of(repository)) {
@@ -55,7 +55,7 @@ public record InstalledSchedules(Path directory, boolean cron) {
         return copies;
     }
 
-    /** Where its runs leave their figures. */
+    /** Returns the directories to which the repository's schedules write metrics. */
     public Set<Path> metricsDirectoriesOf(RepositoryIdentity repository) throws IOException {
         Set<Path> directories = new LinkedHashSet<>();
         for (BackupSchedule schedule : of(repository)) {
@@ -68,14 +68,14 @@ public record InstalledSchedules(Path directory, boolean cron) {
         return directories;
     }
 
-    /** Whose backups its runs make. */
+    /** Returns the cluster that the repository's schedules back up. */
     public Optional<String> clusterOf(RepositoryIdentity repository) throws IOException {
         return clusterJobTexts(repository).stream()
                 .flatMap(text -> BackupSchedule.parseCluster(text).stream())
                 .findFirst();
     }
 
-    /** The texts of its units or crontabs that call the cluster. */
+    /** Returns the contents of the repository's units or crontabs that contact the cluster. */
     public List<String> clusterJobTexts(RepositoryIdentity repository) throws IOException {
         List<String> texts = new ArrayList<>();
         for (BackupSchedule schedule : of(repository)) {
@@ -87,12 +87,12 @@ public record InstalledSchedules(Path directory, boolean cron) {
         return texts;
     }
 
-    /** The names of the files that it has here. */
+    /** Returns the names of the schedule's files in this directory. */
     public List<String> files(BackupSchedule schedule) {
         return cron ? List.of(schedule.crontab()) : List.copyOf(schedule.units().keySet());
     }
 
-    /** What this repository has here, however it was called then. */
+    /** Returns the repository's installed schedules, regardless of the name they were installed under. */
     public List<BackupSchedule> of(RepositoryIdentity repository) throws IOException {
         List<String> defaultNames = List.of(repository.name(), repository.uniqueName());
         Set<String> names = new LinkedHashSet<>(defaultNames);
@@ -101,7 +101,7 @@ public record InstalledSchedules(Path directory, boolean cron) {
         List<BackupSchedule> own = new ArrayList<>();
         for (String name : names) {
             Owner owner = owner(repository, name);
-            // Half a schedule, which an interrupted removal leaves, does not say whose it was.
+            // A partial schedule left by an interrupted removal may not identify its owner.
             if (owner == Owner.THIS_REPOSITORY || owner == Owner.NOBODY && defaultNames.contains(name)) {
                 named(repository, name).stream()
                         .filter(this::isInstalled)
@@ -112,7 +112,7 @@ public record InstalledSchedules(Path directory, boolean cron) {
         return own;
     }
 
-    /** The name of the schedule that this repository has here, or else one that no other repository uses. */
+    /** Returns the name of the repository's installed schedule, or else a name that no other repository uses. */
     public String nameFor(RepositoryIdentity repository) throws IOException {
         List<BackupSchedule> own = of(repository);
         if (!own.isEmpty()) {
@@ -121,7 +121,7 @@ public record InstalledSchedules(Path directory, boolean cron) {
         return owner(repository, repository.name()) == Owner.ANOTHER ? repository.uniqueName() : repository.name();
     }
 
-    /** Another repository that uses the plain name here. */
+    /** Returns another repository whose schedule already uses this repository's short name. */
     public Optional<RepositoryIdentity> conflictingOwner(RepositoryIdentity repository) throws IOException {
         for (BackupSchedule schedule : named(repository, repository.name())) {
             Path file = directory.resolve(cron ? schedule.crontab() : schedule.service());
@@ -136,7 +136,7 @@ public record InstalledSchedules(Path directory, boolean cron) {
         return Optional.empty();
     }
 
-    /** Of all schedules here, and of some other files that only look like one. */
+    /** Returns all candidate schedule names, including some from files that only resemble schedules. */
     private List<String> names() throws IOException {
         if (!Files.isDirectory(directory)) {
             return List.of();
@@ -176,7 +176,7 @@ public record InstalledSchedules(Path directory, boolean cron) {
                 Optional<RepositoryIdentity> owner =
                         BackupSchedule.parseOwner(new String(TextFile.bytes(file), StandardCharsets.UTF_8), name);
                 boolean isJobFile = cron || each.equals(schedule.service());
-                // "x-failed.service" is the report of a failure of "x", or the backup into "x-failed".
+                // "x-failed.service" is either the failure handler for "x" or the backup job for "x-failed".
                 if (owner.isEmpty() ? isJobFile : !owner.get().isSameAs(repository)) {
                     return Owner.ANOTHER;
                 }

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** When a schedule runs, in the words of systemd or of cron. */
+/** Validates systemd calendar expressions and cron expressions. */
 public final class ScheduleExpressions {
     private static final int COMMAND_NOT_FOUND = 127;
     private static final int FIELDS = 5;
@@ -19,7 +19,7 @@ public final class ScheduleExpressions {
     private static final List<String> DAYS = List.of("sun", "mon", "tue", "wed", "thu", "fri", "sat");
     private static final Pattern ONCE_AN_HOUR = Pattern.compile("\\d{1,2}(:\\d{1,2}(\\.\\d+)?)?");
 
-    /** The fields of cron, with the first and last number of each. */
+    /** The cron fields and their valid ranges. */
     private enum Field {
         MINUTE(0, 59, List.of()),
         HOUR(0, 23, List.of()),
@@ -60,7 +60,7 @@ public final class ScheduleExpressions {
 
     private ScheduleExpressions() {}
 
-    /** @return what is wrong with a time for cron */
+    /** Returns the problem with a cron expression, or empty if it is valid. */
     public static Optional<String> validateCron(String expression) {
         String[] fields = expression.strip().split("\\s+");
         if (fields.length != FIELDS) {
@@ -77,7 +77,7 @@ public final class ScheduleExpressions {
         return Optional.empty();
     }
 
-    /** @return what is wrong with a time for systemd, as far as this machine can tell */
+    /** Returns the problem with a systemd calendar expression, or empty if this machine detects none. */
     public static Optional<String> validateSystemd(String expression, Host machine) {
         if (expression.strip().split("\\s+").length == FIELDS) {
             return Optional.of("is a cron expression; use the systemd format, e.g. \"*-*-* 04:00\", or add --cron");
@@ -94,7 +94,7 @@ public final class ScheduleExpressions {
                 : Optional.empty();
     }
 
-    /** Whether a timer never runs twice within an hour. */
+    /** Returns whether a timer fires at most once per hour. */
     static boolean isAtMostHourly(String expression) {
         if (expression.strip().equalsIgnoreCase("minutely")) {
             return false;

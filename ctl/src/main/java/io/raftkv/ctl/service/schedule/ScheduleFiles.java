@@ -13,17 +13,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The files of a schedule: read by everybody, each whole or not at all. */
+/** Writes and removes a schedule's files. Each file is world-readable and written atomically. */
 public final class ScheduleFiles {
     private ScheduleFiles() {}
 
-    /** @return the paths */
+    /** Writes the files and returns their paths. */
     public static List<String> write(Disk disk, Path directory, Map<String, String> files) throws IOException {
         disk.createDirectories(directory);
         List<String> written = new ArrayList<>();
         for (Map.Entry<String, String> each : new TreeMap<>(files).entrySet()) {
             Path file = directory.resolve(each.getKey());
-            // cron and systemd read names without a dot in front, and with their own endings, only.
+            // cron and systemd ignore names with a leading dot or an unknown suffix.
             Path temporary = directory.resolve("." + each.getKey() + ".new");
             Files.deleteIfExists(temporary);
             try (DiskFile content = disk.create(temporary)) {
@@ -38,7 +38,7 @@ public final class ScheduleFiles {
         return written;
     }
 
-    /** @return the paths of those that were there */
+    /** Deletes the files and returns the paths of those that existed. */
     public static List<String> remove(Disk disk, Path directory, List<String> names) throws IOException {
         List<String> removed = new ArrayList<>();
         for (String name : names) {

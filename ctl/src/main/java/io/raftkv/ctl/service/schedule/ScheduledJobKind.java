@@ -4,11 +4,11 @@ import io.raftkv.ctl.service.repository.RepositoryIdentity;
 import java.util.Optional;
 
 /**
- * What is scheduled. Each has its own units, so that one can fail, be inspected and be disabled without the other.
+ * The kind of scheduled job. Each kind has its own units, so it can fail, be inspected and be disabled independently.
  */
 public enum ScheduledJobKind {
     BACKUP("raftkv-backup-", "backup into "),
-    /** Has no time of its own, but follows each backup. For cron it is part of the same line. */
+    /** Runs after each backup and has no timer. With cron, it is part of the backup's line. */
     COPY("raftkv-copy-", "copy of backups from "),
     DRILL("raftkv-drill-", "test restore from ");
 
@@ -20,7 +20,7 @@ public enum ScheduledJobKind {
         this.description = description;
     }
 
-    /** The name of the schedule that a file belongs to; empty if it is none of this kind. */
+    /** Returns the schedule name contained in a file name, or empty if the file is not of this kind. */
     Optional<String> nameIn(String file, String suffix) {
         return file.startsWith(unitPrefix) && file.endsWith(suffix)
                 ? Optional.of(file.substring(

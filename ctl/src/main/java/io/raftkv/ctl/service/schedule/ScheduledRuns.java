@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What the schedules of this machine do with a repository, as far as this user may read them. */
+/**
+ * Indicates whether this machine schedules backups and drills for a repository, based on the schedules that the current
+ * user can read.
+ */
 public record ScheduledRuns(boolean backups, boolean drills) {
     public static ScheduledRuns of(Map<String, String> environment, RepositoryIdentity owner) {
         Set<ScheduledJobKind> purposes = EnumSet.noneOf(ScheduledJobKind.class);
@@ -18,13 +21,16 @@ public record ScheduledRuns(boolean backups, boolean drills) {
             try {
                 installed.of(owner).forEach(schedule -> purposes.add(schedule.purpose()));
             } catch (IOException unreadable) {
-                continue; // many machines keep others out of /etc/cron.d
+                continue; // on many machines, only root can read /etc/cron.d
             }
         }
         return new ScheduledRuns(purposes.contains(ScheduledJobKind.BACKUP), purposes.contains(ScheduledJobKind.DRILL));
     }
 
-    /** Where the schedules of this machine copy the backups of a repository to, as far as this user may read them. */
+    /**
+     * Returns the repositories to which this machine's schedules copy a repository's backups. Unreadable schedules are
+     * skipped.
+     */
     public static List<NamedRepository> copyTargets(Map<String, String> environment, RepositoryIdentity owner) {
         List<NamedRepository> copies = new ArrayList<>();
         for (InstalledSchedules installed : InstalledSchedules.ofThisMachine(environment)) {
@@ -33,7 +39,7 @@ public record ScheduledRuns(boolean backups, boolean drills) {
                     copies.add(new NamedRepository(copy.name(), copy.address(), Optional.empty()));
                 }
             } catch (IOException unreadable) {
-                continue; // many machines keep others out of /etc/cron.d
+                continue; // on many machines, only root can read /etc/cron.d
             }
         }
         return copies.stream().distinct().toList();

@@ -35,22 +35,22 @@ import software.amazon.awssdk.services.s3.model.MultipartUpload;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
- * Archives on their way, in parts, some of them at the same time. Each part is read from its place in the file, or
- * written to it, so memory does not grow with the archive.
+ * Uploads and downloads backup archives in parallel parts. Each part is read or written directly at its file offset, so
+ * memory use does not depend on the archive's size.
  */
 final class ArchiveTransfer {
     private static final long MEBIBYTE = 1 << 20;
     private static final long PART_BYTES_MIN = 16 * MEBIBYTE;
-    /** As many as an upload can have. */
+    /** The S3 limit on the number of parts in an upload. */
     private static final int PARTS_MAX = 10_000;
 
     private static final int PARALLELISM = 4;
     private static final int BUFFER_BYTES = 1 << 16;
 
-    /** Whoever is slower than this gets no backup done. */
+    /** The lowest transfer rate that the timeouts allow for. Backups fail on slower links. */
     private static final long BYTES_PER_SECOND_MIN = 16 << 10;
 
-    /** Some stores copy all parts together before they answer. */
+    /** The timeout for completing an upload. Some stores concatenate all parts before they respond. */
     static final Duration COMPLETE_TIMEOUT = Duration.ofMinutes(10);
 
     private static final int ATTEMPTS = 3;
@@ -70,7 +70,10 @@ final class ArchiveTransfer {
         return Math.max(PART_BYTES_MIN, (smallest + MEBIBYTE - 1) / MEBIBYTE * MEBIBYTE);
     }
 
-    /** Nothing waits for a part, so it has all the time that a slow line needs; the lock has requests of its own. */
+    /**
+     * Returns a timeout that is long enough for a slow link. A slow part blocks nothing else, because the repository
+     * lock uses separate requests.
+     */
     private static AwsRequestOverrideConfiguration timeouts(long bytes) {
         return timeouts(Duration.ofMinutes(1).plusSeconds(bytes * PARALLELISM / BYTES_PER_SECOND_MIN));
     }
@@ -88,7 +91,7 @@ final class ArchiveTransfer {
         ExecutorService threads = Executors.newFixedThreadPool(PARALLELISM, DaemonThreads.factory("archive-part"));
         try {
             List<Future<T>> parts = new ArrayList<>();
-            // An archive without any bytes has one part too.
+            // An empty archive still has one part.
             for (long offset = 0; offset == 0 || offset < sizeBytes; offset += partBytes) {
                 long from = offset;
                 int number = parts.size() + 1;
@@ -122,7 +125,7 @@ final class ArchiveTransfer {
         }
     }
 
-    /** Brings all parts there. If that fails, none of them stays. */
+    /** Uploads all parts of the file. On failure, aborts the upload so that no parts remain. */
     PendingUpload uploadParts(String key, Path file, BackupProgress progress) throws IOException {
         String id = bucket.execute(
                 S3Action.WRITE,
@@ -163,7 +166,7 @@ final class ArchiveTransfer {
                                             .uploadId(id)
                                             .partNumber(number)
                                             .contentLength(body.bytes)
-                                            // The store refuses a part that arrives with other bytes.
+                                            // Lets the store reject a part that was corrupted in transit.
                                             .contentMD5(Base64.getEncoder().encodeToString(md5))
                                             .overrideConfiguration(timeouts(body.bytes)),
                                     RequestBody.fromContentProvider(body, body.bytes, "application/octet-stream"))
@@ -173,7 +176,7 @@ final class ArchiveTransfer {
         }
     }
 
-    /** Leaves the first failure as the one to be told. */
+    /** Aborts the upload without masking the original failure. */
     private void abort(String key, String id, Exception failure) {
         try {
             abort(key, id);
@@ -190,7 +193,7 @@ final class ArchiveTransfer {
                                 abort -> abort.bucket(bucket.name()).key(key).uploadId(id)));
     }
 
-    /** Ends uploads to this key whose maker is gone. */
+    /** Aborts the abandoned uploads for this key. */
     void abortAll(String key) throws IOException {
         List<MultipartUpload> remaining = bucket.execute(
                 S3Action.LIST_UPLOADS,
@@ -208,9 +211,9 @@ final class ArchiveTransfer {
     }
 
     /**
-     * Makes an object of the parts, and looks whether it is the file.
+     * Completes the upload and verifies that the object matches the file.
      *
-     * @throws IOException if there is none, or it was another one and is deleted again
+     * @throws IOException if the object is missing, or did not match and was deleted
      */
     void complete(PendingUpload upload, Path file) throws IOException {
         Optional<RemoteStorageException> completionError = Optional.empty();
@@ -224,7 +227,7 @@ final class ArchiveTransfer {
                                     .multipartUpload(parts -> parts.parts(upload.parts()))
                                     .overrideConfiguration(timeouts(COMPLETE_TIMEOUT))));
         } catch (RemoteStorageException e) {
-            // It may have been done all the same, and only the answer got lost: what counts is what is there.
+            // The request may have succeeded and only the response was lost, so check the bucket.
             completionError = Optional.of(e);
         }
         Optional<S3Object> object = bucket.find(upload.key());
@@ -238,7 +241,7 @@ final class ArchiveTransfer {
         boolean same = object.get().size() == upload.sizeBytes()
                 && (upload.eTag().equals(object.get().eTag().replace("\"", "")) || contentEquals(upload, file));
         if (!same && completionError.isPresent()) {
-            throw completionError.get(); // somebody else's, after this maker was taken for dead
+            throw completionError.get(); // written by another process that presumed this one dead
         }
         if (!same) {
             bucket.delete(upload.key());
@@ -250,7 +253,10 @@ final class ArchiveTransfer {
         }
     }
 
-    /** Where the store's own digest says nothing, as with keys of its own, the object is read back. */
+    /**
+     * Reads the object back and compares it with the file. This is needed when the ETag is not a usable digest, for
+     * example with server-side encryption keys.
+     */
     private boolean contentEquals(PendingUpload upload, Path file) throws IOException {
         List<Boolean> same = mapParts(upload.sizeBytes(), BackupProgress.NONE, (number, offset, bytes) -> {
             try (FilePart local = new FilePart(file, offset, bytes)) {
@@ -272,7 +278,7 @@ final class ArchiveTransfer {
         }
     }
 
-    /** Writes an object into a file. */
+    /** Downloads an object to a new file. */
     void download(String key, long sizeBytes, Path file, BackupProgress progress) throws IOException {
         Files.createFile(file);
         mapParts(
@@ -315,7 +321,7 @@ final class ArchiveTransfer {
         }
     }
 
-    /** The disk here is the reason, so asking again does not help. */
+    /** Signals a local disk error, which retrying the request cannot fix. */
     private static final class LocalFileException extends UncheckedIOException {
         private static final long serialVersionUID = 1L;
 
@@ -333,7 +339,10 @@ final class ArchiveTransfer {
         }
     }
 
-    /** Not through a channel: the SDK interrupts threads whose time is up, and that would close it. */
+    /**
+     * Writes a part at its offset. Avoids {@code FileChannel}, which would be closed when the SDK interrupts a thread
+     * that has timed out.
+     */
     private static void write(InputStream body, Path file, long offset, long bytes) throws IOException {
         try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
             out.seek(offset);
@@ -361,7 +370,7 @@ final class ArchiveTransfer {
         }
     }
 
-    /** A piece of a file, as often as the SDK asks for it. */
+    /** A byte range of a file that the SDK can read repeatedly. */
     private static final class FilePart implements ContentStreamProvider, Closeable {
         private final Path file;
         private final long offset;
@@ -403,7 +412,7 @@ final class ArchiveTransfer {
         }
     }
 
-    /** The next bytes of a stream, and then its end. */
+    /** An input stream that reads a limited number of bytes from another stream. */
     private static final class LimitedInputStream extends InputStream {
         private final InputStream input;
         private long remaining;

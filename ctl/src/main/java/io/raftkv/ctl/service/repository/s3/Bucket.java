@@ -26,18 +26,18 @@ import software.amazon.awssdk.services.s3.model.ObjectVersion;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
- * Small objects by their keys: as they are, or as they were once, from the versions that the store keeps. What went
- * wrong is an {@link IOException} that names cause and remedy.
+ * Reads, writes and lists small objects in an S3 bucket, either in its current state or as of an earlier time, using
+ * object versions. Failures are reported as an {@link IOException} that gives the cause and a remedy.
  */
 final class Bucket {
-    /** Everything but archives has less than two kilobytes. */
+    /** The size limit for reads. All objects other than archives are smaller than two kilobytes. */
     private static final int SMALL_BYTES_MAX = 1 << 20;
 
     private final S3Client client;
     private final String name;
     private final S3ErrorTranslator errorTranslator;
     private final Optional<Instant> asOf;
-    /** Ids of those that were current in the past, as far as a list was asked for them. */
+    /** The version IDs that were current at the as-of time, for the keys listed so far. */
     private final Map<String, String> versions = new ConcurrentHashMap<>();
 
     Bucket(S3Client client, S3Address address) {
@@ -70,7 +70,7 @@ final class Bucket {
         }
     }
 
-    /** What begins with the prefix, up to the next slash. */
+    /** Lists the keys that start with the prefix, using a slash as the delimiter. */
     BucketListing list(String prefix) throws IOException {
         return asOf.isPresent() ? listAsOf(prefix, asOf.get()) : listCurrent(prefix);
     }
@@ -88,7 +88,7 @@ final class Bucket {
         });
     }
 
-    /** Of each key, what was written last before that time, unless it was deleted after that. */
+    /** Lists each key's latest version as of the given time, omitting keys that had been deleted by then. */
     private BucketListing listAsOf(String prefix, Instant time) throws IOException {
         return execute(S3Action.LIST_VERSIONS, () -> {
             Map<String, ObjectVersion> newest = new TreeMap<>();
@@ -113,7 +113,10 @@ final class Bucket {
         });
     }
 
-    /** A store lists the newest version first, also of two within one second. */
+    /**
+     * Returns the newer version. Within the same second, the version listed first wins, because stores list the newest
+     * first.
+     */
     private static ObjectVersion later(ObjectVersion listed, ObjectVersion next) {
         return next.lastModified().isAfter(listed.lastModified()) ? next : listed;
     }
@@ -131,7 +134,7 @@ final class Bucket {
                 .build();
     }
 
-    /** What to read of a key that was found; {@code null} for what is current. */
+    /** Returns the version ID to read for a listed key, or {@code null} for the current version. */
     String version(String key) {
         return versions.get(key);
     }
@@ -149,7 +152,11 @@ final class Bucket {
         return read(key, version(key));
     }
 
-    /** @param version {@code null} for the current one */
+    /**
+     * Reads a version of an object.
+     *
+     * @param version the version ID, or {@code null} for the current version
+     */
     Optional<byte[]> read(String key, String version) throws IOException {
         Optional<byte[]> content = execute(S3Action.READ, () -> {
             try {

@@ -3,5 +3,9 @@ package io.raftkv.ctl.service.repository.s3;
 import java.util.List;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
-/** @param folders names of what has further objects below it, with a slash at the end */
+/**
+ * The objects and folders directly under a prefix.
+ *
+ * @param folders the common prefixes, each with a trailing slash
+ */
 record BucketListing(List<S3Object> objects, List<String> folders) {}

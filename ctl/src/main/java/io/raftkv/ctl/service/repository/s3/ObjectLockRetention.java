@@ -17,11 +17,11 @@ import software.amazon.awssdk.services.s3.model.ObjectVersion;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
- * Keeps versions of objects until a date, as the store itself guarantees it. Each is kept by a date of its own, not by a
- * rule of the bucket, which would also keep every heartbeat of a lock.
+ * Protects object versions until a given date with S3 Object Lock. Retention is set per object, because a bucket-wide
+ * rule would also retain every lock heartbeat.
  *
- * <p>In the mode {@code COMPLIANCE}, because {@code GOVERNANCE} gives way to whoever has the right to bypass it, and the
- * keys that most stores hand out have all rights.
+ * <p>Uses {@code COMPLIANCE} mode, because {@code GOVERNANCE} mode can be bypassed with the right permission, and most
+ * stores issue access keys with all permissions.
  */
 final class ObjectLockRetention implements ObjectRetention {
     private static final int NOT_FOUND = 404;
@@ -29,7 +29,7 @@ final class ObjectLockRetention implements ObjectRetention {
     private final Bucket bucket;
     private final UnaryOperator<String> keys;
 
-    /** @param keys of the objects, by their names in the repository */
+    /** @param keys maps names in the repository to object keys */
     ObjectLockRetention(Bucket bucket, UnaryOperator<String> keys) {
         this.bucket = bucket;
         this.keys = keys;
@@ -37,7 +37,7 @@ final class ObjectLockRetention implements ObjectRetention {
 
     @Override
     public void extend(Collection<String> names, Instant until) throws IOException {
-        Instant second = until.truncatedTo(ChronoUnit.SECONDS); // what every store can remember
+        Instant second = until.truncatedTo(ChronoUnit.SECONDS); // the precision that all stores support
         SmallObjectCache.mapInParallel(names, name -> {
             extend(keys.apply(name), second);
             return name;
@@ -55,7 +55,7 @@ final class ObjectLockRetention implements ObjectRetention {
                                             .mode(ObjectLockRetentionMode.COMPLIANCE)
                                             .retainUntilDate(until))));
         } catch (RemoteStorageException refused) {
-            // As is each attempt to shorten it, also one of somebody who came a moment too late.
+            // The store rejects any attempt to shorten retention, including one that lost a race with another process.
             if (!isRetained(key, until, refused)) {
                 throw refused;
             }
@@ -97,7 +97,7 @@ final class ObjectLockRetention implements ObjectRetention {
                             .stream()
                             .filter(version -> version.key().equals(key))
                             .toList());
-            for (ObjectVersion version : versions) { // the newest first
+            for (ObjectVersion version : versions) { // newest first
                 if (!version.eTag().equals(versions.get(0).eTag())
                         && until(key, version.versionId())
                                 .filter(Instant.now()::isBefore)
@@ -106,12 +106,17 @@ final class ObjectLockRetention implements ObjectRetention {
                 }
             }
         } catch (RemoteStorageException withoutVersionsOrLocks) {
-            // Most buckets, and the credentials for them. A store that is in trouble fails the next request, too.
+            // Most buckets and credentials do not support this. If the store itself is failing, the next request will
+            // fail too.
         }
         return retained;
     }
 
-    /** @param version {@code null} for the current one */
+    /**
+     * Returns the retain-until date of an object version, if it has one.
+     *
+     * @param version the version ID, or {@code null} for the current version
+     */
     private Optional<Instant> until(String key, String version) throws IOException {
         return bucket.execute(S3Action.SEE_LOCKS, () -> {
             try {
@@ -121,7 +126,7 @@ final class ObjectLockRetention implements ObjectRetention {
                         .retention()
                         .retainUntilDate());
             } catch (S3Exception e) {
-                if (e.statusCode() == NOT_FOUND) { // also an object without a date
+                if (e.statusCode() == NOT_FOUND) { // also returned for an object without retention
                     return Optional.empty();
                 }
                 throw e;

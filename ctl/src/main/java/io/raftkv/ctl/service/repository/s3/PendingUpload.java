@@ -4,8 +4,8 @@ import java.util.List;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 
 /**
- * Parts that have arrived, each with the bytes that it should have; no object yet.
+ * A multipart upload whose parts are uploaded and verified but not yet assembled into an object.
  *
- * @param eTag of the object that will come of them, where the store makes it as most do
+ * @param eTag the expected ETag of the completed object, if the store computes ETags in the usual way
  */
 record PendingUpload(String key, String id, List<CompletedPart> parts, long sizeBytes, String eTag) {}

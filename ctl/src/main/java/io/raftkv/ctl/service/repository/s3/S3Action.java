@@ -2,7 +2,7 @@ package io.raftkv.ctl.service.repository.s3;
 
 import io.raftkv.api.ExitCode;
 
-/** What was tried, and the permission that it takes. */
+/** A kind of S3 request and the permission that it requires. */
 enum S3Action {
     LIST("list the objects in", "s3:ListBucket", ExitCode.ACCESS_DENIED),
     LIST_VERSIONS("list object versions in", "s3:ListBucketVersions", ExitCode.ACCESS_DENIED),

@@ -16,11 +16,12 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * A place in a bucket, and how to reach it: {@code s3://bucket/prefix?endpoint=https://host:9000}. What the address does
- * not say comes from the variables of the AWS command line. It never holds a secret. Needs no class of the SDK.
+ * The location and connection settings of an S3 repository, such as
+ * {@code s3://bucket/prefix?endpoint=https://host:9000}. Missing settings are taken from the AWS CLI's environment
+ * variables. An address never contains a secret. This class does not depend on the SDK.
  *
- * @param prefix of all its objects; ends with a slash, or is empty
- * @param settings by the names below
+ * @param prefix the key prefix of all objects; either empty or ending with a slash
+ * @param settings the settings, keyed by this class's constants
  */
 public record S3Address(String bucket, String prefix, Map<String, String> settings) {
     static final String ENDPOINT = "endpoint";
@@ -30,14 +31,14 @@ public record S3Address(String bucket, String prefix, Map<String, String> settin
     static final String PROFILE = "profile";
     static final String CONFIG_FILE = "config_file";
     static final String CREDENTIALS_FILE = "credentials_file";
-    /** Everything is read as it was at that time, from the versions that the bucket keeps. */
+    /** The setting that reads the repository as of an earlier time, using the bucket's object versions. */
     static final String AS_OF = "as_of";
 
     private static final List<String> NAMES =
             List.of(ENDPOINT, REGION, PATH_STYLE, CA_FILE, PROFILE, CONFIG_FILE, CREDENTIALS_FILE, AS_OF);
     private static final List<String> FILES = List.of(CA_FILE, CONFIG_FILE, CREDENTIALS_FILE);
 
-    /** The first that is set counts. */
+    /** The environment variables for each setting, in order of precedence. */
     private static final Map<String, List<String>> VARIABLES = Map.of(
             ENDPOINT, List.of("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"),
             REGION, List.of("AWS_REGION", "AWS_DEFAULT_REGION"),
@@ -48,7 +49,11 @@ public record S3Address(String bucket, String prefix, Map<String, String> settin
 
     static final String KEY_VARIABLE = "AWS_ACCESS_KEY_ID";
 
-    /** @throws CtlException if it names no bucket, or a setting that there is not */
+    /**
+     * Parses a repository address.
+     *
+     * @throws CtlException if the address has no bucket or has an unknown setting
+     */
     static S3Address of(RepositoryAddress address) {
         String[] parts = address.location().split("/", 2);
         if (parts[0].isEmpty()) {
@@ -58,7 +63,7 @@ public record S3Address(String bucket, String prefix, Map<String, String> settin
         Map<String, String> settings = new LinkedHashMap<>(settings(address));
         for (String name : settings.keySet()) {
             if (!NAMES.contains(name)) {
-                // Without its value: somebody may have tried to give a secret.
+                // Omit the value, which could be a secret.
                 throw new CtlException(
                         ExitCode.USAGE,
                         "unknown setting '" + name + "' in the S3 repository address",
@@ -96,7 +101,7 @@ public record S3Address(String bucket, String prefix, Map<String, String> settin
         return Optional.ofNullable(settings.get(name));
     }
 
-    /** Empty for the present. */
+    /** Returns the as-of time, or empty to use the current state. */
     Optional<Instant> asOf() {
         try {
             return setting(AS_OF).map(time -> HumanTime.parse(time, Instant.now(), ZoneId.systemDefault()));
@@ -105,7 +110,7 @@ public record S3Address(String bucket, String prefix, Map<String, String> settin
         }
     }
 
-    /** The same with all that the environment adds to it. */
+    /** Returns a copy whose missing settings are filled in from the environment. */
     S3Address withEnvironment(Map<String, String> environment) {
         Map<String, String> complete = new LinkedHashMap<>(settings);
         Path home = Path.of(environment.getOrDefault("HOME", System.getProperty("user.home")));
@@ -128,10 +133,10 @@ public record S3Address(String bucket, String prefix, Map<String, String> settin
     }
 
     /**
-     * The address that reaches the same place from a timer of this machine, which has neither this environment nor this
-     * home directory.
+     * Returns an equivalent address for a scheduled job on this host, which has neither the current environment nor the
+     * current home directory.
      *
-     * @throws CtlException when the credentials are in this environment only
+     * @throws CtlException if the credentials exist only in the environment
      */
     public static RepositoryAddress selfContained(RepositoryAddress address, Map<String, String> environment) {
         S3Address given = of(address);
@@ -158,7 +163,7 @@ public record S3Address(String bucket, String prefix, Map<String, String> settin
         return value.replace("%", "%25").replace("&", "%26").replace(" ", "%20");
     }
 
-    /** Without settings, as the AWS command line writes it. */
+    /** Returns the URL without settings, in the AWS CLI's format. */
     String url() {
         return "s3://" + bucket + "/" + prefix;
     }

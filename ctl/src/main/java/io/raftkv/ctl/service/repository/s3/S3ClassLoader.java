@@ -17,21 +17,21 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Loads this package again, with the SDK of AWS beside it. The SDK's jars are in a directory of their own: on the class
- * path, every command would open all of them as soon as it looks for a class that is nowhere.
+ * A class loader that loads this package together with the AWS SDK. The SDK's jars are kept in a separate directory,
+ * because on the class path any command that looks up a missing class would open all of them.
  */
 public final class S3ClassLoader extends URLClassLoader {
     private static final String PACKAGE = S3ClassLoader.class.getPackageName() + ".";
     private static final String DIRECTORY = "s3";
 
-    /** One for all repositories of this process. */
+    /** Shared by all repositories in this process. */
     private static RemoteStorageFactory remoteStorageFactory;
 
     private S3ClassLoader(List<URL> jars) {
         super(jars.toArray(URL[]::new), S3ClassLoader.class.getClassLoader());
     }
 
-    /** The same as {@link S3Storage#open}. */
+    /** Calls {@link S3Storage#open} through this class loader. */
     public static RepositoryStorage open(
             RepositoryAddress address, Map<String, String> environment, String location, LocalArchiveCache copies) {
         synchronized (S3ClassLoader.class) {
@@ -48,7 +48,7 @@ public final class S3ClassLoader extends URLClassLoader {
                     S3ClassLoader.class.getProtectionDomain().getCodeSource().getLocation();
             Path libraries = Path.of(codeLocation.toURI()).resolveSibling(DIRECTORY);
             if (!Files.isDirectory(libraries)) {
-                return S3Storage::open; // a class path that has everything, as in tests
+                return S3Storage::open; // the SDK is already on the class path, as in tests
             }
             List<URL> jars = new ArrayList<>(List.of(codeLocation));
             try (Stream<Path> files = Files.list(libraries)) {
@@ -57,7 +57,7 @@ public final class S3ClassLoader extends URLClassLoader {
                 }
             }
             S3ClassLoader loader = new S3ClassLoader(jars);
-            // The SDK finds parts of itself by this.
+            // The SDK discovers its components through the context class loader.
             Thread.currentThread().setContextClassLoader(loader);
             return (RemoteStorageFactory) loader.loadClass(PACKAGE + "S3Opener")
                     .getDeclaredConstructor()

@@ -41,11 +41,12 @@ import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 
-/** Finds region, endpoint and credentials where the AWS command line finds them, and makes a client with them. */
+/** Creates an S3 client, resolving the region, endpoint and credentials from the same sources as the AWS CLI. */
 final class S3ClientFactory {
     /**
-     * With its repetitions. A lock is trusted for half of the five minutes that it lasts, and what is deleted after that
-     * look takes four requests: so none arrives when somebody else may have taken over.
+     * The request timeout, including retries. A repository lock is trusted for half of its five-minute TTL, and a
+     * deletion takes four requests after the lock check, so no request arrives after another process may have taken the
+     * lock.
      */
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
@@ -53,7 +54,7 @@ final class S3ClientFactory {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(8);
     private static final String DEFAULT_PROFILE = "default";
 
-    /** Every bucket can be found from there. */
+    /** The default region, from which any bucket can be located. */
     private static final String DEFAULT_REGION = "us-east-1";
 
     private final S3Address explicitAddress;
@@ -75,7 +76,11 @@ final class S3ClientFactory {
                 .build();
     }
 
-    /** @throws CtlException if a file or a setting cannot be used; nothing is sent yet */
+    /**
+     * Creates a client without sending any request.
+     *
+     * @throws CtlException if a file or setting is unusable
+     */
     static S3Client open(S3Address address, Map<String, String> environment) {
         try {
             return new S3ClientFactory(address, environment).client();
@@ -92,14 +97,14 @@ final class S3ClientFactory {
                         .orElse(DEFAULT_REGION)))
                 .credentialsProvider(credentials())
                 .httpClient(http(endpoint))
-                // Most other stores do not have a name in DNS for each bucket.
+                // Most non-AWS stores do not have a DNS name for each bucket.
                 .forcePathStyle(address.setting(S3Address.PATH_STYLE)
                         .map(Boolean::parseBoolean)
                         .orElse(endpoint.isPresent()))
-                // Many other stores know neither the checksums of today nor bodies in signed pieces.
+                // Many non-AWS stores support neither the newer checksums nor signed chunked bodies.
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-                .addPlugin(LegacyMd5Plugin.create()) // for locks on objects
+                .addPlugin(LegacyMd5Plugin.create()) // required for Object Lock
                 .serviceConfiguration(
                         service -> service.chunkedEncodingEnabled(false).expectContinueEnabled(false))
                 .crossRegionAccessEnabled(endpoint.isEmpty())
@@ -142,7 +147,10 @@ final class S3ClientFactory {
                 .or(() -> property("endpoint_url"));
     }
 
-    /** A profile in the address goes before keys in the environment; one in the environment does not. */
+    /**
+     * Selects the credentials. A profile in the address takes precedence over access keys in the environment, but a
+     * profile in the environment does not.
+     */
     private AwsCredentialsProvider credentials() {
         AwsCredentialsProvider profileCredentials = this::profileCredentials;
         if (explicitAddress.setting(S3Address.PROFILE).isPresent()) {
@@ -202,14 +210,14 @@ final class S3ClientFactory {
 
     private SdkHttpClient http(Optional<URI> endpoint) {
         ProxyConfiguration.Builder proxy = ProxyConfiguration.builder()
-                .scheme(endpoint.map(URI::getScheme).orElse("https")); // which of http_proxy and https_proxy counts
+                .scheme(endpoint.map(URI::getScheme).orElse("https")); // selects http_proxy or https_proxy
         Set<String> direct = nonProxyHosts(environment);
         if (!direct.isEmpty()) {
             proxy.nonProxyHosts(direct);
         }
         UrlConnectionHttpClient.Builder http = UrlConnectionHttpClient.builder()
                 .connectionTimeout(CONNECT_TIMEOUT)
-                .socketTimeout(ArchiveTransfer.COMPLETE_TIMEOUT) // each request has a time of its own
+                .socketTimeout(ArchiveTransfer.COMPLETE_TIMEOUT) // each request has its own timeout
                 .proxyConfiguration(proxy.build());
         address.setting(S3Address.CA_FILE).ifPresent(file -> {
             TrustManager[] trustManagers = trustManagers(Path.of(file));
@@ -219,8 +227,8 @@ final class S3ClientFactory {
     }
 
     /**
-     * The hosts in {@code no_proxy} with all names below them, as curl reads it, written as the SDK wants them: as
-     * patterns.
+     * Converts {@code no_proxy} to the regular expressions that the SDK expects. As in curl, each host includes its
+     * subdomains.
      */
     static Set<String> nonProxyHosts(Map<String, String> environment) {
         String hosts = environment.getOrDefault("no_proxy", environment.getOrDefault("NO_PROXY", ""));

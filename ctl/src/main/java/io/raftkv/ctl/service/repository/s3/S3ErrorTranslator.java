@@ -17,7 +17,7 @@ import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.s3.S3Client;
 
-/** What a refusal, or no answer at all, means to an operator. */
+/** Translates S3 error responses and connection failures into errors with a remedy for the operator. */
 final class S3ErrorTranslator {
     private static final Pattern REGION = Pattern.compile("expecting '([a-z0-9-]+)'");
     private static final String REGION_HEADER = "x-amz-bucket-region";
@@ -144,7 +144,7 @@ final class S3ErrorTranslator {
                         response);
     }
 
-    /** Rights are the usual reason, but not the only one. */
+    /** Translates HTTP 403, which usually but not always indicates a missing permission. */
     private RemoteStorageException denied(
             AwsServiceException response, S3Action s3Action, String code, String message) {
         String summary = "the credentials lack permission to " + s3Action.description + " " + address.url();
@@ -182,7 +182,7 @@ final class S3ErrorTranslator {
                 response);
     }
 
-    /** A web page, mostly that of the store's console. */
+    /** Reports an endpoint that returned a web page, usually the store's console. */
     private RemoteStorageException notS3(Exception problem) {
         return new RemoteStorageException(
                 ExitCode.USAGE,
@@ -217,7 +217,7 @@ final class S3ErrorTranslator {
         return connectionError(problem, cause(problem));
     }
 
-    /** The innermost one: the SDK wraps it several times. */
+    /** Returns the root cause, which the SDK wraps several times. */
     private static Throwable cause(Throwable problem) {
         Throwable cause = problem;
         while (cause.getCause() != null) {

@@ -6,7 +6,7 @@ import io.raftkv.ctl.service.repository.RemoteStorageFactory;
 import io.raftkv.ctl.service.repository.RepositoryStorage;
 import java.util.Map;
 
-/** What {@link S3ClassLoader} makes, by its name. */
+/** Opens S3 repositories. {@link S3ClassLoader} instantiates this class by name. */
 public final class S3Opener implements RemoteStorageFactory {
     @Override
     public RepositoryStorage open(

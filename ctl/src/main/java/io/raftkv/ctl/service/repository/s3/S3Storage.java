@@ -29,13 +29,13 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
- * A bucket, or a part of one. Its objects have the names of the files in a directory, so a copy of them in a directory
- * is a repository too.
+ * Stores a backup repository in an S3 bucket or under a prefix. Objects are named like the files of a directory
+ * repository, so a copy of them in a directory is also a valid repository.
  *
- * <p>Nothing here relies on conditional writes, which many stores lack or ignore. What is relied on is that a list shows
- * everything that was written before. So whoever wants a name for themselves writes first and looks after that, as the
- * lock of the repository does. Each such file has a key of its own, {@code NAME.<uuid>}: what its maker writes late can
- * replace nothing of another one. A hidden object beside it says that somebody claims the name, or that it was revoked.
+ * <p>This class does not use conditional writes, which many stores lack or ignore. It relies only on list-after-write
+ * consistency: to create a name exclusively, a process writes first and then lists, as the repository lock does. Each
+ * such file has a unique key, {@code NAME.<uuid>}, so a delayed write cannot overwrite another process's file. A hidden
+ * marker object next to the file records that the name is claimed or that the file was revoked.
  */
 public final class S3Storage implements RepositoryStorage {
     private static final String UUID_PATTERN = "[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}";
@@ -45,9 +45,9 @@ public final class S3Storage implements RepositoryStorage {
     private static final String CLAIM = "claim";
     private static final String REVOKED = "gone";
 
-    /** Nobody takes longer between a claim and the file. */
+    /** The longest time that may pass between claiming a name and creating the file. */
     private static final Duration CLAIM_TTL = Duration.ofMinutes(5);
-    /** From then on, signs are listed as the temporary files that they are, and the next backup removes them. */
+    /** Markers older than this are listed as temporary files, so that the next backup removes them. */
     private static final Duration MARKER_TTL = Duration.ofDays(1);
 
     private static final int MAX_CLAIM_ATTEMPTS = 6;
@@ -59,9 +59,9 @@ public final class S3Storage implements RepositoryStorage {
     private final Bucket bucket;
     private final ArchiveTransfer transfer;
     private final LocalArchiveCache copies;
-    /** Keys of the files that were created here, by name. */
+    /** The keys of the files that this instance created, by name. */
     private final Map<String, String> ownedKeys = new ConcurrentHashMap<>();
-    /** Keys of the files that others created, as a list showed them last. */
+    /** The keys of the files that other processes created, as last listed. */
     private final Map<String, String> listedKeys = new ConcurrentHashMap<>();
 
     private final Map<String, PendingUpload> uploads = new ConcurrentHashMap<>();
@@ -77,11 +77,11 @@ public final class S3Storage implements RepositoryStorage {
     }
 
     /**
-     * Sends nothing yet.
+     * Opens the storage without sending any request.
      *
-     * @param location for people, and for {@code --repo}
-     * @param copies where archives are made and read
-     * @throws CtlException if the address or the settings of AWS cannot be used
+     * @param location the location to display, which is also valid for {@code --repo}
+     * @param copies the local area in which archives are created and read
+     * @throws CtlException if the address or the AWS settings are unusable
      */
     public static S3Storage open(
             RepositoryAddress address, Map<String, String> environment, String location, LocalArchiveCache copies) {
@@ -108,7 +108,7 @@ public final class S3Storage implements RepositoryStorage {
         return address.prefix() + name;
     }
 
-    /** What a directory holds, each object told apart by its name. */
+    /** A directory's contents, classified by name into files, markers and folders. */
     private final class DirectoryListing {
         private final String name;
         private final List<S3Object> files = new ArrayList<>();
@@ -120,7 +120,7 @@ public final class S3Storage implements RepositoryStorage {
             BucketListing listing = bucket.list(key(name));
             this.folders = listing.folders();
             for (S3Object object : listing.objects()) {
-                // Web consoles make an empty object for a folder.
+                // Web consoles represent a folder as an empty object.
                 if (!object.key().equals(key(name))) {
                     (MARKER.matcher(relativeName(object.key())).matches() ? markers : files).add(object);
                 }
@@ -128,7 +128,7 @@ public final class S3Storage implements RepositoryStorage {
             files.removeIf(file -> hasMarker(file.key(), REVOKED));
         }
 
-        /** The directory that a file is in. */
+        /** Returns the directory that contains the file. */
         static String parentOf(String file) {
             return file.substring(0, file.lastIndexOf('/') + 1);
         }
@@ -137,7 +137,7 @@ public final class S3Storage implements RepositoryStorage {
             return key.substring(key(name).length());
         }
 
-        /** The name that it was created with. */
+        /** Returns the name that the file was created with, without the UUID suffix. */
         String fileName(S3Object file) {
             Matcher matcher = OWNED.matcher(relativeName(file.key()));
             return matcher.matches() ? matcher.group(1) : relativeName(file.key());
@@ -157,7 +157,7 @@ public final class S3Storage implements RepositoryStorage {
             return files.stream().anyMatch(file -> file.key().equals(key));
         }
 
-        /** Whether somebody else wants this name, too. */
+        /** Returns whether another process has also claimed this name. */
         boolean isClaimedByOther(String file, String ownClaim) {
             Instant now = markers.stream()
                     .filter(marker -> marker.key().equals(ownClaim))
@@ -176,7 +176,7 @@ public final class S3Storage implements RepositoryStorage {
         }
     }
 
-    /** The key of what is said about another object. */
+    /** Returns the key of an object's marker. */
     private static String marker(String key, String kind) {
         int name = key.lastIndexOf('/') + 1;
         return key.substring(0, name) + "." + key.substring(name) + "." + kind + ".new";
@@ -235,7 +235,7 @@ public final class S3Storage implements RepositoryStorage {
     @Override
     public boolean create(String name, byte[] content) throws IOException {
         String key = key(name) + "." + UUID.randomUUID();
-        if (UNIQUE.matcher(name).matches()) { // nobody else can want it
+        if (UNIQUE.matcher(name).matches()) { // a unique name cannot be contended
             bucket.put(key, content);
             ownedKeys.put(name, key);
             return true;
@@ -259,7 +259,10 @@ public final class S3Storage implements RepositoryStorage {
         return false;
     }
 
-    /** Looks once more: whoever was stopped since the claim may find the name given to another one. */
+    /**
+     * Creates the file and lists again, because another process may have taken the name if this one was paused after
+     * its claim.
+     */
     private boolean createExclusively(String name, String key, byte[] content) throws IOException {
         bucket.put(key, content);
         if (new DirectoryListing(DirectoryListing.parentOf(name))
@@ -284,8 +287,8 @@ public final class S3Storage implements RepositoryStorage {
     }
 
     /**
-     * Looks before it writes, because on a machine that slept for days the sign of the revocation may be gone as well;
-     * and after that, because it may have been revoked in between.
+     * Checks ownership before and after writing. The first check is needed because the revocation marker may be gone if
+     * this host was suspended for days. The second detects a concurrent revocation.
      */
     @Override
     public boolean refresh(String name, byte[] content) throws IOException {
@@ -347,8 +350,8 @@ public final class S3Storage implements RepositoryStorage {
     }
 
     /**
-     * An upload that is ended here can never be completed by a maker who was taken for dead. Without the permission to
-     * do so, it stays until the rules of the bucket end it: that must not prevent a backup.
+     * Aborts the archive's uploads, so that a writer that was presumed dead can never complete them. Lacking the
+     * permission to abort must not prevent a backup, so the uploads are then left to the bucket's lifecycle rules.
      */
     @Override
     public void discard(String archive) throws IOException {
@@ -373,7 +376,7 @@ public final class S3Storage implements RepositoryStorage {
         }
     }
 
-    /** A file that does not exist if there is no such archive. */
+    /** Returns a local copy of the archive, or a nonexistent path if there is no such archive. */
     @Override
     public Path file(String archive) throws IOException {
         Optional<S3Object> existing = bucket.find(key(archive));

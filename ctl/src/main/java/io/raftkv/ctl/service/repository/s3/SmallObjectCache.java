@@ -15,8 +15,8 @@ import java.util.function.Function;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
- * Reads many small objects: several at a time, and none again that a list shows unchanged. Otherwise a catalogue of some
- * hundred entries would take seconds each time that a command looks into it.
+ * Reads small objects in parallel and caches them by ETag. Without the cache, every read of a catalog with a few
+ * hundred entries would take seconds.
  */
 final class SmallObjectCache {
     private static final int PARALLELISM = 16;
@@ -30,7 +30,11 @@ final class SmallObjectCache {
 
     private record CachedObject(String eTag, byte[] content) {}
 
-    /** @param listed just now; those that are gone since are left out */
+    /**
+     * Returns the objects' contents by name.
+     *
+     * @param listed the objects from a fresh listing; those deleted since then are omitted
+     */
     Map<String, byte[]> read(List<S3Object> listed, Function<S3Object, String> name) throws IOException {
         List<S3Object> uncached =
                 listed.stream().filter(each -> !isCached(each)).toList();
@@ -66,7 +70,7 @@ final class SmallObjectCache {
         R send(T object) throws IOException;
     }
 
-    /** @return the answers, in the same order */
+    /** Sends one request per object in parallel and returns the results in the same order. */
     static <T, R> List<R> mapInParallel(Collection<T> objects, Request<T, R> request) throws IOException {
         ExecutorService threads = Executors.newFixedThreadPool(PARALLELISM);
         try {

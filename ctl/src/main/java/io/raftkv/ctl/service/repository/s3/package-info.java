@@ -1,11 +1,12 @@
 /**
- * Repositories in buckets of S3 and of what speaks like it.
+ * Stores backup repositories in S3 and S3-compatible object stores.
  *
- * <p>{@link io.raftkv.ctl.service.repository.s3.S3Storage} keeps what {@link io.raftkv.ctl.service.repository.RepositoryStorage} promises, with
- * nothing but objects that are written whole and lists that show them at once. Its classes, and the SDK of AWS with them,
- * are loaded when a repository is there, and not before; {@link io.raftkv.ctl.service.repository.s3.S3Address} needs none of the SDK.
+ * <p>{@link io.raftkv.ctl.service.repository.s3.S3Storage} implements
+ * {@link io.raftkv.ctl.service.repository.RepositoryStorage} using only atomic object writes and list-after-write
+ * consistency. Its classes and the AWS SDK are loaded only when an S3 repository is used;
+ * {@link io.raftkv.ctl.service.repository.s3.S3Address} does not depend on the SDK.
  *
- * <p>Threads: archives travel in several parts at a time. Neighbours: {@code repository}, {@code context}, {@code client}
- * for certificates, {@code output}; used by {@code backup}.
+ * <p>Threading: archive parts are transferred in parallel. Depends on {@code repository}, {@code context},
+ * {@code client} (for certificates) and {@code output}; used by {@code backup}.
  */
 package io.raftkv.ctl.service.repository.s3;

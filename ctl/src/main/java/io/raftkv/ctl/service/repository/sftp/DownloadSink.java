@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 
-/** Takes the file from its beginning to its end. */
+/** Receives a downloaded file's blocks in order. */
 interface DownloadSink {
     DownloadSink DISCARD = (offset, piece) -> {};
 

@@ -3,9 +3,9 @@ package io.raftkv.ctl.service.repository.sftp;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
-/** A request that is under way. */
+/** An in-flight SFTP request. */
 record PendingSftpRequest(CompletableFuture<SftpReply> reply, boolean forcing) {
-    /** Waits for the reply; one comes, or the connection is given up. */
+    /** Waits until the reply arrives or the connection fails. */
     SftpReply await() throws IOException {
         return SftpSession.awaitResult(reply);
     }

@@ -4,8 +4,10 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * @param modifiedSeconds by the clock of the server
- * @param mode of POSIX, with the type of the file
+ * A remote file's attributes.
+ *
+ * @param mode the POSIX mode, including the file type
+ * @param modifiedSeconds the modification time by the server's clock
  */
 record SftpAttributes(long sizeBytes, int mode, long modifiedSeconds) {
     private static final int TYPE = 0170000;
@@ -20,7 +22,7 @@ record SftpAttributes(long sizeBytes, int mode, long modifiedSeconds) {
         return (mode & TYPE) == REGULAR;
     }
 
-    /** Empty where something is missing. */
+    /** Parses the attributes, returning empty if the server omitted a required one. */
     static Optional<SftpAttributes> parse(ByteBuffer body) {
         int flags = body.getInt();
         long size = (flags & 0x1) != 0 ? body.getLong() : -1;

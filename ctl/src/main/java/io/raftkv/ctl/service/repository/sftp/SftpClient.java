@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Files of a server, by paths as it understands them; one without a slash in front begins where a login begins. */
+/**
+ * Performs file operations on an SFTP server. The server interprets the paths; relative paths start at the login
+ * directory.
+ */
 final class SftpClient {
     private static final int OPEN = 3;
     private static final int CLOSE = 4;
@@ -42,11 +45,11 @@ final class SftpClient {
     private static final int PRIVATE_FILE = 0600;
     private static final int PRIVATE_DIRECTORY = 0700;
 
-    /** What every server takes in one piece. */
+    /** The block size that every server supports. */
     private static final int BLOCK_BYTES = 32 << 10;
 
     private static final int BLOCK_BYTES_MAX = 255 << 10;
-    /** Files that are open at once. */
+    /** The maximum number of files to open at once. */
     private static final int HANDLES_MAX = 64;
 
     private final SftpSession session;
@@ -70,7 +73,7 @@ final class SftpClient {
         return reply;
     }
 
-    /** Waits for the end of a request, and throws if it failed. */
+    /** Waits for a request to complete and throws if it failed. */
     static void awaitSuccess(PendingSftpRequest request) throws IOException {
         requireSuccess(request.await());
     }
@@ -87,18 +90,18 @@ final class SftpClient {
         return session.extensions().containsKey(extension);
     }
 
-    /** Whether the server tells when what it took is on its disk. */
+    /** Returns whether the server supports fsync. */
     boolean supportsFsync() throws IOException {
         return supports(FSYNC);
     }
 
-    /** How much to read or write with one request. */
+    /** Returns the number of bytes to read or write per request. */
     synchronized int blockBytes() throws IOException {
         if (blockBytes == 0) {
             blockBytes = BLOCK_BYTES;
             if (supports(LIMITS)) {
                 ByteBuffer limits = request(EXTENDED, extended(LIMITS)).body();
-                limits.getLong(); // whole packets
+                limits.getLong(); // maximum packet length
                 long smaller = Math.min(limits.getLong(), limits.getLong());
                 blockBytes = (int) Math.max(BLOCK_BYTES, Math.min(smaller, BLOCK_BYTES_MAX));
             }
@@ -111,7 +114,7 @@ final class SftpClient {
             return Optional.empty();
         }
         ByteBuffer body = request(EXTENDED, extended(SPACE).putString(path)).body();
-        body.getLong(); // the preferred block
+        body.getLong(); // preferred block size
         long unit = body.getLong();
         body.getLong();
         body.getLong();
@@ -123,7 +126,7 @@ final class SftpClient {
         return Optional.of(new SftpDiskSpace(unit * available, (body.getLong() & 1) != 0));
     }
 
-    /** Of the file itself, not of what a link leads to; empty when there is none. */
+    /** Returns a file's attributes without following symbolic links, or empty if the file does not exist. */
     Optional<SftpAttributes> attributes(String path) throws IOException {
         try {
             return SftpAttributes.parse(
@@ -149,7 +152,11 @@ final class SftpClient {
         return open(path, FOR_READING);
     }
 
-    /** @param truncate whether what is in it goes */
+    /**
+     * Opens or creates a file for writing.
+     *
+     * @param truncate whether to discard the existing contents
+     */
     SftpHandle openForWriting(String path, boolean truncate) throws IOException {
         return open(path, FOR_WRITING | CREATE | (truncate ? TRUNCATE : 0));
     }
@@ -166,7 +173,7 @@ final class SftpClient {
                 new SftpRequestFields().bytes(handle.bytes()).putLong(offset).putInt(length));
     }
 
-    /** What a request of {@link #read} brought; empty at the end of the file. */
+    /** Waits for a {@link #read} request and returns its data, which is empty at the end of the file. */
     static ByteBuffer content(PendingSftpRequest read) throws IOException {
         SftpReply reply = read.await();
         if (reply.type() == DATA) {
@@ -181,8 +188,8 @@ final class SftpClient {
     }
 
     /**
-     * After this, a crash of the server takes nothing away of what it has taken. If it cannot promise that, it is only
-     * asked for a sign of life.
+     * Requests an fsync, so that the written data survives a server crash. If the server does not support fsync, only
+     * checks that it still responds.
      */
     PendingSftpRequest fsync(SftpHandle handle) throws IOException {
         return supportsFsync()
@@ -203,12 +210,16 @@ final class SftpClient {
         awaitSuccess(closed);
     }
 
-    /** A small file, which must not exist. */
+    /** Creates a small file, which must not already exist. */
     void create(String path, byte[] content) throws IOException {
         writeAndClose(open(path, FOR_WRITING | CREATE | EXCLUSIVE), content);
     }
 
-    /** @return false when there is no such file */
+    /**
+     * Overwrites an existing file.
+     *
+     * @return false if the file does not exist
+     */
     boolean overwrite(String path, byte[] content) throws IOException {
         try {
             writeAndClose(open(path, FOR_WRITING), content);
@@ -221,7 +232,7 @@ final class SftpClient {
         }
     }
 
-    /** Small files, as far as they exist. They are asked for together, so that a distant server is not slow. */
+    /** Reads small files, skipping those that do not exist. Requests are pipelined to hide network latency. */
     Map<String, byte[]> read(List<String> paths, int bytesMax) throws IOException {
         Map<String, byte[]> contents = new HashMap<>();
         for (int from = 0; from < paths.size(); from += HANDLES_MAX) {
@@ -277,7 +288,7 @@ final class SftpClient {
         return bytes.toByteArray();
     }
 
-    /** What is in a directory, by name. */
+    /** Returns a directory's entries by name. */
     Map<String, SftpAttributes> list(String path) throws IOException {
         SftpHandle handle = new SftpHandle(
                 request(OPENDIR, new SftpRequestFields().putString(path)).bytes());
@@ -295,7 +306,7 @@ final class SftpClient {
                 }
                 for (int left = reply.body().getInt(); left > 0; left--) {
                     String name = reply.text();
-                    reply.bytes(); // the same as ls -l prints it
+                    reply.bytes(); // the long name, in ls -l format
                     SftpAttributes.parse(reply.body())
                             .ifPresentOrElse(
                                     attributes -> entries.put(name, attributes), () -> withoutAttributes.add(name));
@@ -311,7 +322,11 @@ final class SftpClient {
         return entries;
     }
 
-    /** @return false when there was none */
+    /**
+     * Removes a file.
+     *
+     * @return false if the file did not exist
+     */
     boolean remove(String path) throws IOException {
         try {
             request(REMOVE, new SftpRequestFields().putString(path));
@@ -328,7 +343,7 @@ final class SftpClient {
         request(MKDIR, new SftpRequestFields().putString(path).putInt(0x4).putInt(PRIVATE_DIRECTORY));
     }
 
-    /** Whether a file can get a second name, which is how it gets one without taking it from another. */
+    /** Returns whether the server supports hard links, which can name a file without replacing an existing one. */
     boolean supportsHardLinks() throws IOException {
         return supports(LINK);
     }
@@ -337,12 +352,12 @@ final class SftpClient {
         request(EXTENDED, extended(LINK).putString(path).putString(link));
     }
 
-    /** Fails if the new name is taken, as far as the server keeps to the protocol. */
+    /** Renames a file. Fails if the target exists, provided that the server follows the protocol. */
     void rename(String from, String to) throws IOException {
         request(RENAME, new SftpRequestFields().putString(from).putString(to));
     }
 
-    /** In place of what has the new name; without a moment in between, if the server can do that. */
+    /** Renames a file over any existing target, atomically if the server supports it. */
     void replace(String from, String to) throws IOException {
         if (supports(REPLACE)) {
             request(EXTENDED, extended(REPLACE).putString(from).putString(to));
@@ -356,7 +371,7 @@ final class SftpClient {
         }
     }
 
-    /** Makes new, changed and removed names last, as far as the server can do that with directories. */
+    /** Fsyncs a directory to make changes to its entries durable, if the server supports it. */
     void fsyncDirectory(String path) throws IOException {
         if (!supportsFsync()) {
             return;

@@ -5,7 +5,7 @@ import io.raftkv.ctl.base.host.HostProblem;
 import io.raftkv.ctl.base.output.RemoteStorageException;
 import java.io.IOException;
 
-/** Nothing more comes over this connection; another one may work. */
+/** Signals that the SFTP connection is no longer usable. A new connection may succeed. */
 final class SftpConnectionLostException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -16,7 +16,7 @@ final class SftpConnectionLostException extends IOException {
         this.reason = reason;
     }
 
-    /** Whether another connection may bring what this one did not: it was cut, and nobody refused us. */
+    /** Returns whether reconnecting may help, which is the case if the connection was dropped and not rejected. */
     boolean isRetryable() {
         return reason.problem() == HostProblem.HOST_UNREACHABLE;
     }

@@ -1,4 +1,4 @@
 package io.raftkv.ctl.service.repository.sftp;
 
-/** How much room there is, and whether anything can be written at all. */
+/** A remote file system's free space and whether it is read-only. */
 record SftpDiskSpace(long freeBytes, boolean readOnly) {}

@@ -7,6 +7,7 @@ import java.nio.file.NoSuchFileException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
+/** A resumable download of a file from an SFTP server. */
 final class SftpDownload extends SftpTransfer {
     private final String from;
     private final DownloadSink to;
@@ -39,7 +40,7 @@ final class SftpDownload extends SftpTransfer {
         }
     }
 
-    /** A server may bring less than it was asked for. */
+    /** Receives one block, requesting the remainder after a short read. */
     private void receive(SftpClient files, SftpHandle handle, PendingRead pendingRead) throws IOException {
         ByteBuffer content = SftpClient.content(pendingRead.reply());
         long offset = pendingRead.offset();

@@ -2,7 +2,7 @@ package io.raftkv.ctl.service.repository.sftp;
 
 import java.io.IOException;
 
-/** The server refused a request. */
+/** Signals that the SFTP server rejected a request. */
 final class SftpException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -13,11 +13,11 @@ final class SftpException extends IOException {
         this.code = code;
     }
 
-    /** The status codes of version 3; servers that send later ones are known, too. */
+    /** Status codes of protocol version 3. Codes from later versions are also recognized. */
     private static final int NO_SUCH_FILE = 2;
 
     private static final int PERMISSION_DENIED = 3;
-    /** OpenSSH: this is no request for such a file. */
+    /** Sent by OpenSSH when a request does not apply to the file's type. */
     private static final int BAD_MESSAGE = 5;
 
     private static final int UNSUPPORTED = 8;

@@ -1,4 +1,4 @@
 package io.raftkv.ctl.service.repository.sftp;
 
-/** An open file. */
+/** A handle to an open file on the SFTP server. */
 record SftpHandle(byte[] bytes) {}

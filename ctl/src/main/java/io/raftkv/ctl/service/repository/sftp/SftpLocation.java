@@ -16,9 +16,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * What {@code sftp://user@host:port/path?ssh_config=FILE&identity=FILE} means.
+ * A parsed SFTP repository address, such as {@code sftp://user@host:port/path?ssh_config=FILE&identity=FILE}.
  *
- * @param directory as the server understands it: relative to where a login begins, unless it starts with a slash
+ * @param directory the path on the server, relative to the login directory unless it starts with a slash
  */
 public record SftpLocation(RepositoryAddress address, SshLogin login, String directory) {
     public static final String SCHEME = "sftp";
@@ -28,12 +28,14 @@ public record SftpLocation(RepositoryAddress address, SshLogin login, String dir
     private static final String HOME = "~/";
     private static final Pattern LOCATION =
             Pattern.compile("((?:[^/\\s]+@)?(?:\\[[0-9A-Fa-f:.%]+]|[^-:@/\\s\\[][^:@/\\s]*)(:\\d{1,5})?)(/.*)?");
-    /** What ssh takes as it is. In an address it would decode other characters. */
+    /** Matches destinations that can be passed to ssh literally. In a URL, ssh would decode other characters. */
     private static final Pattern PLAIN_LOGIN = Pattern.compile("[^:%\\[]+");
 
     /**
-     * @param environment of this process: under sudo, the home directory that it names may be another user's
-     * @throws CtlException {@link ExitCode#USAGE} if it means nothing
+     * Parses a repository address.
+     *
+     * @param environment this process's environment, whose home directory may be another user's under sudo
+     * @throws CtlException with {@link ExitCode#USAGE} if the address is invalid
      */
     public static SftpLocation of(RepositoryAddress address, Map<String, String> environment) {
         Matcher matcher = LOCATION.matcher(address.location());
@@ -73,7 +75,7 @@ public record SftpLocation(RepositoryAddress address, SshLogin login, String dir
                 : decoded.startsWith("/" + HOME) ? decoded.substring(1 + HOME.length()) : decoded;
     }
 
-    /** Files by their full names: an address is used from many directories. */
+    /** Returns the settings with absolute file paths, because an address is used from many working directories. */
     private static Map<String, String> settings(RepositoryAddress address, Map<String, String> environment) {
         String home = environment.getOrDefault("HOME", System.getProperty("user.home"));
         Map<String, String> settings = new LinkedHashMap<>();
@@ -104,9 +106,9 @@ public record SftpLocation(RepositoryAddress address, SshLogin login, String dir
     }
 
     /**
-     * The same place for later runs, which have another home and none of this environment.
+     * Returns an equivalent address for later runs, which have a different home directory and environment.
      *
-     * @throws CtlException if a file that it names cannot be read
+     * @throws CtlException if a file in the address cannot be read
      */
     public static RepositoryAddress selfContained(RepositoryAddress address, Map<String, String> environment) {
         Map<String, String> settings = settings(address, environment);

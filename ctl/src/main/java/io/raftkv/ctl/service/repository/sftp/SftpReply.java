@@ -3,7 +3,7 @@ package io.raftkv.ctl.service.repository.sftp;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** What the server says to a request. */
+/** The server's reply to an SFTP request. */
 record SftpReply(int type, ByteBuffer body) {
     byte[] bytes() {
         byte[] value = new byte[body.getInt()];

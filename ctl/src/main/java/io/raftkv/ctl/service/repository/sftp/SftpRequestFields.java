@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
-/** The fields of a request, in the order in which they are sent. */
+/** Encodes the fields of an SFTP request in wire order. */
 final class SftpRequestFields {
     final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     private final DataOutputStream data = new DataOutputStream(bytes);

@@ -26,19 +26,19 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
- * Requests and replies of SFTP version 3 (draft-ietf-secsh-filexfer-02), which every server speaks. Many requests can be
- * under way at the same time, from several threads.
+ * Sends requests and receives replies using SFTP version 3 (draft-ietf-secsh-filexfer-02), which all servers support.
+ * Multiple threads can have requests in flight at the same time.
  */
 final class SftpSession implements AutoCloseable {
     private static final int INIT = 1;
     private static final int VERSION_REPLY = 2;
     private static final int VERSION = 3;
-    /** OpenSSH sends at most 256 KiB. What is larger is no packet. */
+    /** The largest valid packet size. OpenSSH sends at most 256 KiB. */
     private static final int PACKET_BYTES_MAX = 1 << 20;
 
-    /** A server whose disk hangs still answers the signs of life of ssh. */
+    /** The reply timeout. SSH keepalives are not enough, because a server with a hung disk still responds to them. */
     private static final Duration REPLY_TIMEOUT = Duration.ofMinutes(1);
-    /** Writing to the disk what it has taken so far may take a server longer. */
+    /** The reply timeout during an fsync, which can take longer. */
     private static final Duration FSYNC_TIMEOUT = Duration.ofMinutes(2);
 
     private static final int SHELL_OUTPUT_BYTES_MAX = 120;
@@ -74,8 +74,10 @@ final class SftpSession implements AutoCloseable {
     }
 
     /**
-     * @param server for messages
-     * @throws SftpConnectionLostException when it does not speak SFTP, or does not let us in
+     * Opens a session and performs the handshake.
+     *
+     * @param server the server's name, for messages
+     * @throws SftpConnectionLostException if the server does not support SFTP or rejects the login
      */
     static SftpSession open(SftpChannel channel, String server) throws IOException {
         SftpSession session = new SftpSession(channel, server);
@@ -100,11 +102,11 @@ final class SftpSession implements AutoCloseable {
                 out.flush();
             }
         } catch (IOException ended) {
-            // The reader hears why.
+            // The reader thread reports the cause.
         }
     }
 
-    /** What the server can do beyond the protocol, by name, with a version each. */
+    /** Returns the names and versions of the server's protocol extensions. */
     Map<String, String> extensions() throws IOException {
         return awaitResult(handshake);
     }
@@ -113,12 +115,16 @@ final class SftpSession implements AutoCloseable {
         return send(type, head, new byte[0], 0, false);
     }
 
-    /** @param forcing whether the server first writes what it has to a disk */
+    /** Sends a request that makes the server fsync, and therefore has a longer timeout. */
     PendingSftpRequest sendFsync(int type, SftpRequestFields head) {
         return send(type, head, new byte[0], 0, true);
     }
 
-    /** @param length of {@code data} that is sent behind the fields */
+    /**
+     * Sends a request with a payload.
+     *
+     * @param length the number of bytes of {@code data} to send after the fields
+     */
     PendingSftpRequest send(int type, SftpRequestFields head, byte[] data, int length) {
         return send(type, head, data, length, false);
     }
@@ -194,7 +200,7 @@ final class SftpSession implements AutoCloseable {
         handshake.complete(extensions);
     }
 
-    /** What a login shell prints comes before the first packet, and looks like a very long one. */
+    /** Reports login shell output, which precedes the first packet and is parsed as a very large packet length. */
     private IOException shellOutputError(byte[] start) throws IOException {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         text.write(start);
@@ -215,7 +221,7 @@ final class SftpSession implements AutoCloseable {
         return new IOException("received text instead of an SFTP handshake");
     }
 
-    /** Called every second. */
+    /** Fails the session if a reply is overdue. Called every second. */
     private void checkTimeout() {
         boolean forcing = inFlight.values().stream().anyMatch(PendingSftpRequest::forcing);
         Duration timeout = forcing ? FSYNC_TIMEOUT : REPLY_TIMEOUT;
@@ -228,7 +234,11 @@ final class SftpSession implements AutoCloseable {
         }
     }
 
-    /** @param reason is asked only if there is none yet */
+    /**
+     * Closes the session and fails all pending requests.
+     *
+     * @param reason called only if no failure has been recorded yet
+     */
     private void fail(Supplier<HostException> reason) {
         synchronized (this) {
             if (failure == null) {

@@ -39,15 +39,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
-/** A directory of an SFTP server. Only its owner may read it: archives hold every value. */
+/**
+ * Stores a backup repository in a directory on an SFTP server. Only the owner may read it, because archives contain all
+ * values.
+ */
 public final class SftpStorage implements RepositoryStorage {
     private static final int SMALL_BYTES_MAX = 1 << 20;
-    /** A connection that breaks is made again this often, as long as nothing gets on. */
+    /** The maximum number of connection attempts without progress. */
     private static final int ATTEMPTS_MAX = 4;
 
     private static final long PAUSE_MILLIS = 1_000;
 
-    /** Below it, reading an archive back takes no longer than asking whether the host has a shell. */
+    /** Below this size, reading an archive back is as fast as checking whether the host has a shell. */
     private static final long REMOTE_DIGEST_BYTES_MIN = 8 << 20;
 
     private static final Duration DIGEST_TIMEOUT = Duration.ofMinutes(1);
@@ -62,7 +65,7 @@ public final class SftpStorage implements RepositoryStorage {
     private SftpClient files;
     private boolean hasShell = true;
 
-    /** @param shown its address for people, as a shell takes it */
+    /** @param shown the address to display, in a form that can be pasted into a shell */
     public SftpStorage(SftpLocation place, String shown, SftpHost server, LocalArchiveCache local, Output output) {
         this.place = place;
         this.shown = shown;
@@ -73,7 +76,12 @@ public final class SftpStorage implements RepositoryStorage {
 
     @FunctionalInterface
     private interface RetryableOperation<T> {
-        /** @param isRetry whether an earlier attempt may have done it, and its answer was lost */
+        /**
+         * Runs the operation.
+         *
+         * @param isRetry whether this is a retry, in which case an earlier attempt may have succeeded and lost only its
+         *     response
+         */
         T run(SftpClient files, boolean isRetry) throws IOException;
     }
 
@@ -98,7 +106,7 @@ public final class SftpStorage implements RepositoryStorage {
         }
     }
 
-    /** Does something that does no harm when it is done twice, over another connection if one breaks. */
+    /** Runs an idempotent operation, reconnecting and retrying if the connection is lost. */
     private <T> T execute(RetryableOperation<T> retryableOperation) throws IOException {
         try {
             return withRetries(retryableOperation);
@@ -134,7 +142,7 @@ public final class SftpStorage implements RepositoryStorage {
         }
     }
 
-    /** Goes on over new connections as long as they bring it further. */
+    /** Runs a transfer, resuming on new connections for as long as it makes progress. */
     private void runTransfer(SftpTransfer transfer) throws IOException {
         while (true) {
             long before = transfer.doneBytes();
@@ -170,7 +178,7 @@ public final class SftpStorage implements RepositoryStorage {
         return place.address().key() + (name.isEmpty() ? "" : "/" + name);
     }
 
-    /** Why the server refused to write something. Most of them only say that it failed. */
+    /** Diagnoses a failed write. Most servers report only a generic failure. */
     private IOException writeError(SftpClient client, String name, SftpException e) throws IOException {
         String where = displayLocation(name);
         if (e.isDenied()) {
@@ -276,7 +284,7 @@ public final class SftpStorage implements RepositoryStorage {
     @Override
     public boolean create(String name, byte[] content) throws IOException {
         return execute((client, isRetry) -> {
-            // It was given, and only the answer was lost: no other process writes the same into it.
+            // No other process writes identical content, so a match means that the earlier attempt succeeded.
             if (isRetry
                     && Arrays.equals(
                             content,
@@ -298,7 +306,10 @@ public final class SftpStorage implements RepositoryStorage {
         });
     }
 
-    /** Written as a whole: half a lock, left by a broken connection, would block everybody for five minutes. */
+    /**
+     * Creates the file exclusively, with a hard link if possible. A partial lock file left by a dropped connection
+     * would block all processes for five minutes.
+     */
     private static boolean createExclusively(SftpClient client, String path, String tempPath, byte[] content)
             throws IOException {
         if (client.supportsHardLinks()) {
@@ -322,7 +333,7 @@ public final class SftpStorage implements RepositoryStorage {
         }
     }
 
-    /** With all above it; each is made once only. */
+    /** Creates a directory and its parents, each at most once. */
     private void makeDirectory(SftpClient client, String path) throws IOException {
         synchronized (knownDirectories) {
             if (knownDirectories.contains(path)) {
@@ -369,7 +380,7 @@ public final class SftpStorage implements RepositoryStorage {
     public boolean refresh(String name, byte[] content) throws IOException {
         return execute((client, isRetry) -> {
             try {
-                // It may have been removed between the two; then what was written went nowhere.
+                // If the file was removed after it was opened, the write was lost.
                 return client.overwrite(path(name), content)
                         && client.attributes(path(name)).isPresent();
             } catch (SftpException e) {
@@ -432,7 +443,7 @@ public final class SftpStorage implements RepositoryStorage {
         });
     }
 
-    /** Read back there if this account has a shell; the bytes of others come back here. */
+    /** Verifies the upload by hashing it on the server if the account has a shell, or else by reading it back. */
     private void verifyUpload(String archive, String expectedSha256, long bytes) throws IOException {
         Optional<String> remote = Optional.empty();
         if (hasShell && bytes >= REMOTE_DIGEST_BYTES_MIN) {
@@ -475,7 +486,7 @@ public final class SftpStorage implements RepositoryStorage {
             }
             try {
                 if (remote) {
-                    client.remove(from); // it has its name, and only the answer was lost
+                    client.remove(from); // the earlier rename succeeded, but its response was lost
                 } else {
                     renameSent.set(true);
                     client.rename(from, to);

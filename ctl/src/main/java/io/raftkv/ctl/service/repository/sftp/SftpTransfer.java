@@ -7,18 +7,18 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 
 /**
- * Moves one large file in pieces, many of them under way at once. It remembers how far it came, so that another connection
- * can go on there, and computes the digest of all that it moved.
+ * Transfers one large file in pipelined blocks. Tracks its progress so that it can resume on a new connection, and
+ * computes the digest of the transferred data.
  */
 abstract class SftpTransfer {
-    /** As much as ssh itself lets be under way. More would only make the heartbeat of a lock wait behind it. */
+    /** Matches ssh's own window size. More data in flight would only delay the lock heartbeat. */
     static final int IN_FLIGHT_BYTES_MAX = 2 << 20;
 
     private final MessageDigest digest = Sha256.newDigest();
     final long sizeBytes;
     final BackupProgress progress;
     private long digestedBytes;
-    /** All before it has arrived. */
+    /** The offset up to which all data has been transferred. */
     private long doneBytes;
 
     SftpTransfer(long sizeBytes, BackupProgress progress) {
@@ -26,14 +26,14 @@ abstract class SftpTransfer {
         this.progress = progress;
     }
 
-    /** Moves what is left. */
+    /** Transfers the rest of the file. */
     abstract void run(SftpClient files) throws IOException;
 
     long doneBytes() {
         return doneBytes;
     }
 
-    /** Of the whole file, once it was moved. */
+    /** Returns the whole file's digest. Call this after the transfer has completed. */
     String sha256Hex() {
         return HexFormat.of().formatHex(digest.digest());
     }
@@ -43,7 +43,7 @@ abstract class SftpTransfer {
         progress.progress(doneBytes, sizeBytes);
     }
 
-    /** After a broken connection some pieces come again; each counts once. */
+    /** Adds a block to the digest, skipping bytes that are repeated after a reconnect. */
     final void digest(long offset, byte[] block, int start, int length) {
         int alreadyDigested = (int) Math.min(length, Math.max(0, digestedBytes - offset));
         digest.update(block, start + alreadyDigested, length - alreadyDigested);

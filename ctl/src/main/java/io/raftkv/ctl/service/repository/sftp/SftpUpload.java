@@ -7,10 +7,11 @@ import java.nio.channels.FileChannel;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
+/** A resumable upload of a local file to an SFTP server. */
 final class SftpUpload extends SftpTransfer {
     /**
-     * As much may wait in the memory of the server until it is told to write it to its disk: all at once at the end
-     * could take so long that the lock expires.
+     * The number of bytes to write between fsyncs. A single fsync at the end could take so long that the lock would
+     * expire.
      */
     private static final long UNSYNCED_BYTES_MAX = 256L << 20;
 

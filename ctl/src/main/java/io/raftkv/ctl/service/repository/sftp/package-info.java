@@ -1,15 +1,16 @@
 /**
- * A repository on a machine that gives access to files over SFTP.
+ * Stores backup repositories on SFTP servers.
  *
- * <p>{@link io.raftkv.ctl.service.repository.sftp.SftpStorage} keeps the promises of {@code RepositoryStorage} with the files that a
- * directory has: the machine itself may open the same repository as a directory, beside those who come over the
- * network. {@link io.raftkv.ctl.service.repository.sftp.SftpClient} are single operations, {@link io.raftkv.ctl.service.repository.sftp.SftpTransfer} moves
- * large files, {@link io.raftkv.ctl.service.repository.sftp.SftpSession} speaks the protocol with the system's own {@code ssh}.
+ * <p>{@link io.raftkv.ctl.service.repository.sftp.SftpStorage} implements {@code RepositoryStorage} with the same files
+ * as a directory repository, so the server can open the repository locally while remote clients use it.
+ * {@link io.raftkv.ctl.service.repository.sftp.SftpClient} provides single operations,
+ * {@link io.raftkv.ctl.service.repository.sftp.SftpTransfer} transfers large files, and
+ * {@link io.raftkv.ctl.service.repository.sftp.SftpSession} implements the protocol over the system's {@code ssh}.
  *
- * <p>Invariants: an operation is repeated over another connection only where the second time does no harm; what was
- * sent is proven there before it gets its name; memory does not grow with the size of an archive.
+ * <p>Invariants: only idempotent operations are retried on a new connection; an upload is verified before it gets its
+ * final name; memory use does not depend on the archive's size.
  *
- * <p>Threads: a session has one that reads replies and one that notices a server that stopped to answer. The heartbeat
- * of a lock uses the session while an archive is being moved.
+ * <p>Threading: each session has a thread that reads replies and a thread that detects an unresponsive server. The lock
+ * heartbeat shares the session with archive transfers.
  */
 package io.raftkv.ctl.service.repository.sftp;
