@@ -1,5 +1,6 @@
 package io.raftkv.ctl.service.credentials;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.raftkv.api.node.ConfigResponse;
 import io.raftkv.ctl.service.config.ConfigEdit;
 import java.util.ArrayList;
@@ -81,6 +82,7 @@ public record SecurityMode(SecurityStage http, SecurityStage raft, SecurityStage
     }
 
     /** Returns whether the node serves clients that the final phase of securing the cluster would reject. */
+    @JsonIgnore
     public boolean isLenient() {
         return http == SecurityStage.ABLE || http == SecurityStage.CHANGING || tokens == SecurityStage.CHANGING;
     }
