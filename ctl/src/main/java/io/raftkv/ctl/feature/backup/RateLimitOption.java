@@ -37,7 +37,7 @@ final class RateLimitOption {
             throw new CtlException(ExitCode.USAGE, "--rate: " + e.getMessage(), null, e);
         }
         if (kibibytes < 1 || kibibytes > KIBIBYTES_MAX) {
-            throw new CtlException(ExitCode.USAGE, "--rate: " + rate + " is not between 1KiB and 95TiB per second");
+            throw new CtlException(ExitCode.USAGE, "--rate: " + rate + " is not between 1KiB and 95GiB per second");
         }
         return (int) kibibytes;
     }

@@ -101,7 +101,7 @@ record SchedulePreflight(Host machine, String user) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "the schedule would fail each time: user " + user + " cannot read " + file,
-                    "specify that user access to the file and its directory (chmod go+x " + file.getParent()
+                    "give that user access to the file and its directory (chmod go+x " + file.getParent()
                             + "), then install the schedule again; nothing was changed");
         }
     }
