@@ -40,13 +40,13 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
-    <!-- What the agent's file formats log is for a journal; an operator's stderr is for answers. -->
+    <!-- Discards log output from the agent's file format classes, which would clutter the operator's stderr. -->
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-nop</artifactId>
       <scope>runtime</scope>
     </dependency>
-    <!-- Backups on S3. The last three log in for the profiles that need it. -->
+    <!-- S3 backups. The sts, sso and ssooidc modules authenticate the AWS profiles that require them. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>s3</artifactId>
@@ -124,7 +124,7 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- Upgrades take longest, so they begin. In the order of the file system they may run alone at the end. -->
+          <!-- Starts the slow upgrade tests first. In file system order, they might run alone at the end. -->
           <runOrder>reversealphabetical</runOrder>
         </configuration>
       </plugin>
@@ -143,7 +143,7 @@
               <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>
             </configuration>
           </execution>
-          <!-- Opened by S3Loader, when a repository is on S3. -->
+          <!-- S3ClassLoader loads these libraries only for S3 repositories. -->
           <execution>
             <id>dist-libraries-s3</id>
             <phase>package</phase>
@@ -156,7 +156,7 @@
               <outputDirectory>${project.build.directory}/dist/lib/s3</outputDirectory>
             </configuration>
           </execution>
-          <!-- The store of the tests runs as a process of its own, so its hundred libraries do not mix with ours. -->
+          <!-- The tests run S3Proxy as a separate process to keep its dependencies off the class path. -->
           <execution>
             <id>s3proxy</id>
             <phase>process-test-resources</phase>
@@ -182,7 +182,7 @@
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
-          <!-- What the annotations of the commands say, as a class: see GeneratedCommandModel. -->
+          <!-- Generates a class from the command annotations to speed up startup; see GeneratedCommandModel. -->
           <execution>
             <id>prepared-tables</id>
             <phase>process-classes</phase>
@@ -211,7 +211,7 @@
               <target>
                 <copy file="${project.build.directory}/${project.build.finalName}.jar"
                       todir="${project.build.directory}/dist/lib"/>
-                <!-- As the agent's build has compiled it. -->
+                <!-- Uses the Picocli JAR that the agent's build compiled. -->
                 <copy file="${basedir}/../agent/target/dist/lib/picocli-${picocli.version}.jar"
                       todir="${project.build.directory}/dist/lib" overwrite="true"/>
                 <copy file="${basedir}/../agent/core/src/main/dist/lib/launcher.sh"

@@ -22,7 +22,7 @@ import java.util.Map;
  * use a stub server on loopback, because an operator's machine has no agent.
  */
 final class CliTrainingRun {
-    /** The hidden word that {@code class-archive} calls, with an empty directory behind it. */
+    /** The hidden command that {@code class-archive} runs. Its only argument is an empty directory. */
     static final String COMMAND_NAME = "__rehearse";
 
     private static final String MISSING_KEY = "missing";

@@ -21,17 +21,18 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ScopeType;
 
 /**
- * Picocli's model of one command, from a table that the build has made of its annotations ({@link CommandModelGenerator}). To read
- * annotations, Java generates a class for each kind of them, which no archive keeps and which takes longer than most commands.
- * The model has all that parsing needs, and no text for help.
+ * Builds a command's Picocli model from a table that {@link CommandModelGenerator} generated at build time. Without
+ * the tables, {@code kv get} takes about 50 ms longer: to read annotations, the JVM generates a proxy class for each
+ * annotation type, and the class archive does not store these classes. The model supports parsing, but has no help
+ * text.
  *
- * <p>A table has a row for each annotated field, with tabs between its cells. The rows of the fields of a mixin or a group
- * follow its own, up to a row {@code end}.
+ * <p>A table has one tab-separated row per annotated field. The row for a mixin or group is followed by the rows for
+ * its fields and then by an {@code end} row.
  */
 final class GeneratedCommandModel {
-    /** The class that the build generates: from the words of a command to its table, or to {@code null}. */
+    /** The name of the generated class, which maps a command path to its table, or to {@code null}. */
     static final String TABLES = "io.raftkv.ctl.PreparedTables";
-    /** A cell that is {@code null}. */
+    /** The encoding of a {@code null} cell. */
     static final String ABSENT = "\0";
 
     private final String[] rows;
@@ -42,14 +43,16 @@ final class GeneratedCommandModel {
     }
 
     /**
-     * @param words that name a command without commands below it, with blanks between them; none for the program itself
-     * @return empty for any other words, and for classes that were compiled without Maven
+     * Looks up a command's table.
+     *
+     * @param commandPath a leaf command's space-separated path, or an empty string for the root command
+     * @return empty if the path has no table, or if the classes were compiled without Maven
      */
-    static Optional<GeneratedCommandModel> of(String words) {
+    static Optional<GeneratedCommandModel> of(String commandPath) {
         try {
             @SuppressWarnings("unchecked")
             UnaryOperator<String> tables = (UnaryOperator<String>) create(Class.forName(TABLES));
-            String table = tables.apply(words);
+            String table = tables.apply(commandPath);
             return table == null ? Optional.empty() : Optional.of(new GeneratedCommandModel(table));
         } catch (ClassNotFoundException notGenerated) {
             return Optional.empty();
@@ -58,36 +61,45 @@ final class GeneratedCommandModel {
         }
     }
 
-    /** For a new object of the command's class. */
+    /** Builds the model for a new instance of the command class. */
     CommandSpec build() {
         return build(null);
     }
 
-    /** @param given takes the arguments */
-    CommandSpec build(Object given) {
+    /**
+     * Builds the model.
+     *
+     * @param instance the command that receives the parsed arguments, or {@code null} to create an instance
+     */
+    CommandSpec build(Object instance) {
         try {
             next = 0;
-            Row row = row();
-            String name = row.text();
-            String type = row.text();
-            String version = row.text();
-            Object command = given != null ? given : create(Class.forName(type));
+            Row row = nextRow();
+            String name = row.nextText();
+            String type = row.nextText();
+            String version = row.nextText();
+            Object command = instance != null ? instance : create(Class.forName(type));
             CommandSpec spec = CommandSpec.wrapWithoutInspection(command).interpolateVariables(false);
             spec.name(name);
             if (version != null) {
                 spec.versionProvider((IVersionProvider) create(Class.forName(version)));
             }
-            fields(new Owner(command), spec, null);
+            readFields(new Owner(command), spec, null);
             return spec;
         } catch (ReflectiveOperationException e) {
             throw new InvariantViolation("the table of a command does not fit its class: build with Maven", e);
         }
     }
 
-    /** @param group of which these are the fields, or {@code null} */
-    private void fields(Owner owner, CommandSpec spec, ArgGroupSpec.Builder group) throws ReflectiveOperationException {
-        for (Row row = row(); !row.kind.equals("end"); row = row()) {
-            Field field = Class.forName(row.text()).getDeclaredField(row.text());
+    /**
+     * Adds fields to the model until the matching {@code end} row.
+     *
+     * @param group the group that contains the fields, or {@code null}
+     */
+    private void readFields(Owner owner, CommandSpec spec, ArgGroupSpec.Builder group)
+            throws ReflectiveOperationException {
+        for (Row row = nextRow(); !row.kind.equals("end"); row = nextRow()) {
+            Field field = Class.forName(row.nextText()).getDeclaredField(row.nextText());
             Binding binding = new Binding(owner, field);
             switch (row.kind) {
                 case "spec" -> binding.set(spec);
@@ -95,7 +107,7 @@ final class GeneratedCommandModel {
                     if (binding.get() == null) {
                         binding.set(create(field.getType()));
                     }
-                    fields(new Owner(binding.get()), spec, null);
+                    readFields(new Owner(binding.get()), spec, null);
                 }
                 case "group" -> spec.addArgGroup(group(row, binding, spec));
                 default -> {
@@ -110,38 +122,38 @@ final class GeneratedCommandModel {
         }
     }
 
-    /** Picocli gives the group a new object when one of its options is met. */
+    /** Builds an argument group. Picocli creates a new instance when it matches one of the group's options. */
     private ArgGroupSpec group(Row row, Binding binding, CommandSpec spec) throws ReflectiveOperationException {
         Class<?> type = binding.field.getType();
         ArgGroupSpec.Builder group = ArgGroupSpec.builder()
-                .exclusive(row.flag())
-                .multiplicity(row.text())
+                .exclusive(row.nextFlag())
+                .multiplicity(row.nextText())
                 .typeInfo(PositionalParamSpec.builder().type(type).build().typeInfo())
                 .getter(binding)
                 .setter(binding)
                 .scope(binding.owner);
-        fields(new Owner(create(type)), spec, group);
+        readFields(new Owner(create(type)), spec, group);
         return group.build();
     }
 
     private static OptionSpec option(Row row, Binding binding) throws ReflectiveOperationException {
-        OptionSpec.Builder option = OptionSpec.builder(row.text().split(" ", -1))
-                .usageHelp(row.flag())
-                .versionHelp(row.flag())
-                .fallbackValue(row.text());
-        String arity = row.text();
+        OptionSpec.Builder option = OptionSpec.builder(row.nextText().split(" ", -1))
+                .usageHelp(row.nextFlag())
+                .versionHelp(row.nextFlag())
+                .fallbackValue(row.nextText());
+        String arity = row.nextText();
         if (arity != null) {
             option.arity(arity);
         }
-        // The same lines as below: Picocli keeps the class that both builders extend to itself.
+        // This duplicates positional(), because the builders' common superclass is not public.
         return option.type(binding.field.getType())
-                .auxiliaryTypes(row.elementType(binding.field))
-                .paramLabel(row.text())
-                .required(row.flag())
-                .defaultValue(row.text())
-                .splitRegex(row.text())
-                .userObject(row.flag() ? Redacted.class : binding)
-                .scopeType(row.flag() ? ScopeType.INHERIT : ScopeType.LOCAL)
+                .auxiliaryTypes(row.nextElementType(binding.field))
+                .paramLabel(row.nextText())
+                .required(row.nextFlag())
+                .defaultValue(row.nextText())
+                .splitRegex(row.nextText())
+                .userObject(row.nextFlag() ? Redacted.class : binding)
+                .scopeType(row.nextFlag() ? ScopeType.INHERIT : ScopeType.LOCAL)
                 .getter(binding)
                 .setter(binding)
                 .scope(binding.owner)
@@ -151,22 +163,22 @@ final class GeneratedCommandModel {
     }
 
     private static PositionalParamSpec positional(Row row, Binding binding) throws ReflectiveOperationException {
-        PositionalParamSpec.Builder positional = PositionalParamSpec.builder().index(row.text());
-        String arity = row.text();
+        PositionalParamSpec.Builder positional = PositionalParamSpec.builder().index(row.nextText());
+        String arity = row.nextText();
         if (arity != null) {
             positional.arity(arity);
         } else if (Collection.class.isAssignableFrom(binding.field.getType())) {
-            positional.arity(PositionalParamSpec.builder().build().arity().min(0)); // 0..1, and known as a default
+            positional.arity(PositionalParamSpec.builder().build().arity().min(0)); // 0..1, marked as unspecified
         }
         return positional
                 .type(binding.field.getType())
-                .auxiliaryTypes(row.elementType(binding.field))
-                .paramLabel(row.text())
-                .required(row.flag())
-                .defaultValue(row.text())
-                .splitRegex(row.text())
-                .userObject(row.flag() ? Redacted.class : binding)
-                .scopeType(row.flag() ? ScopeType.INHERIT : ScopeType.LOCAL)
+                .auxiliaryTypes(row.nextElementType(binding.field))
+                .paramLabel(row.nextText())
+                .required(row.nextFlag())
+                .defaultValue(row.nextText())
+                .splitRegex(row.nextText())
+                .userObject(row.nextFlag() ? Redacted.class : binding)
+                .scopeType(row.nextFlag() ? ScopeType.INHERIT : ScopeType.LOCAL)
                 .getter(binding)
                 .setter(binding)
                 .scope(binding.owner)
@@ -175,7 +187,7 @@ final class GeneratedCommandModel {
                 .build();
     }
 
-    private Row row() {
+    private Row nextRow() {
         return new Row(rows[next++]);
     }
 
@@ -185,7 +197,7 @@ final class GeneratedCommandModel {
         return constructor.newInstance();
     }
 
-    /** Gives its cells one after the other. */
+    /** A table row whose cells are read sequentially. */
     private static final class Row {
         private final String[] cells;
         private final String kind;
@@ -196,23 +208,23 @@ final class GeneratedCommandModel {
             kind = cells[0];
         }
 
-        String text() {
+        String nextText() {
             String cell = cells[next++];
             return cell.equals(ABSENT) ? null : cell;
         }
 
-        boolean flag() {
-            return "true".equals(text());
+        boolean nextFlag() {
+            return "true".equals(nextText());
         }
 
-        /** What a list holds; of any other field its own type. */
-        Class<?> elementType(Field field) throws ClassNotFoundException {
-            String name = text();
+        /** Returns the element type of a list field, or the declared type of any other field. */
+        Class<?> nextElementType(Field field) throws ClassNotFoundException {
+            String name = nextText();
             return name == null ? field.getType() : Class.forName(name);
         }
     }
 
-    /** The object that has the fields. */
+    /** Holds the instance whose fields are bound. */
     private static final class Owner implements IScope {
         private Object object;
 
@@ -235,7 +247,8 @@ final class GeneratedCommandModel {
     }
 
     /**
-     * One field. For {@link Field#get}, and for a handle whose types must be converted, newer Javas first generate code.
+     * Reads and writes one field through a {@link VarHandle}. Avoids {@link Field#get} and handle type conversions,
+     * because newer JVMs generate code for both on first use.
      */
     private static final class Binding implements IGetter, ISetter {
         private final Owner owner;

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
@@ -21,8 +20,6 @@ import picocli.CommandLine.Model.CommandSpec;
  */
 public final class ChildCommand {
     private static final String DELIMITER = "--";
-    /** The default search path of {@code execvp}(3). */
-    private static final String DEFAULT_PATH = "/bin:/usr/bin";
     /** Extracts the operating system's error text from the exception messages of Java 17 and later. */
     private static final Pattern SYSTEM_ERROR =
             Pattern.compile("(?s)^(?:error=\\d+, |Exec failed, error: \\d+ \\()([^)]*).*");
@@ -104,8 +101,10 @@ public final class ChildCommand {
      * @throws CtlException if there is no usable executable
      */
     public Path program() {
-        List<Path> candidates = name().contains("/") ? List.of(Path.of(name())) : candidates(name(), searchPath());
-        Path program = executable(candidates).orElseThrow(() -> {
+        List<Path> candidates = name().contains("/")
+                ? List.of(Path.of(name()))
+                : ExecutableSearch.candidates(name(), ExecutableSearch.searchPath());
+        Path program = ExecutableSearch.executable(candidates).orElseThrow(() -> {
             boolean exists = !name().isEmpty() && candidates.stream().anyMatch(Files::exists);
             IOException problem = new IOException(exists ? "Permission denied" : "No such file or directory");
             if (exists) {
@@ -113,7 +112,7 @@ public final class ChildCommand {
             }
             return name().contains("/") || name().contains(" ")
                     ? startFailure(problem)
-                    : startFailure(problem, "specify the full path; PATH is " + searchPath());
+                    : startFailure(problem, "specify the full path; PATH is " + ExecutableSearch.searchPath());
         });
         if (isScriptWithCrLf(program)) {
             throw startFailure(
@@ -135,29 +134,6 @@ public final class ChildCommand {
         } catch (IOException unreadable) {
             return false;
         }
-    }
-
-    /** Returns {@code PATH}, or its default. */
-    public static String searchPath() {
-        return System.getenv().getOrDefault("PATH", DEFAULT_PATH);
-    }
-
-    /** Searches for an executable in a {@code PATH}-style list of directories. */
-    public static Optional<Path> find(String name, String directories) {
-        return executable(candidates(name, directories));
-    }
-
-    private static List<Path> candidates(String name, String directories) {
-        return Stream.of(directories.split(":", -1))
-                .map(directory -> Path.of(directory, name))
-                .toList();
-    }
-
-    private static Optional<Path> executable(List<Path> candidates) {
-        return candidates.stream()
-                .filter(candidate -> Files.isRegularFile(candidate) && Files.isExecutable(candidate))
-                .map(Path::toAbsolutePath)
-                .findFirst();
     }
 
     private String startFailureMessage(IOException problem) {

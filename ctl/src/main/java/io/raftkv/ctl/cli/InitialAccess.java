@@ -4,6 +4,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.access.TokenApi;
 import io.raftkv.api.node.BinaryFormats;
 import io.raftkv.ctl.base.output.CtlException;
+import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.TypeConversionException;
 
@@ -21,6 +22,10 @@ public enum InitialAccess {
         return this == SECURED || this == CLOSED;
     }
 
+    static List<String> currentNames() {
+        return List.of(SECURED.toString(), UNSECURED.toString());
+    }
+
     /** Accepts both spellings of a mode, but lists only the current spellings in its error. */
     public static InitialAccess parse(String text) {
         for (InitialAccess access : values()) {
@@ -29,7 +34,7 @@ public enum InitialAccess {
             }
         }
         throw new TypeConversionException(
-                "'" + text + "' is not one of " + String.join(", ", new InitialAccessCompletions()));
+                "'" + text + "' is not one of " + String.join(", ", currentNames()));
     }
 
     /** Returns whether the agent supports tokens and the related settings. Versions 1.0 and 1.1 do not. */

@@ -9,8 +9,6 @@ import io.raftkv.ctl.service.repository.CatalogEntry;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -34,23 +32,7 @@ public final class RecentBackupOptions {
 
     /** Creates an incremental backup, or a full backup if the nodes no longer have the required log. */
     public static void createIncremental(Invocation invocation, NamedRepository location) throws IOException {
-        createBackup(invocation, location, "--incremental");
-    }
-
-    /**
-     * Runs {@code backup create}. Its report is printed as progress output, because it is not the calling command's
-     * result.
-     */
-    static void createBackup(Invocation invocation, NamedRepository location, String... options) throws IOException {
-        List<String> line = new ArrayList<>(List.of("--repo", location.address().text()));
-        line.addAll(List.of(options));
-        CtlCommand create = (CtlCommand) invocation.command("backup create", line.toArray(String[]::new));
-        try (Invocation nested = invocation.nested()) {
-            ExitCode code = create.run(nested);
-            if (code != ExitCode.OK) {
-                throw new CtlException(code, "the backup failed, so the operation was not started");
-            }
-        }
+        RequiredBackup.createBackup(invocation, location, "--incremental");
     }
 
     /** Returns the backup to create, or empty if a recent one exists or none is required. */

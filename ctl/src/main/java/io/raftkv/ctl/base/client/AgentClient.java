@@ -59,8 +59,6 @@ public final class AgentClient implements Closeable {
 
     public static final String OPERATION_HEADER = "X-Raftkv-Operation";
 
-    public static final String USER_AGENT = "raftkvctl";
-
     private static final String TOKENS_PATH = "/admin/tokens";
     private static final String LEASE_HEADER = "X-Raftkv-Lease";
     /** A backup transfer fails if no data arrives for this long. */
@@ -426,7 +424,8 @@ public final class AgentClient implements Closeable {
     /**
      * Applies a batch.
      *
-     * @param json an encoded {@link BatchRequest}, which callers that limit the batch size already have
+     * @param json an encoded {@link io.raftkv.api.kv.BatchRequest}, which callers that limit the batch size
+     *     already have
      */
     public BatchResponse batch(byte[] json) {
         return post("/batch", json, BatchResponse.class);

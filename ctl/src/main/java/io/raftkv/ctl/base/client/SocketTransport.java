@@ -219,7 +219,7 @@ final class SocketTransport implements Closeable {
             StringBuilder head = new StringBuilder(256);
             head.append(call.method()).append(' ').append(call.target()).append(" HTTP/1.1\r\n");
             head.append("Host: ").append(endpoint.authority()).append("\r\n");
-            head.append("User-Agent: " + AgentClient.USER_AGENT + "\r\n");
+            head.append("User-Agent: " + UserAgent.VALUE + "\r\n");
             for (Map.Entry<String, String> header : call.headers().entrySet()) {
                 head.append(header.getKey())
                         .append(": ")

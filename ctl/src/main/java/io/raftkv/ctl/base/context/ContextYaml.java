@@ -80,7 +80,10 @@ final class ContextYaml {
         }
     }
 
-    /** Takes every scalar as it is written: {@code 010}, {@code 1.10} and {@code no} are names here. */
+    /**
+     * Returns a parser that keeps scalars as strings, because {@code 010}, {@code 1.10} and {@code no} are valid
+     * names.
+     */
     static Yaml reader() {
         LoaderOptions options = new LoaderOptions();
         options.setAllowDuplicateKeys(false);

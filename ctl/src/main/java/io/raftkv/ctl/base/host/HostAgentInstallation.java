@@ -205,7 +205,7 @@ final class HostAgentInstallation implements AgentInstallation {
                 case $(dpkg-query -W -f '${db:Status-Status}' raftkv-agent 2>/dev/null) in
                     '' | not-installed | config-files) return 1 ;;
                 esac; }
-            # Its machine may have crashed while it was installed.
+            # Detects a partly installed package, for example after a host crash during installation.
             is_half_a_deb() { command -v dpkg-query >/dev/null &&
                 case $(dpkg-query -W -f '${db:Status-Status}' raftkv-agent 2>/dev/null) in
                     half-* | unpacked) ;;
@@ -213,9 +213,9 @@ final class HostAgentInstallation implements AgentInstallation {
                 esac; }
             is_rpm() { command -v rpm >/dev/null && rpm -q raftkv-agent >/dev/null 2>&1; }
 
-            # A hash over all of its code: two builds of one version are two programs. Behind it, a hash of the rest of
-            # its package, which can change alone.
-            mark_of() { # mark_of DIRECTORY KIND [PACKAGE]: of an installation below the directory
+            # Prints a hash of the code, which distinguishes two builds of one version. For deb and rpm, appends a
+            # hash of the remaining package contents, which can change independently.
+            mark_of() { # mark_of DIRECTORY KIND [PACKAGE]: for the installation under DIRECTORY
                 if [ -d "$1$agent/lib" ]; then code=$(cat "$1$agent"/lib/*.jar | digest); else code=$(digest <"$1$single"); fi
                 case $2 in
                     deb | rpm) echo "$code-$("rest_of_$2" "$1" "${3:-}" | digest)" ;;
@@ -241,7 +241,7 @@ final class HostAgentInstallation implements AgentInstallation {
                 else mark_of "" tree
                 fi
             }
-            is_installed() { # is_installed MARK, as Software.has
+            is_installed() { # is_installed CHECKSUM: same rule as AgentInstallation.isInstalled
                 case $(installed) in "$1" | "$1"-*) ;; *) false ;; esac
             }
             previous() {
@@ -255,17 +255,17 @@ final class HostAgentInstallation implements AgentInstallation {
             unpack() { # unpack KIND PACKAGE DIRECTORY
                 case $1 in
                     deb) dpkg-deb -x "$2" "$3" ;;
-                    rpm) rpm2archive - <"$2" | tar -xz -C "$3" ;; # given a file's name, some versions write another file
+                    rpm) rpm2archive - <"$2" | tar -xz -C "$3" ;; # with a path, some versions write to a file
                     tree) tar -xzf "$2" -C "$3" ;;
                     file) install -D -m 755 "$2" "$3$single" ;;
                 esac
             }
-            take_in() { # take_in KIND NAME: prints the mark of what has come in
+            take_in() { # take_in KIND NAME: prints the checksum of the uploaded package
                 require_fitting "$1" "$2"
                 rm -rf "$home/part"
                 mkdir -p "$home/part/tree"
                 problems=$(unpack "$1" "$home/incoming" "$home/part/tree" 2>&1) || {
-                    echo "$problems" >&2 # a full disk is known by its words
+                    echo "$problems" >&2 # the caller detects a full disk from this message
                     refuse "$2 cannot be unpacked: $(echo "$problems" | head -n 1)" \\
                         "the package may be corrupt: download it again"
                 }
@@ -280,7 +280,7 @@ final class HostAgentInstallation implements AgentInstallation {
                 mv "$home/incoming" "$home/part/package"
                 settle "$(mark_of "$home/part/tree" "$1" "$home/part/package")"
             }
-            require_fitting() { # require_fitting KIND NAME: whether the service would start what is installed like that
+            require_fitting() { # require_fitting KIND NAME: checks that the service would run this kind of package
                 now=$(starts)
                 case $1/$now in
                     deb/*)
@@ -303,7 +303,7 @@ final class HostAgentInstallation implements AgentInstallation {
                 [ "$free" -gt "$((needs * 3 / 2))" ] ||
                     refuse "/usr has only $((free / 1024)) MiB left for the agent" "free up disk space: df -h /usr"
             }
-            settle() { # settle MARK
+            settle() { # settle CHECKSUM
                 sync -f "$home"
                 rm -rf "${home:?}/$1"
                 mv -T "$home/part" "$home/$1"
@@ -333,7 +333,7 @@ final class HostAgentInstallation implements AgentInstallation {
             make_deb() {
                 tree=$1/deb
                 mkdir -p -m 755 "$tree/DEBIAN"
-                # Not all that dpkg lists is there: small systems leave the documentation out.
+                # Some listed files may be missing, because minimal systems omit documentation.
                 dpkg-query -L raftkv-agent | while read -r path; do
                     if [ -L "$path" ] || [ -f "$path" ]; then cp -a --parents "$path" "$tree"
                     elif [ "$path" != /. ] && [ -d "$path" ]; then install -d -m "$(stat -c %a "$path")" "$tree$path"
@@ -351,7 +351,7 @@ final class HostAgentInstallation implements AgentInstallation {
                 rm -rf "$tree"
             }
             find_rpm() {
-                # Two builds of one version have the same name.
+                # Include the header hash, because two builds of one version have the same name.
                 identity='%{NEVRA} %{SHA1HEADER}'
                 is=$(rpm -q --qf "$identity" raftkv-agent)
                 find /var/cache/dnf /var/cache/yum /var/cache/zypp /var/cache/PackageKit "$home" \\
@@ -377,7 +377,7 @@ final class HostAgentInstallation implements AgentInstallation {
          * parses correctly.
          */
         private static final String INSPECT = """
-            environment() { # options of systemd-run, one on each line
+            environment() { # prints systemd-run options, one per line
                 systemctl show --property=EnvironmentFiles --value "$unit" |
                     sed -n 's/ (ignore_errors=[a-z]*)$//; s/^\\//--property=EnvironmentFile=-&/p'
                 systemctl show --property=Environment --value "$unit" | sed -n 's/^./--property=Environment=&/p'
@@ -391,25 +391,25 @@ final class HostAgentInstallation implements AgentInstallation {
                 systemd-run --quiet --pipe --wait --collect $(environment) --setenv=JAVA_OPTS=-Xmx64m \\
                     --property=User="$user" "$@" </dev/null
             )
-            complaints() { # complaints PROGRAM FILE [USER]: about that configuration
+            complaints() { # complaints PROGRAM FILE [USER]: prints the configuration errors in FILE
                 problems=$(as_service "${3:-}" "$1" --config "$2" --validate 2>&1 >/dev/null) ||
                     echo "${problems:-no error message}" | sed 's/^raftkv-agent: //'
             }
             program() { if is_single; then echo "$single"; else echo "$agent/bin/raftkv-agent"; fi; }
             validate() { # validate FILE
-                # Its user may not be able to read a key that root can read.
+                # Run as the service user, which may be unable to read a key that root can read.
                 complaints "$(program)" "$1" "$(systemctl show --property=User --value "$unit")"
             }
             settings() { as_service "" "$(program)" --config "$1" --settings 2>/dev/null || :; }
             configuration() {
                 systemctl show --property=ExecStart --value "$unit" | sed -n 's/.* --config[ =]\\([^ ;]*\\).*/\\1/p' | head -n 1
             }
-            sign_token() { # sign_token NAME LIFE
+            sign_token() { # sign_token NAME TTL
                 "$(program)" --help | grep -q '^ *token ' ||
                     refuse "its agent is too old to sign tokens" "upgrade it, or pass a JWT with --token-file"
                 as_service "" "$(program)" token --config "$(configuration)" --role admin --expires "$2" -- "$1"
             }
-            examine() { # examine MARK
+            examine() { # examine CHECKSUM
                 [ -d "$home/$1" ] || fail "no package with checksum $1 was copied to this host"
                 tree=$home/$1/tree
                 [ -d "$tree" ] || { mkdir -p "$tree" && unpack "$(cat "$home/$1/kind")" "$home/$1/package" "$tree"; }
@@ -422,14 +422,14 @@ final class HostAgentInstallation implements AgentInstallation {
             """;
 
         private static final String INSTALL = """
-            # Package managers refuse to run twice. Their locks show here, whoever holds them.
+            # Package managers cannot run concurrently. Prints the PID of a process that holds one of their locks.
             busy() {
                 for lock in /var/lib/dpkg/lock-frontend /var/lib/dpkg/lock /var/lib/rpm/.rpm.lock; do
                     [ ! -e "$lock" ] || awk -v inode="$(stat -c %i "$lock")" \\
                         '$2 == "POSIX" && split($6, file, ":") && file[3] == inode { print $5 }' /proc/locks
                 done | head -n 1
             }
-            await_turn() { # await_turn MARK SECONDS
+            await_turn() { # await_turn CHECKSUM SECONDS
                 [ "$(cat "$home/$1/kind")" = file ] || while pid=$(busy) && [ -n "$pid" ]; do
                     waited=$((${waited:-0} + 1))
                     [ "$waited" -le "$2" ] ||
@@ -438,18 +438,18 @@ final class HostAgentInstallation implements AgentInstallation {
                     sleep 1
                 done
             }
-            exceptions() { # exceptions MARK: to the rules of this host, which installing it would make
+            exceptions() { # exceptions CHECKSUM: prints the host policies that the installation overrides
                 case $(cat "$home/$1/kind") in
                     deb) [ -z "$(apt-mark showhold raftkv-agent 2>/dev/null)" ] ||
                         echo "the hold on raftkv-agent is lifted for this change and restored afterward" ;;
                     rpm) echo "rpm does not check the package's signature; its SHA-256 was checked after the copy" ;;
                 esac
             }
-            install_agent() { # install_agent MARK
+            install_agent() { # install_agent CHECKSUM
                 now=$(installed)
                 if ! is_installed "$1"; then
                     [ -d "$home/$1" ] || fail "no package with checksum $1 was copied to this host"
-                    # Back to the one before leaves nothing to go back to.
+                    # Record the rollback target, unless this installation is itself a rollback.
                     [ -z "$now" ] || [ "$(cat "$home/previous" 2>/dev/null)" = "$1" ] || echo "$now" >"$home/previous"
                     kind=$(cat "$home/$1/kind")
                     [ "$kind" = file ] || ! is_single || rm "$single"
@@ -468,8 +468,8 @@ final class HostAgentInstallation implements AgentInstallation {
                     half-* | unpacked) dpkg --force-confdef --force-confold --configure raftkv-agent || : ;;
                 esac
                 status=0
-                if command -v apt-get >/dev/null; then # with what it depends on, and behind whoever else installs now
-                    # A hold is meant for updates that nobody asked for, and stands again afterwards.
+                if command -v apt-get >/dev/null; then # apt-get installs dependencies and waits for the lock
+                    # A hold is meant to block unattended upgrades, so override it and restore it afterward.
                     held=$(apt-mark showhold raftkv-agent)
                     apt-get install --yes --reinstall --allow-downgrades --no-install-recommends \\
                         --allow-change-held-packages -o DPkg::Lock::Timeout=300 -o APT::Sandbox::User=root \\
@@ -483,11 +483,11 @@ final class HostAgentInstallation implements AgentInstallation {
                 return $status
             }
             install_rpm() {
-                # Java is all that it depends on, and may have come by another way than packages.
+                # Java is the only dependency, and may have been installed without the package manager.
                 [ -n "$(command -v java || ls /usr/lib/jvm 2>/dev/null)" ] ||
                     dnf install --assumeyes java-25-headless ||
                         dnf install --assumeyes '(java-21-headless or java-17-headless)'
-                # Its digest came over ssh. Some systems refuse what nobody signed.
+                # Some systems reject unsigned packages. The checksum was received over SSH instead.
                 rpm --upgrade --oldpackage --replacepkgs --nodeps --nosignature "$1/package"
             }
             install_file() {

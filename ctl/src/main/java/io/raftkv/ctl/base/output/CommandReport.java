@@ -149,8 +149,6 @@ public final class CommandReport {
         return Markdown.escape(pieces.stream().map(Cell::text).collect(Collectors.joining()));
     }
 
-    record RenderOptions(boolean wide, Palette palette, int columns) {}
-
     private sealed interface Part {
         void addTo(List<String> lines, RenderOptions renderOptions);
 

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.base.output;
 
-import io.raftkv.ctl.base.output.CommandReport.RenderOptions;
 import io.raftkv.util.Check;
 import java.util.ArrayList;
 import java.util.List;

@@ -41,7 +41,7 @@ class AccessDisableCommand extends CtlCommand {
                 .toList();
         RestartPlan.requireEditable(invocation, cluster, phases, HostCredentials.NONE);
         if (!phases.isEmpty()
-                && !RestartPlan.isPermitted(invocation, change, cluster, plan(invocation, cluster, phases))) {
+                && !RestartPlan.confirm(invocation, change, cluster, plan(invocation, cluster, phases))) {
             return ExitCode.OK;
         }
         for (RolloutPhase rolloutPhase : phases) {
@@ -52,7 +52,7 @@ class AccessDisableCommand extends CtlCommand {
                     .execute(ClusterSecurity.fetchForChange(invocation), rolloutPhase, HostCredentials.NONE);
         }
         ClusterSecurity after = ClusterSecurity.fetch(invocation);
-        CommandReport report = AccessCommand.report(invocation, after, InsecureClients.of(after));
+        CommandReport report = AccessReport.of(invocation, after, InsecureClients.of(after));
         invocation.print(
                 halfway
                         ? report.line("to finish: raftkvctl access disable; to secure the cluster again: raftkvctl"

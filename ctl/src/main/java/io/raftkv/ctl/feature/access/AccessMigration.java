@@ -9,19 +9,20 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * The work of one run of {@code access enable}. Each round is journaled as a separate {@link SecurityStageOperation}.
+ * The migration that one run of {@code access enable} performs. Each round is a rolling restart that is journaled
+ * as a separate {@link SecurityStageOperation}.
  *
  * @param before the cluster's state when the migration was planned
- * @param outfit the credentials that the first round installs
- * @param plain whether authentication is enabled without TLS
+ * @param credentials the credentials that the first round installs
+ * @param withoutTls whether authentication is enabled without TLS
  * @param waitsForClients whether the last round is postponed until all clients have migrated
  * @param tokenExposed whether the cluster token has been sent over the network in plaintext
  */
 record AccessMigration(
         ClusterSecurity before,
         List<RolloutPhase> rounds,
-        HostCredentials outfit,
-        boolean plain,
+        HostCredentials credentials,
+        boolean withoutTls,
         boolean waitsForClients,
         boolean tokenExposed) {
     AccessMigration {
@@ -29,12 +30,15 @@ record AccessMigration(
     }
 
     /** Runs the rounds, updates the context after each round, and returns the cluster's new state. */
-    ClusterSecurity carryOut(Invocation invocation) throws IOException {
-        ClusterSecurity cluster = follow(invocation, before, before.securityModes());
+    ClusterSecurity execute(Invocation invocation) throws IOException {
+        ClusterSecurity cluster = updateContext(invocation, before, before.securityModes());
         for (RolloutPhase rolloutPhase : rounds) {
             new SecurityStageOperation(invocation)
-                    .execute(cluster, rolloutPhase, rolloutPhase.equals(rounds.get(0)) ? outfit : HostCredentials.NONE);
-            cluster = follow(
+                    .execute(
+                            cluster,
+                            rolloutPhase,
+                            rolloutPhase.equals(rounds.get(0)) ? credentials : HostCredentials.NONE);
+            cluster = updateContext(
                     invocation,
                     cluster,
                     cluster.securityModes().stream().map(rolloutPhase::applyTo).toList());
@@ -43,13 +47,13 @@ record AccessMigration(
     }
 
     /**
-     * Updates the context to use what all nodes accept. TLS comes first; a token is added only once the nodes also use
-     * TLS with each other.
+     * Updates the context to use the protocol and credentials that all nodes accept. TLS is enabled first; a token is
+     * added only once the nodes also use TLS with each other.
      *
      * @param nodes the nodes' current security modes
      * @return the cluster as seen through the updated context
      */
-    private ClusterSecurity follow(Invocation invocation, ClusterSecurity cluster, List<SecurityMode> nodes)
+    private ClusterSecurity updateContext(Invocation invocation, ClusterSecurity cluster, List<SecurityMode> nodes)
             throws IOException {
         if (nodes.stream().noneMatch(node -> node.http() == SecurityStage.OPEN)) {
             for (String id : cluster.ids()) {
@@ -61,7 +65,7 @@ record AccessMigration(
         }
         if (nodes.stream()
                 .allMatch(node -> node.tokens() != SecurityStage.OPEN
-                        && (plain || !node.http().isBefore(SecurityStage.CHANGING)))) {
+                        && (withoutTls || !node.http().isBefore(SecurityStage.CHANGING)))) {
             AdminLogin.ensureAdministrator(invocation, cluster.ids().get(0));
         }
         return ClusterSecurity.fetchForChange(invocation);

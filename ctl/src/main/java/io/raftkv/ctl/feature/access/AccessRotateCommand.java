@@ -62,7 +62,7 @@ final class AccessRotateCommand extends CtlCommand {
                         !files.stream().allMatch(text -> secretRotationPhase.isAppliedIn(text, number)))
                 .toList();
         if (!phases.isEmpty()
-                && !RestartPlan.isPermitted(invocation, change, cluster, plan(invocation, cluster, phases))) {
+                && !RestartPlan.confirm(invocation, change, cluster, plan(invocation, cluster, phases))) {
             return ExitCode.OK;
         }
         for (SecretRotationPhase secretRotationPhase : phases) {
@@ -92,12 +92,12 @@ final class AccessRotateCommand extends CtlCommand {
     }
 
     private static void requireSecretInFile(Invocation invocation, MemberSecurity member) {
-        if (member.config().value(SecretRotationOperation.KEY).isEmpty()) {
+        if (member.config().value(HostCredentials.JWT_SECRET_KEY).isEmpty()) {
             throw new CtlException(
                     ExitCode.REFUSED, member.id() + " has no JWT secret", "to create one: raftkvctl access enable");
         }
         String origin =
-                member.setting(SecretRotationOperation.KEY).orElseThrow().origin();
+                member.setting(HostCredentials.JWT_SECRET_KEY).orElseThrow().origin();
         ServiceEnvFile file = new SecretRotationOperation(invocation).fileOf(member.id());
         if (!origin.equals(SECRET) || file.value(SECRET).isEmpty()) {
             throw new CtlException(

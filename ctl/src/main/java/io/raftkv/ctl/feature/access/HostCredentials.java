@@ -28,6 +28,8 @@ import java.util.Optional;
  * @param withSecret the IDs of the nodes that get the secret
  */
 record HostCredentials(List<String> certified, List<String> moreNames, String peerName, List<String> withSecret) {
+    static final String JWT_SECRET_KEY = "auth.jwt_secret";
+
     static final HostCredentials NONE =
             new HostCredentials(List.of(), List.of(), ClusterCertificates.PEER_NAME, List.of());
 
@@ -76,7 +78,7 @@ record HostCredentials(List<String> certified, List<String> moreNames, String pe
      */
     private static boolean needsSecret(ClusterSecurity cluster) {
         List<Optional<String>> fingerprints = cluster.members().stream()
-                .map(member -> member.config().value(SecretRotationOperation.KEY))
+                .map(member -> member.config().value(JWT_SECRET_KEY))
                 .distinct()
                 .toList();
         return fingerprints.contains(Optional.<String>empty()) || fingerprints.size() > 1;

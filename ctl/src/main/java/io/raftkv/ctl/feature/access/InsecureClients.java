@@ -3,7 +3,7 @@ package io.raftkv.ctl.feature.access;
 import io.raftkv.api.access.AccessResponse;
 import io.raftkv.api.access.InsecureRequestSummary;
 import io.raftkv.api.access.SecurityGap;
-import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.client.UserAgent;
 import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.HumanDuration;
@@ -65,7 +65,7 @@ record InsecureClients(List<InsecureRequestSummary> clients, long watchedMs) {
     }
 
     private static boolean isMigrationRequest(InsecureRequestSummary seen, long watchedMillis) {
-        if (!AgentClient.USER_AGENT.equals(seen.program()) || seen.route() == null) {
+        if (!UserAgent.VALUE.equals(seen.program()) || seen.route() == null) {
             return false;
         }
         return PRE_LOGIN_ROUTES.contains(seen.route())

@@ -5,6 +5,7 @@ import io.raftkv.ctl.base.host.RemoteFile;
 import io.raftkv.ctl.base.journal.OperationKind;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.journal.Procedure;
+import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.Invocation;
@@ -15,6 +16,7 @@ import io.raftkv.ctl.service.credentials.SecurityMode;
 import io.raftkv.ctl.service.rolling.NodeFile;
 import io.raftkv.ctl.service.rolling.RollingUpdate;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -23,6 +25,9 @@ import java.util.List;
  * before the first rolling restart.
  */
 final class RestartPlan {
+    /** Kept short, because an incompatible node is detected immediately and there are up to three rolling restarts. */
+    static final Duration OBSERVATION_PERIOD = Duration.ofSeconds(3);
+
     private RestartPlan() {}
 
     /**
@@ -67,7 +72,7 @@ final class RestartPlan {
      *
      * @return false after a dry run
      */
-    static boolean isPermitted(Invocation invocation, ChangeOptions change, ClusterSecurity cluster, Plan plan)
+    static boolean confirm(Invocation invocation, ChangeOptions change, ClusterSecurity cluster, Plan plan)
             throws IOException {
         RollingUpdate rolling = RollingUpdate.plan(
                 invocation.context().name(),
@@ -77,7 +82,7 @@ final class RestartPlan {
                 cluster.status(),
                 cluster.ids());
         List<String> consequences = new ArrayList<>(plan.consequences());
-        consequences.addAll(rolling.consequences(SecurityStageOperation.OBSERVATION_PERIOD));
+        consequences.addAll(rolling.consequences(OBSERVATION_PERIOD));
         if (!new Confirmation(invocation, change)
                 .permitsRolling(new Plan(plan.title(), plan.steps(), consequences), rolling)) {
             return false;
@@ -87,7 +92,7 @@ final class RestartPlan {
     }
 
     /** Runs one round as a journaled operation, without printing the round's report. */
-    static void carryOutRound(Invocation invocation, OperationKind kind, Procedure round) throws IOException {
+    static void executeRound(Invocation invocation, OperationKind kind, Procedure round) throws IOException {
         OperationRunner operationRunner = new OperationRunner(invocation);
         operationRunner.execute(kind, round, operationRunner.store().newId());
     }

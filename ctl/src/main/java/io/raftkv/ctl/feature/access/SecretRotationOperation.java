@@ -29,7 +29,6 @@ import java.util.stream.Stream;
  * The secret itself is written to the first node's file and copied from there to the other nodes.
  */
 public final class SecretRotationOperation extends FileRollout<SecretRotationOperation.Parameters> {
-    static final String KEY = "auth.jwt_secret";
     /**
      * Marks the second secret as the old one. Without the marker, an unnumbered second secret could be a new one that
      * was added manually.
@@ -74,7 +73,7 @@ public final class SecretRotationOperation extends FileRollout<SecretRotationOpe
                 invocation::hasToken,
                 cluster.status(),
                 pending);
-        RestartPlan.carryOutRound(
+        RestartPlan.executeRound(
                 invocation,
                 this,
                 procedure(new Parameters(secretRotationPhase, number, cluster.ids(), rolling, files)));
@@ -133,7 +132,7 @@ public final class SecretRotationOperation extends FileRollout<SecretRotationOpe
 
         @Override
         public Duration observationPeriod() {
-            return SecurityStageOperation.OBSERVATION_PERIOD;
+            return RestartPlan.OBSERVATION_PERIOD;
         }
 
         @Override

@@ -35,9 +35,6 @@ import java.util.stream.Stream;
  * at a time, so the cluster stays available.
  */
 public final class SecurityStageOperation extends FileRollout<SecurityStageOperation.Parameters> {
-    /** Kept short, because an incompatible node is detected immediately and there are up to three rolling restarts. */
-    static final Duration OBSERVATION_PERIOD = Duration.ofSeconds(3);
-
     private final Invocation invocation;
 
     public SecurityStageOperation(Invocation invocation) {
@@ -86,7 +83,7 @@ public final class SecurityStageOperation extends FileRollout<SecurityStageOpera
                 invocation::hasToken,
                 cluster.status(),
                 List.copyOf(moves.keySet()));
-        RestartPlan.carryOutRound(
+        RestartPlan.executeRound(
                 invocation, this, procedure(new Parameters(rolloutPhase, hostCredentials, rolling, files, moves)));
     }
 
@@ -170,7 +167,7 @@ public final class SecurityStageOperation extends FileRollout<SecurityStageOpera
 
         @Override
         public Duration observationPeriod() {
-            return OBSERVATION_PERIOD;
+            return RestartPlan.OBSERVATION_PERIOD;
         }
 
         @Override

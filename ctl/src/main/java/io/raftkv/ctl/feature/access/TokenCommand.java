@@ -31,7 +31,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -49,11 +48,6 @@ import picocli.CommandLine.Parameters;
             TokenRevokeCommand.class
         })
 public final class TokenCommand extends GroupCommand {
-    /** Formats grants for display, for example {@code write billing/, read shared/}. */
-    static String describeGrants(List<Grant> grants) {
-        return grants.stream().map(Grant::describe).collect(Collectors.joining(", "));
-    }
-
     /** Rejects a secret that was passed as a token name, because names are sent to the cluster and recorded. */
     private static String requireNotSecret(String name) {
         if (TokenSecret.hasValidChecksum(name) || name.matches("eyJ[^.]*\\.[^.]+\\..*")) {
@@ -174,7 +168,7 @@ public final class TokenCommand extends GroupCommand {
             if (secret.out != null && Files.exists(secret.out)) {
                 throw new CtlException(ExitCode.REFUSED, secret.out + " already exists", "specify another file");
             }
-            String permissions = describeGrants(grants) + ", " + TokenExpiryOption.describeValidity(expiryMillis);
+            String permissions = GrantFormat.describe(grants) + ", " + TokenExpiryOption.describeValidity(expiryMillis);
             Plan plan = new Plan(
                     "Create the token " + name + " in " + invocation.context().name(),
                     List.of("grant " + permissions),

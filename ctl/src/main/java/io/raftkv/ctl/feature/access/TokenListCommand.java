@@ -53,7 +53,7 @@ final class TokenListCommand extends CtlCommand {
         for (StoredToken token : all.tokens()) {
             table.row(
                     token.name(),
-                    TokenCommand.describeGrants(token.grants()),
+                    GrantFormat.describe(token.grants()),
                     expiryCell(token),
                     token.lastUsedMs() == null
                             ? describeUnused(token, all.usesKnownSinceMs())

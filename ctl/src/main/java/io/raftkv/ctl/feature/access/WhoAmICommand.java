@@ -34,7 +34,7 @@ public final class WhoAmICommand extends CtlCommand {
                 " in ",
                 cluster,
                 ": ",
-                TokenCommand.describeGrants(identity.grants()),
+                GrantFormat.describe(identity.grants()),
                 ", ",
                 TokenExpiryOption.describeValidity(identity.expiresMs()));
         return identity.superseded()

@@ -17,7 +17,10 @@ import java.util.Map;
 
 /** Formats a repository's catalog entries for {@code backup list} and {@code backup show}. */
 final class BackupListReport {
-    private static final long MAX_CLOCK_SKEW_MILLIS = BackupStatusCommand.MAX_CLOCK_SKEW_SECONDS * 1000;
+    /** The tolerated clock skew between machines. */
+    static final long MAX_CLOCK_SKEW_SECONDS = 60;
+
+    private static final long MAX_CLOCK_SKEW_MILLIS = MAX_CLOCK_SKEW_SECONDS * 1000;
 
     private BackupListReport() {}
 

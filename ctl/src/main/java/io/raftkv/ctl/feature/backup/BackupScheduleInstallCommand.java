@@ -54,8 +54,6 @@ import picocli.CommandLine.Option;
             "raftkvctl backup schedule install --repo main --at hourly --incremental --full-every 1d"
         })
 final class BackupScheduleInstallCommand extends CtlCommand {
-    static final List<String> UNATTENDED_FLAGS = List.of("--quiet", "--no-input");
-
     @Mixin
     private ScheduleOptions schedule;
 
@@ -324,7 +322,8 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         NamedRepository location = schedule.repository().location(invocation);
         String path =
                 RepositoryOption.selfContained(invocation, location.address()).text();
-        ScheduleConnectionOptions connectionOptions = ScheduleConnectionOptions.of(invocation, access.own());
+        ScheduleConnectionOptions connectionOptions =
+                ScheduleConnectionOptions.of(invocation, access.own().map(ScheduleToken::file));
         List<String> metrics = metricsDirectory == null
                 ? List.of()
                 : List.of(
@@ -340,7 +339,7 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         create.addAll(incremental.arguments());
         create.addAll(rate.arguments());
         create.add("--no-overlap");
-        create.addAll(UNATTENDED_FLAGS);
+        create.addAll(BackupSchedule.UNATTENDED_FLAGS);
         List<List<String>> commands = new ArrayList<>(List.of(create));
         if (keep.isGiven()) {
             commands.add(keep.pruneCommand(invocation, program.toString(), connectionOptions.cluster(), location));
@@ -389,7 +388,7 @@ final class BackupScheduleInstallCommand extends CtlCommand {
                 List<String> commandLine = new ArrayList<>(List.of(program.toString(), "backup", "drill"));
                 commandLine.addAll(drill.arguments());
                 commandLine.addAll(common);
-                commandLine.addAll(UNATTENDED_FLAGS);
+                commandLine.addAll(BackupSchedule.UNATTENDED_FLAGS);
                 planned.add(new BackupSchedule(
                         ScheduledJobKind.DRILL,
                         owner,

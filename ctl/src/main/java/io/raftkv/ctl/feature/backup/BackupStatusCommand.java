@@ -54,9 +54,6 @@ import picocli.CommandLine.Option;
             "raftkvctl backup status --repo main --max-age 26h --max-drill-age 35d"
         })
 final class BackupStatusCommand extends CtlCommand {
-    /** The tolerated clock skew between machines. */
-    static final long MAX_CLOCK_SKEW_SECONDS = 60;
-
     @Option(
             names = "--max-age",
             paramLabel = "TIME",
@@ -332,7 +329,7 @@ final class BackupStatusCommand extends CtlCommand {
 
     private static BackupAge point(String id, long millis, Instant now) {
         long age = Duration.between(Instant.ofEpochMilli(millis), now).toSeconds();
-        return new BackupAge(id, millis, age < 0 && age >= -MAX_CLOCK_SKEW_SECONDS ? 0 : age);
+        return new BackupAge(id, millis, age < 0 && age >= -BackupListReport.MAX_CLOCK_SKEW_SECONDS ? 0 : age);
     }
 
     private static String describe(BackupAge backupAge) {

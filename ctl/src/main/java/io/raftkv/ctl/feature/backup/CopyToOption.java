@@ -6,6 +6,7 @@ import io.raftkv.ctl.cli.RepositoryNameCompletions;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.service.repository.Repository;
 import io.raftkv.ctl.service.repository.RepositoryIdentity;
+import io.raftkv.ctl.service.schedule.BackupSchedule;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,7 +69,7 @@ public final class CopyToOption {
         copy.addAll(cluster);
         copy.addAll(List.of("--repo", from, "--to", to.address().text()));
         copy.addAll(extraOptions);
-        copy.addAll(BackupScheduleInstallCommand.UNATTENDED_FLAGS);
+        copy.addAll(BackupSchedule.UNATTENDED_FLAGS);
         List<List<String>> commands = new ArrayList<>(List.of(copy));
         if (keep.isGiven()) {
             commands.add(keep.pruneCommand(

@@ -33,15 +33,15 @@ record ScheduleConnectionOptions(List<String> cluster, List<String> access) {
     /**
      * Derives the options from the current invocation.
      *
-     * @param dedicatedToken the schedule's dedicated token, which replaces this command's token
+     * @param dedicatedTokenFile the schedule's dedicated token file, which replaces this command's token
      * @throws CtlException if a required file is unreadable, or if the only credential is a secret in the environment
      */
-    static ScheduleConnectionOptions of(Invocation invocation, Optional<ScheduleToken> dedicatedToken) {
+    static ScheduleConnectionOptions of(Invocation invocation, Optional<Path> dedicatedTokenFile) {
         Context effective = invocation.context();
         Optional<Context> stored = stored(invocation, effective);
         List<String> access = new ArrayList<>();
-        dedicatedToken.ifPresentOrElse(
-                token -> access.addAll(List.of("--token-file", token.file().toString())),
+        dedicatedTokenFile.ifPresentOrElse(
+                file -> access.addAll(List.of("--token-file", file.toString())),
                 () -> add(access, "--token-file", tokenFile(invocation), stored.flatMap(Context::tokenFile)));
         ClientTlsFiles configured = stored.map(Context::tls).orElse(ClientTlsFiles.NONE);
         add(access, "--ca", effective.tls().ca(), configured.ca());

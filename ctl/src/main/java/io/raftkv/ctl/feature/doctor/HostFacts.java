@@ -43,7 +43,7 @@ record HostFacts(
             done | head -n 1
             [ -e "$data" ] || exit 0
             df --output=ipcent,target "$data" | sed -n 's/^ *\\([0-9]*\\)% */inodes=\\1\\nmount=/p'
-            # What procedures set aside, with seconds and KiB, the oldest first; of interest once the disk fills up.
+            # If the disk is filling up, list set-aside directories, oldest first, with age (s) and size (KiB).
             [ "$(df --output=pcent "$data" | tr -dc 0-9)" -lt 80 ] ||
                 for old in "$data".backup.* "$data".removed.* "$data".aborted-* \\
                     "$data"/set-aside/*.backup.* "$data"/set-aside/*.removed.* "$data"/set-aside/*.aborted-*; do

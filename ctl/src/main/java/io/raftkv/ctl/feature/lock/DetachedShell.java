@@ -2,7 +2,7 @@ package io.raftkv.ctl.feature.lock;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.cli.ChildCommand;
+import io.raftkv.ctl.cli.ExecutableSearch;
 import java.io.File;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -23,7 +23,7 @@ record DetachedShell(Path setsid, Path sh, String path) {
 
     /** @throws CtlException if this host lacks a dependency of the scripts */
     static DetachedShell find() {
-        String path = ChildCommand.searchPath() + ":/usr/bin:/bin";
+        String path = ExecutableSearch.searchPath() + ":/usr/bin:/bin";
         if (!Files.isReadable(UPTIME)) {
             throw missingDependency(UPTIME.toString(), "run the command on Linux, with all of /proc mounted");
         }
@@ -33,7 +33,7 @@ record DetachedShell(Path setsid, Path sh, String path) {
     }
 
     private static Path requireProgram(String name, String path) {
-        return ChildCommand.find(name, path)
+        return ExecutableSearch.find(name, path)
                 .orElseThrow(() -> missingDependency(name, "install it in one of these directories: " + path));
     }
 

@@ -14,6 +14,8 @@ enum ChartScale {
     /** Logarithmic, so that one slow minute does not flatten a month. */
     MICROS;
 
+    private static final int GRID_LINES_MAX = 4;
+
     String label(double value) {
         return switch (this) {
             case NUMBER, WHOLE -> MaintenanceReportFormat.rounded(value);
@@ -34,7 +36,7 @@ enum ChartScale {
         }
         double top = highest > 0 ? highest : 1;
         double unit = this == BYTES ? Math.pow(1024, Math.floor(Math.log(top) / Math.log(1024))) : 1;
-        double least = Math.max(top / unit / SvgChart.GRID_LINES_MAX, this == NUMBER || unit > 1 ? 0 : 1);
+        double least = Math.max(top / unit / GRID_LINES_MAX, this == NUMBER || unit > 1 ? 0 : 1);
         double decade = Math.pow(10, Math.floor(Math.log10(least)));
         double step = unit
                 * DoubleStream.of(decade, 2 * decade, 5 * decade, 10 * decade)

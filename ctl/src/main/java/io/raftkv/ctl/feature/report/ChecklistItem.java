@@ -1,6 +1,7 @@
 package io.raftkv.ctl.feature.report;
 
 import com.fasterxml.jackson.annotation.JsonValue;
+import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
@@ -42,7 +43,11 @@ enum ChecklistItem {
                 .filter(checklistItem -> checklistItem.name().equalsIgnoreCase(id.strip()))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("there is no item '" + id + "'; choose from "
-                        + String.join(", ", new ChecklistItemIds().all())));
+                        + String.join(", ", ids())));
+    }
+
+    static List<String> ids() {
+        return Stream.of(values()).map(ChecklistItem::toString).toList();
     }
 
     Cadence cadence() {

@@ -24,7 +24,6 @@ record SvgChart(String title, String about, ChartScale scale, List<ChartSeries> 
     private static final int WIDTH = 1000;
     private static final int HEIGHT = 140;
     private static final int COLORS = 7;
-    static final int GRID_LINES_MAX = 4;
 
     /**
      * A downsampled data point.

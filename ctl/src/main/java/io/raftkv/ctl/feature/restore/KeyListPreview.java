@@ -9,6 +9,9 @@ import java.util.List;
  * @param shown the first keys, as text
  */
 record KeyListPreview(long count, List<String> shown) {
+    /** The maximum number of keys listed per kind. */
+    private static final int SHOWN_MAX = 1_000;
+
     static final KeyListPreview NONE = new KeyListPreview(0, List.of());
 
     KeyListPreview {
@@ -17,7 +20,7 @@ record KeyListPreview(long count, List<String> shown) {
 
     KeyListPreview with(String key) {
         List<String> more = shown;
-        if (shown.size() < KeyRestoreDiff.SHOWN_MAX) {
+        if (shown.size() < SHOWN_MAX) {
             more = new ArrayList<>(shown);
             more.add(key);
         }

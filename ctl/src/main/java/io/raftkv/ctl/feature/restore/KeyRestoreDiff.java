@@ -40,9 +40,6 @@ import java.util.function.Supplier;
  * gone, and overwriting or deleting it could give a lock two holders.
  */
 final class KeyRestoreDiff {
-    /** The maximum number of keys listed per kind. */
-    static final int SHOWN_MAX = 1_000;
-
     private static final int BATCH_MAX = 200;
     /** Well below the agent's {@code limits.max_request_size} of 1 MiB. */
     private static final int BATCH_BYTES_MAX = 400 << 10;

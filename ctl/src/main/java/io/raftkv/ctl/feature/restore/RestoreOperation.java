@@ -172,7 +172,7 @@ public final class RestoreOperation implements OperationKind {
             return LeasePolicy.NONE;
         }
         return new LeasePolicy(
-                step -> step <= RestoreSteps.STOP || step > restoreParameters.bootstrapStep(), true, false);
+                step -> step <= RestoreParameters.STOP_STEP || step > restoreParameters.bootstrapStep(), true, false);
     }
 
     /** Allows automatic rollback until the bootstrap node can serve, because no writes can be lost before then. */
@@ -188,7 +188,7 @@ public final class RestoreOperation implements OperationKind {
     public boolean hasStoppedNodes(Operation now) {
         RestoreParameters restoreParameters = now.parameters(RestoreParameters.class);
         return restoreParameters.cluster() != null
-                && now.steps().get(RestoreSteps.STOP - 1).mayHaveActed();
+                && now.steps().get(RestoreParameters.STOP_STEP - 1).mayHaveActed();
     }
 
     /**
@@ -221,7 +221,8 @@ public final class RestoreOperation implements OperationKind {
                 List.of("KEPT: the state at index " + point.index() + ", " + point.stamp() + ": " + extent(point)));
         consequences.addAll(notes);
         if (parameters.cluster() != null) {
-            consequences.add("DOWNTIME: the cluster is unavailable from step " + RestoreSteps.STOP + " until step "
+            consequences.add("DOWNTIME: the cluster is unavailable from step " + RestoreParameters.STOP_STEP
+                    + " until step "
                     + parameters.bootstrapStep() + " is done");
         }
         consequences.add("nothing is deleted: the current data is set aside, with everything written after that point");

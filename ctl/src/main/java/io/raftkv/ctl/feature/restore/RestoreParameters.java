@@ -33,6 +33,9 @@ record RestoreParameters(
         List<RestoreDestination> places,
         long contentBytes,
         String repository) {
+    /** The number of the step that stops the cluster. */
+    static final int STOP_STEP = 2;
+
     public RestoreParameters {
         continued = continued == null ? List.of() : List.copyOf(continued);
         places = List.copyOf(places);
@@ -83,7 +86,7 @@ record RestoreParameters(
                 .skip(1)
                 .filter(restoreDestination -> restoreDestination.aside() != null)
                 .count();
-        return RestoreSteps.STOP + 1 + (int) setAside + 1;
+        return STOP_STEP + 1 + (int) setAside + 1;
     }
 
     /** Returns the node IDs, with the bootstrap node first. */

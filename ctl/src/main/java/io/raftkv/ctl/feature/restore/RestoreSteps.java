@@ -37,8 +37,6 @@ import java.util.function.Consumer;
  */
 record RestoreSteps(
         RestoreParameters parameters, String operation, Unpacker unpacker, Optional<OfflineAgentRunner> prover) {
-    /** The number of the step that stops the cluster. */
-    public static final int STOP = 2;
 
     /** Returns the steps for one local data directory, whose agent the operator stops and starts. */
     public List<Step> ofDirectory() {

@@ -2,15 +2,10 @@ package io.raftkv.ctl.feature.runbook;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -40,7 +35,7 @@ final class RunbookPages {
         List<RunbookPage> pages = new ArrayList<>();
         for (String index : INDEXES) {
             String directory = index.substring(0, index.lastIndexOf('/') + 1);
-            Matcher row = ROW.matcher(read(index).orElseThrow());
+            Matcher row = ROW.matcher(RunbookPage.read(index).orElseThrow());
             while (row.find()) {
                 String about = directory.isEmpty()
                         ? row.group(1)
@@ -64,13 +59,5 @@ final class RunbookPages {
                 .findFirst()
                 .orElseThrow(() -> new CtlException(
                         ExitCode.NOT_FOUND, "there is no runbook page '" + name + "'", "raftkvctl runbook list"));
-    }
-
-    static Optional<String> read(String file) {
-        try (InputStream in = RunbookPages.class.getResourceAsStream("pages/" + file)) {
-            return in == null ? Optional.empty() : Optional.of(new String(in.readAllBytes(), StandardCharsets.UTF_8));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

@@ -15,6 +15,9 @@ import java.util.List;
  * @param won the election event, or {@code null} if no successor is known
  */
 record LeadershipChange(String before, NodeEvent end, NodeEvent won) {
+    /** Elections are shorter than this, so a longer period without a leader gets its own entry. */
+    private static final Duration ELECTION_MAX = Duration.ofSeconds(30);
+
     Instant time() {
         return won == null ? end.time() : won.time();
     }
@@ -48,7 +51,7 @@ record LeadershipChange(String before, NodeEvent end, NodeEvent won) {
             return List.of(entry);
         }
         Duration gap = Duration.between(end.time(), won.time());
-        if (gap.compareTo(LeadershipHistory.ELECTION_MAX) > 0) {
+        if (gap.compareTo(ELECTION_MAX) > 0) {
             return List.of(leaderless(), entry);
         }
         return List.of(

@@ -1,15 +1,11 @@
 package io.raftkv.ctl.feature.timeline;
 
 import io.raftkv.api.history.HistoryEvent;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Derives leader changes from node events, pairing the end of one leadership with the next election. */
 final class LeadershipHistory {
-    /** Elections are shorter than this, so a longer period without a leader gets its own entry. */
-    static final Duration ELECTION_MAX = Duration.ofSeconds(30);
-
     private LeadershipHistory() {}
 
     static List<LeadershipChange> of(List<NodeEvent> events) {

@@ -78,14 +78,14 @@ final class TlsAddCommand extends CtlCommand {
                     file,
                     ca,
                     PemFiles.fingerprint(issued.certificate()),
-                    TlsCommand.notAfterMillis(issued.certificate()),
+                    CertificateDates.notAfterMillis(issued.certificate()),
                     names);
         }
 
         CommandReport report() {
             String hosts = names.isEmpty() ? "" : ", for " + String.join(", ", names);
             return CommandReport.of("Certificate", this)
-                    .line(name, " has a certificate valid until ", TlsCommand.toLocalDate(notAfterMs), hosts)
+                    .line(name, " has a certificate valid until ", CertificateDates.toLocalDate(notAfterMs), hosts)
                     .line("certificate and key: ", file)
                     .line("CA: ", ca)
                     .name(name);

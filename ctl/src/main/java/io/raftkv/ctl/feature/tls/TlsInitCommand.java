@@ -146,14 +146,14 @@ final class TlsInitCommand extends CtlCommand {
                 authority.certificateFile(),
                 authority.directory().resolve(CertificateAuthority.KEY),
                 PemFiles.fingerprint(certificate),
-                TlsCommand.notAfterMillis(certificate),
+                CertificateDates.notAfterMillis(certificate),
                 created);
         return CommandReport.of("Authority", initResult)
                 .line(
                         context,
                         created ? " now has a CA" : " already has a CA",
                         ", valid until ",
-                        TlsCommand.toLocalDate(initResult.notAfterMs()))
+                        CertificateDates.toLocalDate(initResult.notAfterMs()))
                 .line("clients need ", initResult.certificate())
                 .line("keep ", initResult.key(), " secret, and store a copy of its directory in a safe place")
                 .name(initResult.certificate().toString());

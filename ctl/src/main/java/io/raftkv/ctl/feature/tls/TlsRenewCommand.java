@@ -178,7 +178,7 @@ final class TlsRenewCommand extends CtlCommand {
         return new Outcome(
                 node.id(),
                 PemFiles.fingerprint(issued.certificate()),
-                TlsCommand.notAfterMillis(issued.certificate()),
+                CertificateDates.notAfterMillis(issued.certificate()),
                 problem.isEmpty(),
                 problem.orElse(null));
     }
@@ -188,7 +188,7 @@ final class TlsRenewCommand extends CtlCommand {
         for (Outcome each : outcomes) {
             table.row(
                     each.node(),
-                    each.notAfterMs() == null ? "none" : "until " + TlsCommand.toLocalDate(each.notAfterMs()),
+                    each.notAfterMs() == null ? "none" : "until " + CertificateDates.toLocalDate(each.notAfterMs()),
                     each.inUse() ? "yes" : each.notAfterMs() == null ? "no" : "not confirmed");
         }
         invocation.print(CommandReport.of("Renewal", new Renewal(outcomes))

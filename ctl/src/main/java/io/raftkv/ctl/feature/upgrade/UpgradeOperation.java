@@ -196,7 +196,7 @@ public final class UpgradeOperation implements OperationKind {
         return invocation.hosts().service(entry(invocation, node)).software();
     }
 
-    static NodeEntry entry(Invocation invocation, String node) {
+    private static NodeEntry entry(Invocation invocation, String node) {
         return NodeArgument.entry(invocation.context(), node);
     }
 

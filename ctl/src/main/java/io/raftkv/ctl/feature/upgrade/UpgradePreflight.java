@@ -15,6 +15,7 @@ import io.raftkv.ctl.base.host.HostException;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -93,7 +94,7 @@ final class UpgradePreflight {
     private AgentInstallation software(String node) {
         return invocation
                 .hosts()
-                .service(UpgradeOperation.entry(invocation, node))
+                .service(NodeArgument.entry(invocation.context(), node))
                 .software();
     }
 

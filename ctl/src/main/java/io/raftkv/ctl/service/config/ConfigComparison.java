@@ -71,13 +71,13 @@ public final class ConfigComparison {
      * @param values the values, with {@code null} for an agent that does not support the key
      */
     private boolean isSame(String key, List<ComparedSettingValue> values) {
-        boolean fromFile = columns.containsKey(FILE);
-        if (fromFile && unresolvedKeys.contains(key)) {
+        boolean hasFileColumn = columns.containsKey(FILE);
+        if (hasFileColumn && unresolvedKeys.contains(key)) {
             return true;
         }
         ComparedSettingValue first = values.get(0);
         return values.stream()
-                .allMatch(value -> fromFile && isUnsetInBoth(first, value)
+                .allMatch(value -> hasFileColumn && isUnsetInBoth(first, value)
                         || (first == null) == (value == null) && Objects.equals(text(first), text(value)));
     }
 
@@ -89,17 +89,17 @@ public final class ConfigComparison {
     /**
      * Returns whether both values are defaults. Defaults can depend on the host, so they do not count as a difference.
      */
-    private static boolean bothDefault(ComparedSettingValue one, ComparedSettingValue other) {
-        return one != null && other != null && DEFAULT.equals(one.source()) && DEFAULT.equals(other.source());
+    private static boolean bothDefault(ComparedSettingValue first, ComparedSettingValue second) {
+        return first != null && second != null && DEFAULT.equals(first.source()) && DEFAULT.equals(second.source());
     }
 
     /** Returns the settings that a restart would change because the node's file was edited after the node started. */
     public static List<SettingDifference> pending(String node, ConfigResponse running, ConfigFile onHost) {
         List<SettingDifference> differences = new ArrayList<>();
-        Map<String, EffectiveSetting> written = new LinkedHashMap<>();
-        onHost.settings().forEach(setting -> written.put(setting.key(), setting));
+        Map<String, EffectiveSetting> fileSettings = new LinkedHashMap<>();
+        onHost.settings().forEach(setting -> fileSettings.put(setting.key(), setting));
         for (ReportedSetting setting : running.settings()) {
-            EffectiveSetting inFile = written.get(setting.key());
+            EffectiveSetting inFile = fileSettings.get(setting.key());
             boolean overridden =
                     setting.source().equals("environment") || setting.source().equals("flag");
             if (inFile == null || overridden || onHost.notKnown().contains(setting.key())) {

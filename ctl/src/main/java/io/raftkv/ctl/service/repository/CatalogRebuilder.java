@@ -104,7 +104,7 @@ public final class CatalogRebuilder {
 
     private CatalogRepairResult removeEntry(RepositoryIssue repositoryIssue, BackupId id) throws IOException {
         lock.requireHeld();
-        repository.storage().delete(Repository.CATALOG + "/" + id + Repository.SUFFIX);
+        repository.storage().delete(Catalog.DIRECTORY + "/" + id + Repository.SUFFIX);
         return new CatalogRepairResult(repositoryIssue, true, "its archive is missing: removed from the catalog");
     }
 }

@@ -97,7 +97,7 @@ public final class IncomingBackup implements AutoCloseable {
         return archive
                 || repository
                         .storage()
-                        .read(Repository.CATALOG + "/" + id + Repository.SUFFIX)
+                        .read(Catalog.DIRECTORY + "/" + id + Repository.SUFFIX)
                         .isPresent();
     }
 
@@ -164,7 +164,7 @@ public final class IncomingBackup implements AutoCloseable {
     /** Deletes temporary files whose writer was killed before renaming them. */
     private static void deleteTemporaryFiles(Repository repository, Instant now) throws IOException {
         for (String directory : List.of(
-                "", Repository.CATALOG + "/", DirectoryStorage.INCOMING + "/", RepositoryLock.DIRECTORY + "/")) {
+                "", Catalog.DIRECTORY + "/", DirectoryStorage.INCOMING + "/", RepositoryLock.DIRECTORY + "/")) {
             for (StorageItem item : repository.storage().list(directory)) {
                 boolean old = item.modified().plus(repository.times().expiry()).isBefore(now);
                 if (old && DirectoryStorage.isTemporary(item.name())) {
@@ -177,7 +177,7 @@ public final class IncomingBackup implements AutoCloseable {
     /** Returns the pending catalog entry of an archive that already has its final name, or empty if there is none. */
     static Optional<CatalogEntry> pendingEntry(Repository repository, BackupId id) throws IOException {
         RepositoryStorage storage = repository.storage();
-        if (storage.read(Repository.CATALOG + "/" + id + Repository.SUFFIX).isPresent()) {
+        if (storage.read(Catalog.DIRECTORY + "/" + id + Repository.SUFFIX).isPresent()) {
             return Optional.empty();
         }
         for (StorageItem item : storage.list("")) {

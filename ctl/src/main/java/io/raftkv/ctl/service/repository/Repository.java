@@ -25,7 +25,6 @@ public final class Repository {
     /** An alias for the newest backup's ID. */
     public static final String LATEST = "latest";
 
-    static final String CATALOG = "catalogue";
     static final String LAST_RUN = "last-run.json";
     static final String LAST_DRILLS = "last-drills.json";
     static final String SUFFIX = ".json";
@@ -59,8 +58,8 @@ public final class Repository {
         if (items.stream().anyMatch(item -> item.name().equals(RepositoryMarker.FILE_NAME))) {
             throw new CtlException(ExitCode.REFUSED, storage.location() + " is already a repository");
         }
-        if (containsBackups(items)) {
-            throw missingMarker(storage);
+        if (RepositoryMarker.containsBackups(items)) {
+            throw RepositoryMarker.missingMarker(storage);
         }
         if (items.stream().anyMatch(item -> !item.name().equals("lost+found"))) {
             throw new CtlException(
@@ -100,25 +99,13 @@ public final class Repository {
         }
     }
 
-    static boolean containsBackups(List<StorageItem> items) {
-        return items.stream().anyMatch(item -> BackupId.ofArchive(item.name()).isPresent());
-    }
-
-    static CtlException missingMarker(RepositoryStorage storage) {
-        return new CtlException(
-                ExitCode.NOT_FOUND,
-                storage.location() + " has backups, but its repository marker file is missing: "
-                        + RepositoryMarker.FILE_NAME,
-                "raftkvctl repo check --rebuild --repo " + storage.location() + " recreates the file");
-    }
-
     /**
      * Opens a repository, recreating a missing marker file if backups exist. The key ID and lock period are inferred
      * from the newest backup.
      */
     public static Repository openOrRepair(RepositoryStorage storage, Consumer<String> repaired) throws IOException {
         List<StorageItem> items = storage.list("");
-        if (existsIn(storage) || !containsBackups(items)) {
+        if (existsIn(storage) || !RepositoryMarker.containsBackups(items)) {
             return open(storage);
         }
         BackupId newest = items.stream()
@@ -188,7 +175,7 @@ public final class Repository {
         List<CatalogEntry> leaving = new ArrayList<>();
         List<CorruptCatalogException> damaged = new ArrayList<>();
         Map<String, byte[]> files =
-                storage.readAll(CATALOG, name -> entryId(name).isPresent());
+                storage.readAll(Catalog.DIRECTORY, name -> entryId(name).isPresent());
         for (Map.Entry<String, byte[]> file : files.entrySet()) {
             try {
                 CatalogEntry entry = decode(entryId(file.getKey()).orElseThrow(), file.getValue());
@@ -203,7 +190,7 @@ public final class Repository {
     }
 
     static CatalogEntry decode(BackupId id, byte[] bytes) throws CorruptCatalogException {
-        String name = CATALOG + "/" + id + SUFFIX;
+        String name = Catalog.DIRECTORY + "/" + id + SUFFIX;
         CatalogEntry entry = CatalogCodec.decode(name, bytes);
         if (!entry.id().equals(id.value())) {
             throw new CorruptCatalogException(name, "it is the entry for " + entry.id());
@@ -446,7 +433,7 @@ public final class Repository {
                 .chain(id)
                 .ifPresent(chain -> chain.archives().forEach(entry -> {
                     needed.add(entry.archive());
-                    needed.add(CATALOG + "/" + entry.id() + SUFFIX);
+                    needed.add(Catalog.DIRECTORY + "/" + entry.id() + SUFFIX);
                 }));
         lock(needed);
     }
@@ -508,7 +495,7 @@ public final class Repository {
     }
 
     void put(CatalogEntry entry) throws IOException {
-        storage.put(CATALOG + "/" + entry.id() + SUFFIX, CatalogCodec.encode(entry));
+        storage.put(Catalog.DIRECTORY + "/" + entry.id() + SUFFIX, CatalogCodec.encode(entry));
     }
 
     /**
@@ -522,7 +509,7 @@ public final class Repository {
         }
         lock.requireHeld();
         storage.delete(entry.archive());
-        storage.delete(CATALOG + "/" + entry.id() + SUFFIX);
+        storage.delete(Catalog.DIRECTORY + "/" + entry.id() + SUFFIX);
     }
 
     /** Returns the result of the last backup run. */

@@ -18,7 +18,7 @@ import java.util.function.BinaryOperator;
 public final class RepositoryCheck {
     private static final Set<String> REPOSITORY_FILES = Set.of(
             RepositoryMarker.FILE_NAME,
-            Repository.CATALOG,
+            Catalog.DIRECTORY,
             Repository.LAST_RUN,
             Repository.LAST_DRILLS,
             RepositorySpaceReserve.FILE,
@@ -112,12 +112,12 @@ public final class RepositoryCheck {
     private boolean hasEntry(String id) throws IOException {
         return repository
                 .storage()
-                .read(Repository.CATALOG + "/" + id + Repository.SUFFIX)
+                .read(Catalog.DIRECTORY + "/" + id + Repository.SUFFIX)
                 .isPresent();
     }
 
     private static String idOf(CorruptCatalogException damaged) {
-        String name = damaged.getMessage().substring(Repository.CATALOG.length() + 1);
+        String name = damaged.getMessage().substring(Catalog.DIRECTORY.length() + 1);
         return name.substring(0, name.indexOf(Repository.SUFFIX));
     }
 
@@ -135,9 +135,9 @@ public final class RepositoryCheck {
     }
 
     private void checkForeignCatalogFiles(List<RepositoryIssue> issues) throws IOException {
-        for (StorageItem item : repository.storage().list(Repository.CATALOG)) {
+        for (StorageItem item : repository.storage().list(Catalog.DIRECTORY)) {
             if (Repository.entryId(item.name()).isEmpty() && !DirectoryStorage.isTemporary(item.name())) {
-                issues.add(new RepositoryIssue(RepositoryIssueKind.FOREIGN, Repository.CATALOG + "/" + item.name()));
+                issues.add(new RepositoryIssue(RepositoryIssueKind.FOREIGN, Catalog.DIRECTORY + "/" + item.name()));
             }
         }
     }

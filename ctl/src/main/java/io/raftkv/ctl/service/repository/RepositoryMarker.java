@@ -6,6 +6,7 @@ import io.raftkv.api.Json;
 import io.raftkv.ctl.base.output.CtlException;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -35,8 +36,8 @@ public record RepositoryMarker(
      */
     static RepositoryMarker read(RepositoryStorage storage) throws IOException {
         Optional<byte[]> bytes = storage.read(FILE_NAME);
-        if (bytes.isEmpty() && Repository.containsBackups(storage.list(""))) {
-            throw Repository.missingMarker(storage);
+        if (bytes.isEmpty() && containsBackups(storage.list(""))) {
+            throw missingMarker(storage);
         }
         if (bytes.isEmpty()) {
             throw new CtlException(
@@ -71,5 +72,17 @@ public record RepositoryMarker(
                     "the archives are not affected: verify them by their paths, then create a new repository",
                     e);
         }
+    }
+
+    static boolean containsBackups(List<StorageItem> items) {
+        return items.stream().anyMatch(item -> BackupId.ofArchive(item.name()).isPresent());
+    }
+
+    static CtlException missingMarker(RepositoryStorage storage) {
+        return new CtlException(
+                ExitCode.NOT_FOUND,
+                storage.location() + " has backups, but its repository marker file is missing: "
+                        + FILE_NAME,
+                "raftkvctl repo check --rebuild --repo " + storage.location() + " recreates the file");
     }
 }

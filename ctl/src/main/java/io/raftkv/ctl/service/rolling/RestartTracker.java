@@ -18,13 +18,15 @@ import java.util.function.Consumer;
 /** Tracks one node's progress through a rolling update by querying the node and its service. */
 final class RestartTracker {
     private final Cluster cluster;
-    private final RollingUpdate change;
+    private final String clusterId;
+    private final long epoch;
     private final RollingUpdateTarget initial;
     private final ManagedNode node;
 
-    RestartTracker(Cluster cluster, RollingUpdate change, RollingUpdateTarget initial) {
+    RestartTracker(Cluster cluster, String clusterId, long epoch, RollingUpdateTarget initial) {
         this.cluster = cluster;
-        this.change = change;
+        this.clusterId = clusterId;
+        this.epoch = epoch;
         this.initial = initial;
         this.node = cluster.node(initial.id());
     }
@@ -101,7 +103,7 @@ final class RestartTracker {
 
     /** @throws CtlException if the node reports a different cluster or epoch */
     private void requireSameCluster(String tag) {
-        String expected = change.clusterId() + "/" + change.epoch();
+        String expected = clusterId + "/" + epoch;
         if (tag != null && !tag.equals(expected)) {
             throw new CtlException(
                     ExitCode.REFUSED,

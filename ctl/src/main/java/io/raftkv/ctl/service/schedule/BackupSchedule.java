@@ -32,6 +32,8 @@ public record BackupSchedule(
         String when,
         String user,
         List<List<String>> commands) {
+    /** The flags for scheduled commands, which run without a terminal. */
+    public static final List<String> UNATTENDED_FLAGS = List.of("--quiet", "--no-input");
 
     /** Matches the option that identifies the cluster being backed up. */
     private static final Pattern CLUSTER = Pattern.compile(" --(context|endpoints) \\S+");

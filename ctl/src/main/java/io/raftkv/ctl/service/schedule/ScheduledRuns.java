@@ -15,33 +15,33 @@ import java.util.Set;
  * user can read.
  */
 public record ScheduledRuns(boolean backups, boolean drills) {
-    public static ScheduledRuns of(Map<String, String> environment, RepositoryIdentity owner) {
-        Set<ScheduledJobKind> purposes = EnumSet.noneOf(ScheduledJobKind.class);
+    public static ScheduledRuns of(Map<String, String> environment, RepositoryIdentity repository) {
+        Set<ScheduledJobKind> jobKinds = EnumSet.noneOf(ScheduledJobKind.class);
         for (InstalledSchedules installed : InstalledSchedules.ofThisMachine(environment)) {
             try {
-                installed.of(owner).forEach(schedule -> purposes.add(schedule.purpose()));
+                installed.of(repository).forEach(schedule -> jobKinds.add(schedule.purpose()));
             } catch (IOException unreadable) {
                 continue; // on many machines, only root can read /etc/cron.d
             }
         }
-        return new ScheduledRuns(purposes.contains(ScheduledJobKind.BACKUP), purposes.contains(ScheduledJobKind.DRILL));
+        return new ScheduledRuns(jobKinds.contains(ScheduledJobKind.BACKUP), jobKinds.contains(ScheduledJobKind.DRILL));
     }
 
     /**
      * Returns the repositories to which this machine's schedules copy a repository's backups. Unreadable schedules are
      * skipped.
      */
-    public static List<NamedRepository> copyTargets(Map<String, String> environment, RepositoryIdentity owner) {
-        List<NamedRepository> copies = new ArrayList<>();
+    public static List<NamedRepository> copyTargets(Map<String, String> environment, RepositoryIdentity repository) {
+        List<NamedRepository> targets = new ArrayList<>();
         for (InstalledSchedules installed : InstalledSchedules.ofThisMachine(environment)) {
             try {
-                for (RepositoryIdentity copy : installed.copyTargetsOf(owner)) {
-                    copies.add(new NamedRepository(copy.name(), copy.address(), Optional.empty()));
+                for (RepositoryIdentity target : installed.copyTargetsOf(repository)) {
+                    targets.add(new NamedRepository(target.name(), target.address(), Optional.empty()));
                 }
             } catch (IOException unreadable) {
                 continue; // on many machines, only root can read /etc/cron.d
             }
         }
-        return copies.stream().distinct().toList();
+        return targets.stream().distinct().toList();
     }
 }

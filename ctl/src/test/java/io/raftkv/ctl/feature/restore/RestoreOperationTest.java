@@ -72,7 +72,7 @@ final class RestoreOperationTest {
         assertThat(kind.rollbackLosses(fresh)).isEmpty();
         assertThat(kind.hasStoppedNodes(fresh)).isFalse();
 
-        open.append(new JournalRecord.Intended(RestoreSteps.STOP, 1_600_000_000_000L));
+        open.append(new JournalRecord.Intended(RestoreParameters.STOP_STEP, 1_600_000_000_000L));
 
         assertThat(kind.hasStoppedNodes(open.operation())).isTrue();
         assertThat(kind.rollsBackOnFailure(open.operation(), 3)).isTrue();
