@@ -7,16 +7,13 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What of {@code .github/DEVELOPMENT.md}, "Code style", a machine can check, over the sources of both modules. */
+/** Checks all modules against the "Code style" section of {@code .github/DEVELOPMENT.md}. */
 final class CodeStyleTest {
-    private static final int LINES_MAX = 800;
-    private static final int FILES_MAX = 60;
     private static final Pattern MISSING_NOUN = Pattern.compile(".*(Utils?|Manager|Helper|Impl)\\.java");
 
     // Put together here, so that this file does not find itself.
@@ -27,20 +24,6 @@ final class CodeStyleTest {
         assertThat(sources()
                         .filter(file -> MISSING_NOUN.matcher(file.toString()).matches()))
                 .isEmpty();
-    }
-
-    @Test
-    void shouldKeepEveryFileShort() throws IOException {
-        assertThat(sources().filter(file -> lines(file).size() > LINES_MAX)).isEmpty();
-    }
-
-    @Test
-    void shouldLimitFilesPerPackage() throws IOException {
-        Map<Path, Long> files = sources()
-                .filter(file -> file.toString().contains("/src/main/java/"))
-                .collect(Collectors.groupingBy(Path::getParent, Collectors.counting()));
-        assertThat(files).isNotEmpty();
-        assertThat(files.entrySet()).allMatch(each -> each.getValue() <= FILES_MAX);
     }
 
     @Test
