@@ -5,7 +5,7 @@
  *
  * <p>The {@code http} package calls {@link io.raftkv.node.KvService} and {@link io.raftkv.node.NodeService}, and
  * {@link io.raftkv.node.RunningNode} assembles the components. Membership is handled in {@code node.member} and startup
- * checks in {@code node.start}; neither depends on this package. Callers must not block the threads that complete the
- * returned futures.
+ * checks in {@code node.bootstrap}; neither depends on this package. Callers must not block the threads that complete
+ * the returned futures.
  */
 package io.raftkv.node;

@@ -6,7 +6,7 @@
  * runs on a directory while a command uses it ({@code DirectoryLock}); read-only commands leave the directory unchanged
  * and rebuild states elsewhere; corruption is reported with file and offset and is never repaired in place
  * ({@code repair} copies the intact data); and only {@code recover} writes to the directory, through
- * {@code node.start}.
+ * {@code node.bootstrap}.
  *
  * <p>The package is single-threaded. See {@code agent/docs/exit-codes.md} for exit codes and
  * {@code runbooks/quorum-loss.md} for the recovery procedure.

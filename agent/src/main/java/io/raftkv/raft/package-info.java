@@ -7,7 +7,7 @@
  * group commits.
  *
  * <p>The engine calls the state machine from a single apply thread and completes futures on its own threads, which must
- * not be blocked. This package depends on {@code wal}, {@code store}, {@code snapshot}, {@code command}, {@code disk}
- * and {@code pem}, and is used by {@code node} and {@code offline}.
+ * not be blocked. This package depends on {@code wal}, {@code statemachine}, {@code snapshot}, {@code command},
+ * {@code disk} and {@code tls}, and is used by {@code node} and {@code offline}.
  */
 package io.raftkv.raft;

@@ -3,8 +3,8 @@
  *
  * <p>{@link io.raftkv.ctl.RaftkvCtl} is the entry point, and {@link io.raftkv.ctl.CommandTree} lists the commands. Each
  * feature ({@code backup}, {@code restore}, {@code node}, {@code member}, ...) has a package with its commands and the
- * procedures they run. These packages depend on the command framework in {@code cli}, which depends only on
- * command-independent code. See {@code agent/docs/architecture.md} for an overview. The CLI uses the agent's
- * {@code api}, {@code config} and file formats, but never its server code.
+ * procedures they run. These packages depend on the command framework in {@code cli}, and on the {@code service} and
+ * {@code base} layers below it. See {@code agent/docs/architecture.md} for an overview. The CLI uses the core module,
+ * but never the server's code.
  */
 package io.raftkv.ctl;

@@ -12,7 +12,7 @@
  * Steps that may have taken effect are undone in reverse order. Only one process runs an operation at a time. Once an
  * abort has begun, only rollback is possible. The files are readable only by their owner and contain no secrets.
  *
- * <p>This package is single-threaded. It depends on the agent's {@code disk}, on {@code process} and on
- * {@code failure}, but not on any specific procedure.
+ * <p>This package is single-threaded. It depends on {@code io.raftkv.disk}, {@code host} and {@code output}, but not on
+ * any specific procedure.
  */
 package io.raftkv.ctl.base.journal;

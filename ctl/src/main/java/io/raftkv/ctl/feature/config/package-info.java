@@ -1,5 +1,5 @@
 /**
- * Manages this machine's cluster contexts and the nodes' configuration, including comparing active settings with files
- * and showing what a restart would change.
+ * Manages the nodes' configuration, including comparing active settings with files and showing what a restart would
+ * change.
  */
 package io.raftkv.ctl.feature.config;

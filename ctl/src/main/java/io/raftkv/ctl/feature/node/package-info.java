@@ -1,10 +1,2 @@
-/**
- * Commands that list, describe, drain, stop and start individual nodes, and support for rolling updates.
- *
- * <p>{@link io.raftkv.ctl.service.rolling.RollingUpdate} builds the steps of a restart, upgrade or configuration
- * change, and a {@link io.raftkv.ctl.service.rolling.NodeUpdate} defines the change to each node.
- * {@link io.raftkv.ctl.service.rolling.NodeDrain} transfers leadership and waits for in-flight requests.
- * {@link io.raftkv.ctl.service.rolling.QuorumSafetyCheck} checks that the cluster stays available without a node. A
- * node's progress is derived from its boot ID and is not stored separately.
- */
+/** Commands that list, describe, drain, stop, start and restart nodes, and show their logs. */
 package io.raftkv.ctl.feature.node;

@@ -1,4 +1,2 @@
-/**
- * Commands that show, resume and roll back multi-step operations, manage the operation lease, and read the audit logs.
- */
+/** Commands that show, resume and roll back multi-step operations, and manage the operation lease. */
 package io.raftkv.ctl.feature.operation;

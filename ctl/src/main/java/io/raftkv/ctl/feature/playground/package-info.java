@@ -7,8 +7,6 @@
  *
  * <p>Invariants: a process is signaled only if its PID, its start time and the host's boot all match, so a reused PID
  * is never signaled. Files are deleted only from a directory that holds a playground definition, and only if the
- * playground created them. All ports are bound to loopback. Related packages: {@code command}, {@code hosts},
- * {@code offline}, {@code client}, {@code context}, {@code process} and {@code output}. The agent is used only as an
- * executable.
+ * playground created them. All ports are bound to loopback. The agent is used only as an executable.
  */
 package io.raftkv.ctl.feature.playground;

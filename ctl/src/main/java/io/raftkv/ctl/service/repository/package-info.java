@@ -11,8 +11,7 @@
  *
  * <p>Threading: each lock has a heartbeat thread; everything else runs on the caller's thread.
  *
- * <p>Depends on {@code context} for addresses, {@code hosts} for process liveness, {@code output}, and the agent's
- * {@code backup} and {@code disk}. {@code s3} and {@code sftp} are remote backends. Used by {@code backup},
- * {@code restore}, {@code kv} and {@code doctor}.
+ * <p>Depends on {@code context} for addresses, {@code host} for process liveness, {@code output}, and the core module's
+ * {@code backup} and {@code disk}. {@code s3} and {@code sftp} are remote backends.
  */
 package io.raftkv.ctl.service.repository;

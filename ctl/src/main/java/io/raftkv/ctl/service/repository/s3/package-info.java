@@ -7,6 +7,6 @@
  * {@link io.raftkv.ctl.service.repository.s3.S3Address} does not depend on the SDK.
  *
  * <p>Threading: archive parts are transferred in parallel. Depends on {@code repository}, {@code context},
- * {@code client} (for certificates) and {@code output}; used by {@code backup}.
+ * {@code client} (for certificates) and {@code output}.
  */
 package io.raftkv.ctl.service.repository.s3;
