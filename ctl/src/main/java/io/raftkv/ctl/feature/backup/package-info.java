@@ -3,7 +3,7 @@
  *
  * <p>A backup is read from a {@link io.raftkv.ctl.feature.backup.BackupOrigin} (an agent over HTTP, or a stopped node's
  * data) and written to a {@link io.raftkv.ctl.feature.backup.BackupDestination}. It is verified before it gets its
- * final name. The agent's {@code io.raftkv.backup} implements the archive format, and {@code service.repository}
+ * final name. The package {@code io.raftkv.backup} implements the archive format, and {@code service.repository}
  * implements the catalog.
  *
  * <p>{@link io.raftkv.ctl.feature.backup.BackupDrill} restores a backup to an isolated agent and verifies the result.
