@@ -43,9 +43,9 @@ final class RejectedLeadershipTransferTest {
                     "the connection is gone",
                     () -> !calls.isConnected(
                             PeerConverter.toEngine(successor.address()).getEndpoint()));
-            Field dialling = AsyncConnectRpcClient.class.getDeclaredField("dialling");
-            dialling.setAccessible(true);
-            dialling.set(calls.getRpcClient(), new FasterThanItsCaller(lock));
+            Field dialExecutor = AsyncConnectRpcClient.class.getDeclaredField("dialling");
+            dialExecutor.setAccessible(true);
+            dialExecutor.set(calls.getRpcClient(), new FasterThanItsCaller(lock));
 
             leader.stop();
 
