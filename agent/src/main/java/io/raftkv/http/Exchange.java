@@ -47,7 +47,7 @@ public final class Exchange implements Callback {
 
     private final ServerContext context;
     private final Request request;
-    private final ResponseWriter respond;
+    private final ResponseWriter responseWriter;
     private final Callback callback;
     private final String requestId;
     private final long startNanos = System.nanoTime();
@@ -74,7 +74,7 @@ public final class Exchange implements Callback {
     Exchange(ServerContext context, Request request, Response response, Callback callback, String requestId) {
         this.context = context;
         this.request = request;
-        this.respond = new ResponseWriter(response, context.responseBudget());
+        this.responseWriter = new ResponseWriter(response, context.responseBudget());
         this.callback = callback;
         this.requestId = requestId;
     }
@@ -226,11 +226,11 @@ public final class Exchange implements Callback {
     }
 
     public int status() {
-        return respond.status();
+        return responseWriter.status();
     }
 
     int responseBytes() {
-        return respond.bytes();
+        return responseWriter.bytes();
     }
 
     long requestBytes() {
@@ -301,13 +301,13 @@ public final class Exchange implements Callback {
     /** Sets a response header. Has no effect after the response was sent. */
     public void responseHeader(HttpField field) {
         if (!hasResponded()) {
-            respond.header(field);
+            responseWriter.header(field);
         }
     }
 
     /** Returns a header of the sent response. */
     public String responseHeader(HttpHeader header) {
-        return respond.header(header);
+        return responseWriter.header(header);
     }
 
     /** Sends a JSON response with a trailing newline, so that output after curl starts on a new line. */
@@ -363,11 +363,11 @@ public final class Exchange implements Callback {
         // Blocking is safe: backups are the only audited streams, and they run on their own threads.
         context.recorder().audit(this, 200, EMPTY).ifPresent(CompletableFuture::join);
         setHeaders(contentType, null);
-        return respond.stream();
+        return responseWriter.stream();
     }
 
     public void recordStreamedBytes(long bytes) {
-        respond.recordStreamedBytes(bytes);
+        responseWriter.recordStreamedBytes(bytes);
     }
 
     /**
@@ -403,7 +403,7 @@ public final class Exchange implements Callback {
                 // A buffered response gets a shorter timeout than an idle connection between requests.
                 setIdleTimeoutUntilComplete(ResponseWriter.WRITE_TIMEOUT.toMillis());
             }
-            respond.send(status, content, reservedBytes, this);
+            responseWriter.send(status, content, reservedBytes, this);
         };
         Optional<CompletableFuture<Void>> audited = context.recorder().audit(this, status, content);
         if (audited.isPresent()) {
@@ -416,22 +416,22 @@ public final class Exchange implements Callback {
     }
 
     private void setHeaders(HttpField contentType, HttpField extraHeader) {
-        respond.header(new HttpField(REQUEST_ID, requestId));
-        respond.header(NO_CACHE);
-        respond.header(NO_SNIFF);
+        responseWriter.header(new HttpField(REQUEST_ID, requestId));
+        responseWriter.header(NO_CACHE);
+        responseWriter.header(NO_SNIFF);
         HttpField cluster = context.clusterField();
         if (cluster != null) {
-            respond.header(cluster);
+            responseWriter.header(cluster);
         }
         if (contentType != null) {
-            respond.header(contentType);
+            responseWriter.header(contentType);
         }
         if (extraHeader != null) {
-            respond.header(extraHeader);
+            responseWriter.header(extraHeader);
         }
         String timing = context.recorder().serverTiming(this);
         if (timing != null) {
-            respond.header(new HttpField("Server-Timing", timing));
+            responseWriter.header(new HttpField("Server-Timing", timing));
         }
     }
 
@@ -478,7 +478,7 @@ public final class Exchange implements Callback {
         }
         RequestStage stage = requestProgress.stage();
         // If the stage changes concurrently, the next sweep sees the new stage.
-        if (stage == RequestStage.ANSWERED && respond.isOverdue()) {
+        if (stage == RequestStage.ANSWERED && responseWriter.isOverdue()) {
             // A client that reads an occasional byte is never idle and would keep the response in memory forever.
             disconnect();
         }
@@ -518,7 +518,7 @@ public final class Exchange implements Callback {
         if (bodyReader != null) {
             context.bodyBudget().release(bodyReader.reservedBytes());
         }
-        respond.releaseBudget();
+        responseWriter.releaseBudget();
         if (parked) {
             connection().socket().onInput(null);
         }
