@@ -5,7 +5,6 @@ import io.raftkv.api.OfflineException;
 import io.raftkv.command.StateHeader;
 import io.raftkv.disk.Disk;
 import io.raftkv.node.bootstrap.DataDirectoryReport;
-import io.raftkv.offline.HashCommand.SamplingReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

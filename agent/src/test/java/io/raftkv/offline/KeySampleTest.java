@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyNamespace;
-import io.raftkv.offline.HashCommand.SamplingReader;
 import io.raftkv.statemachine.ChangeSet;
 import io.raftkv.statemachine.MemoryKeySpace;
 import io.raftkv.statemachine.StateTotals;

@@ -3,7 +3,6 @@ package io.raftkv.node.cluster;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Condition;
 import io.raftkv.command.Mutation;
-import io.raftkv.node.cluster.OperationLeaseService.OperationLease;
 
 /** Caches the {@link OperationLease} record from the applied state. */
 public final class LeaseRecord extends SingleRecordCache<OperationLease> {

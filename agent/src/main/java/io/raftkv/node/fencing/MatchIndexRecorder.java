@@ -139,31 +139,4 @@ public final class MatchIndexRecorder {
         return Optional.ofNullable(member.instanceId())
                 .map(instanceId -> new MemberMatchIndex(member.address(), member.http(), instanceId, 0));
     }
-
-    /**
-     * The members' match indexes, stored as JSON under {@code reach} in the system key space.
-     *
-     * @param committed the commit index when the record was written
-     */
-    public record MatchIndexes(long committed, List<MemberMatchIndex> members) {
-        static final MatchIndexes EMPTY = new MatchIndexes(0, List.of());
-
-        public MatchIndexes {
-            members = List.copyOf(members);
-        }
-
-        Optional<MemberMatchIndex> find(String address) {
-            return members.stream()
-                    .filter(member -> member.address().equals(address))
-                    .findFirst();
-        }
-    }
-
-    /**
-     * @param address the member's Raft address
-     * @param http the member's base URL, which a starting node needs before it has applied any entries
-     * @param instanceId the ID of the member's data directory
-     * @param index a committed index up to which the member's log is on disk
-     */
-    public record MemberMatchIndex(String address, String http, String instanceId, long index) {}
 }

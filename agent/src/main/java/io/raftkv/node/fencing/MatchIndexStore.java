@@ -10,8 +10,6 @@ import io.raftkv.node.cluster.MemberDirectory;
 import io.raftkv.node.cluster.MemberRecord;
 import io.raftkv.node.cluster.SingleRecordCache;
 import io.raftkv.node.cluster.SystemRecordCache;
-import io.raftkv.node.fencing.MatchIndexRecorder.MatchIndexes;
-import io.raftkv.node.fencing.MatchIndexRecorder.MemberMatchIndex;
 import io.raftkv.raft.PeerAddress;
 import io.raftkv.statemachine.StoredValue;
 import io.raftkv.wal.Wal;

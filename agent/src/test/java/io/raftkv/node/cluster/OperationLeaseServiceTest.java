@@ -12,7 +12,6 @@ import io.raftkv.command.Command;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.LogPosition;
-import io.raftkv.node.cluster.OperationLeaseService.OperationLease;
 import io.raftkv.node.member.EpochInitializer;
 import io.raftkv.node.write.CommandWriter;
 import io.raftkv.raft.EngineRole;

@@ -15,8 +15,6 @@ import io.raftkv.node.cluster.HelloFixture;
 import io.raftkv.node.cluster.MemberDirectory;
 import io.raftkv.node.cluster.MemberIntent;
 import io.raftkv.node.cluster.MemberRecord;
-import io.raftkv.node.fencing.MatchIndexRecorder.MatchIndexes;
-import io.raftkv.node.fencing.MatchIndexRecorder.MemberMatchIndex;
 import io.raftkv.node.member.TestNodeDescriptions;
 import io.raftkv.raft.PeerAddress;
 import io.raftkv.statemachine.StoredValue;
