@@ -63,13 +63,14 @@
     <raftkv.unit.skip>${skipTests}</raftkv.unit.skip>
     <raftkv.it.tags>smoke</raftkv.it.tags>
     <raftkv.it.retries>0</raftkv.it.retries>
-    <!-- What packaging tests on a lab of real hosts. -->
+    <!-- The tests that the packaging module runs on a lab of real hosts. -->
     <raftkv.lab>**/LabPackagesIT.java</raftkv.lab>
-    <!-- The JDK's small HTTP server, which stands for agents in tests, answers 40 ms late without its property. -->
+    <!-- Tests mock agents with the JDK's HTTP server, which delays responses by 40 ms unless nodelay is set. -->
     <raftkv.test.jvm>-Xmx1g -Djava.awt.headless=true -Dsun.net.httpserver.nodelay=true</raftkv.test.jvm>
-    <!-- For tests that run most code only a few times: the optimizing compiler would cost them more than it saves. -->
+    <!-- Disables the optimizing compiler, which costs more than it saves in tests that run most code only a few
+         times. -->
     <raftkv.test.brief>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</raftkv.test.brief>
-    <!-- A test that hangs fails under its own name, and the others still run. -->
+    <!-- A hanging test times out and is reported by name, and the remaining tests still run. -->
     <raftkv.test.limit>-Djunit.jupiter.execution.timeout.default=12m</raftkv.test.limit>
     <raftkv.torture>false</raftkv.torture>
   </properties>
@@ -109,7 +110,7 @@
         <artifactId>raftkv-core</artifactId>
         <version>${project.version}</version>
       </dependency>
-      <!-- jraft pins versions with known defects; ADR 1 and ADR 6 say why these replace them. -->
+      <!-- jraft pins dependency versions with known defects. ADR 1 and ADR 6 explain the replacements. -->
       <dependency>
         <groupId>com.alipay.sofa</groupId>
         <artifactId>jraft-core</artifactId>
@@ -185,7 +186,7 @@
         <artifactId>snakeyaml</artifactId>
         <version>${snakeyaml.version}</version>
       </dependency>
-      <!-- Only version 1.0.0 uses it, which the tests of upgrades build. -->
+      <!-- Required by RaftKV 1.0.0, which the upgrade tests build. -->
       <dependency>
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-compress</artifactId>
@@ -212,7 +213,7 @@
         <artifactId>slf4j-nop</artifactId>
         <version>${slf4j.version}</version>
       </dependency>
-      <!-- The SDK of AWS without its other HTTP clients, which would double its size. -->
+      <!-- Excludes the AWS SDK's unused HTTP clients, which would double its size. -->
       <dependency>
         <groupId>software.amazon.awssdk</groupId>
         <artifactId>s3</artifactId>
@@ -343,7 +344,8 @@
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <compilerArgs>
-              <!-- Joins strings with plain code, as the JDK itself does. Otherwise each process puts that code together anew. -->
+              <!-- Compiles string concatenation inline, as the JDK does. Otherwise, every process generates that
+                   code at run time. -->
               <arg>-XDstringConcat=inline</arg>
             </compilerArgs>
           </configuration>
@@ -376,10 +378,11 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.3</version>
           <configuration>
-            <!-- Error Prone's exports in .mvn/jvm.config are Maven's own; tests run as the products do. -->
+            <!-- Error Prone's exports in .mvn/jvm.config apply only to Maven. Tests run without them, as in
+                 production. -->
             <argLine>${raftkv.test.jvm} ${raftkv.test.limit} ${raftkv.test.brief} -Draftkv.fork=${surefire.forkNumber}</argLine>
             <trimStackTrace>false</trimStackTrace>
-            <!-- The thousands of damaged disks and simulated clusters compute, each on one core. -->
+            <!-- The disk corruption and cluster simulation tests are CPU-bound, and each uses one core. -->
             <forkCount>2</forkCount>
             <systemPropertyVariables>
               <raftkv.torture>${raftkv.torture}</raftkv.torture>
@@ -393,14 +396,15 @@
           <configuration>
             <excludes>
               <exclude>**/*$*</exclude>
-              <!-- They need the packages, so the module that makes these runs them. -->
+              <!-- Lab tests need the packages, so the packaging module runs them. -->
               <exclude>**/Lab*IT.java</exclude>
             </excludes>
             <groups>${raftkv.it.tags}</groups>
             <rerunFailingTestsCount>${raftkv.it.retries}</rerunFailingTestsCount>
             <argLine>${raftkv.test.jvm} ${raftkv.test.limit} ${raftkv.test.brief} -Draftkv.fork=${surefire.forkNumber}</argLine>
             <trimStackTrace>false</trimStackTrace>
-            <!-- Several at a time: a cluster waits for disks and deadlines more than it computes. Ports and names are the fork's own. -->
+            <!-- Tests run in parallel, because clusters mostly wait for disks and timeouts. Each fork has its own
+                 ports and names. -->
             <forkCount>${raftkv.it.forks}</forkCount>
             <systemPropertyVariables>
               <raftkv.torture>${raftkv.torture}</raftkv.torture>
@@ -475,7 +479,7 @@
         <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
       </properties>
     </profile>
-    <!-- The release gate's number of seeds, faults and operations instead of the default build's; takes hours. -->
+    <!-- Raises the number of seeds, faults and operations to the release gate's level. Takes hours. -->
     <profile>
       <id>torture</id>
       <properties>
@@ -485,7 +489,7 @@
         <raftkv.test.limit/>
       </properties>
     </profile>
-    <!-- With all tests on a lab of real hosts (packaging/lab), which take many minutes more. -->
+    <!-- Runs all tests that use a lab of real hosts (packaging/lab), which adds many minutes. -->
     <profile>
       <id>lab</id>
       <properties>
@@ -493,7 +497,7 @@
         <raftkv.lab>**/Lab*IT.java</raftkv.lab>
       </properties>
     </profile>
-    <!-- On unless -Dfast: the formatter and Error Prone. -Dfast is for the edit-compile-test loop only. -->
+    <!-- Runs the formatter and Error Prone unless -Dfast is set. Use -Dfast only for the edit-compile-test loop. -->
     <profile>
       <id>checks</id>
       <activation>

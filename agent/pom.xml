@@ -121,7 +121,8 @@
 
   <build>
     <plugins>
-      <!-- What tests of raftkvctl share: campaigns over seeds, and a disk that forgets what was not forced. -->
+      <!-- Packages the test utilities shared with raftkvctl, such as seeded campaigns and a simulated disk that
+           loses unsynced writes. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
@@ -156,7 +157,7 @@
           <execution>
             <id>default-testCompile</id>
             <configuration>
-              <!-- Besides Error Prone: the code around the benchmarks. -->
+              <!-- Runs the JMH benchmark generator in addition to Error Prone. -->
               <annotationProcessorPaths combine.children="append">
                 <path>
                   <groupId>org.openjdk.jmh</groupId>
@@ -226,7 +227,8 @@
               </target>
             </configuration>
           </execution>
-          <!-- Picocli is published for Java 5, whose classes no archive keeps verified and linked. raftkvctl takes this jar too. -->
+          <!-- Recompiles picocli, which is published as Java 5 bytecode that a CDS archive cannot store verified
+               and linked. raftkvctl also uses this jar. -->
           <execution>
             <id>picocli</id>
             <phase>prepare-package</phase>
@@ -241,7 +243,7 @@
                   <compilerarg line="-XDstringConcat=inline -XDsuppressNotes -proc:none"/>
                 </javac>
                 <jar destfile="${picocli.directory}/picocli-${picocli.version}.jar" basedir="${picocli.directory}/classes"
-                     modificationtime="01/01/2026 12:00 AM"> <!-- a local time, as a jar holds it, in any zone -->
+                     modificationtime="01/01/2026 12:00 AM"> <!-- Jars store local time, regardless of zone. -->
                   <manifest>
                     <attribute name="Implementation-Title" value="picocli"/>
                     <attribute name="Implementation-Vendor" value="Remko Popma"/>
@@ -264,7 +266,8 @@
               <target>
                 <copy file="${project.build.directory}/${project.build.finalName}.jar"
                       todir="${project.build.directory}/dist/lib"/>
-                <!-- Unpacked, so that a kill -9 leaves nothing in /tmp and a noexec /tmp does not matter. -->
+                <!-- Unpacks the native library at build time, so that kill -9 leaves no files in /tmp and the
+                     agent works when /tmp is mounted noexec. -->
                 <unzip src="${project.build.directory}/dist/lib/rocksdbjni-${rocksdb.version}-${rocksdb.classifier}.jar"
                        dest="${project.build.directory}/dist/native">
                   <patternset>
@@ -276,7 +279,7 @@
                 <copy todir="${project.build.directory}/dist/bin">
                   <fileset dir="${basedir}/src/main/dist/bin"/>
                 </copy>
-                <!-- The names that the runbook uses. -->
+                <!-- The runbook uses these command names. -->
                 <symlink link="${project.build.directory}/dist/bin/raftkv" resource="raftkv-agent" overwrite="true"/>
                 <symlink link="${project.build.directory}/dist/bin/kvstore" resource="raftkv-agent" overwrite="true"/>
                 <chmod perm="755" type="file">
