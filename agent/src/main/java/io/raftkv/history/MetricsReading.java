@@ -5,6 +5,7 @@ import io.raftkv.api.history.HistoryResolution;
 import io.raftkv.api.history.HistorySample;
 import io.raftkv.metrics.HistogramCounts;
 import io.raftkv.node.member.PeerStats;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -22,9 +23,11 @@ record MetricsReading(
         Map<HistoryMetric, Long> figures,
         Map<HistoryMetric, HistogramCounts> times,
         List<PeerStats> peers) {
+    private static final double P99 = 0.99;
+
     /** Returns the empty reading for the agent's start. */
     static MetricsReading atStart(long nanos) {
-        return new MetricsReading(nanos, MetricsSampler.processCpuNanos(), Map.of(), Map.of(), List.of());
+        return new MetricsReading(nanos, processCpuNanos(), Map.of(), Map.of(), List.of());
     }
 
     /** Returns a sample for the interval between an earlier reading and this reading. */
@@ -45,7 +48,7 @@ record MetricsReading(
                     case TIME ->
                         TimeUnit.NANOSECONDS.toMicros(times.get(historyMetric)
                                 .since(earlier.times.getOrDefault(historyMetric, HistogramCounts.NONE))
-                                .percentile(MetricsSampler.P99));
+                                .percentile(P99));
                 };
         });
     }
@@ -65,5 +68,13 @@ record MetricsReading(
             slowest = Math.max(slowest, count > 0 ? totalNanos / count : 0);
         }
         return slowest;
+    }
+
+    static long processCpuNanos() {
+        return ProcessHandle.current()
+                .info()
+                .totalCpuDuration()
+                .orElse(Duration.ZERO)
+                .toNanos();
     }
 }

@@ -14,7 +14,6 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumMap;
 import java.util.List;
@@ -23,7 +22,6 @@ import java.util.Objects;
 
 /** Samples a node's existing metrics for the node history, so that recording adds almost no cost to requests. */
 public record MetricsSampler(NodeService node, ClusterService cluster, Metrics metrics) {
-    static final double P99 = 0.99;
     private static final String LEADER = "Leader";
 
     List<HistoryEvent> detectEvents(EventDetector eventDetector, Instant now) {
@@ -43,7 +41,7 @@ public record MetricsSampler(NodeService node, ClusterService cluster, Metrics m
         StatsResponse stats = node.stats();
         addCounters(figures, stats);
         addGauges(figures, stats, peers);
-        return new MetricsReading(nanos, processCpuNanos(), figures, times, peers);
+        return new MetricsReading(nanos, MetricsReading.processCpuNanos(), figures, times, peers);
     }
 
     private void addCounters(Map<HistoryMetric, Long> figures, StatsResponse stats) {
@@ -100,13 +98,5 @@ public record MetricsSampler(NodeService node, ClusterService cluster, Metrics m
                 .filter(Objects::nonNull)
                 .mapToLong(MemoryUsage::getUsed)
                 .sum();
-    }
-
-    static long processCpuNanos() {
-        return ProcessHandle.current()
-                .info()
-                .totalCpuDuration()
-                .orElse(Duration.ZERO)
-                .toNanos();
     }
 }

@@ -2,7 +2,6 @@ package io.raftkv.http;
 
 import ch.qos.logback.classic.Level;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
-import java.net.InetSocketAddress;
 import java.time.Instant;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,7 +25,7 @@ final class AccessLog {
         appendField(
                 line, "route", exchange.route() == null ? "" : exchange.route().template());
         appendField(line, "caller", exchange.caller().name());
-        appendField(line, "remote", remoteAddress(exchange));
+        appendField(line, "remote", exchange.remoteAddress());
         line.append(",\"status\":").append(exchange.status());
         line.append(",\"duration_ms\":").append(nanos / 1000 / 1000.0);
         line.append(",\"request_bytes\":").append(exchange.requestBytes());
@@ -38,11 +37,5 @@ final class AccessLog {
         line.append(",\"").append(name).append("\":\"");
         JsonStringEncoder.getInstance().quoteAsString(value, line);
         line.append('"');
-    }
-
-    static String remoteAddress(Exchange exchange) {
-        return exchange.request().getConnectionMetaData().getRemoteSocketAddress() instanceof InetSocketAddress address
-                ? address.getAddress().getHostAddress()
-                : "";
     }
 }

@@ -13,8 +13,6 @@ public final class AdmissionControl {
     /** Enough for four followers, each forwarding on all of its connections. */
     public static final int RESERVED_FOR_MEMBERS = 1024;
 
-    public static final int RESERVED_FOR_OPERATIONS = 256;
-
     private final InFlightRequests inFlight;
     private final ConnectionLimit connections;
     private final ClientRateLimiter rateLimiter;
@@ -69,7 +67,7 @@ public final class AdmissionControl {
         }
         int limit = Math.min(connections.max(), InFlightRequests.EXCHANGES_MAX);
         if (!exchange.route().isData()) {
-            limit += RESERVED_FOR_MEMBERS + RESERVED_FOR_OPERATIONS;
+            limit += RESERVED_FOR_MEMBERS + ConnectionLimit.RESERVED_FOR_OPERATIONS;
         } else if (member || (authenticated && caller.hasRole(Role.ADMIN))) {
             limit += RESERVED_FOR_MEMBERS;
         }

@@ -84,7 +84,7 @@ public final class AgentAuditLog {
         }
         String code = code(content);
         int suppressed =
-                budget(String.valueOf(code), AccessLog.remoteAddress(exchange)).tryAcquire();
+                budget(String.valueOf(code), exchange.remoteAddress()).tryAcquire();
         return suppressed < 0 ? Optional.empty() : Optional.of(write(entry(exchange, status, code, suppressed)));
     }
 
@@ -108,7 +108,7 @@ public final class AgentAuditLog {
                 exchange.requestId(),
                 exchange.caller().name(),
                 header(exchange, OPERATOR),
-                AccessLog.remoteAddress(exchange),
+                exchange.remoteAddress(),
                 forwarder.node(),
                 forwarder.address(),
                 exchange.trace().has(RequestPhase.FORWARD) ? Boolean.TRUE : null,

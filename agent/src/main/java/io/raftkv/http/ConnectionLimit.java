@@ -26,6 +26,7 @@ public final class ConnectionLimit implements Connection.Listener {
     private static final Duration IDLE_MIN = Duration.ofSeconds(2);
 
     private static final Duration REPORTED_FOR = Duration.ofMinutes(5);
+    public static final int RESERVED_FOR_OPERATIONS = 256;
 
     private final int max;
     private final int socketsMax;
@@ -57,7 +58,7 @@ public final class ConnectionLimit implements Connection.Listener {
     }
 
     private int socketsAboveReserve() {
-        return sockets.size() - socketsMax + Math.min(AdmissionControl.RESERVED_FOR_OPERATIONS, socketsMax / 8);
+        return sockets.size() - socketsMax + Math.min(RESERVED_FOR_OPERATIONS, socketsMax / 8);
     }
 
     private int count() {

@@ -10,6 +10,7 @@ import io.raftkv.node.cluster.NotLeaderException;
 import io.raftkv.node.write.RequestTrace;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
@@ -539,5 +540,11 @@ public final class Exchange implements Callback {
     @Override
     public InvocationType getInvocationType() {
         return InvocationType.NON_BLOCKING;
+    }
+
+    String remoteAddress() {
+        return request().getConnectionMetaData().getRemoteSocketAddress() instanceof InetSocketAddress address
+                ? address.getAddress().getHostAddress()
+                : "";
     }
 }

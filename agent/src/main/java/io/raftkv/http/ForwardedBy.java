@@ -26,7 +26,7 @@ record ForwardedBy(String node, String address) {
         return matcher.matches() ? new ForwardedBy(matcher.group(1), matcher.group(2)) : NONE;
     }
 
-    static String header(Exchange exchange) {
-        return "by=" + exchange.context().nodeId() + ";for=" + AccessLog.remoteAddress(exchange);
+    static String header(String node, String address) {
+        return "by=" + node + ";for=" + address;
     }
 }

@@ -231,7 +231,7 @@ public final class LeaderClient implements AutoCloseable {
         if (!withSecrets) {
             headers.remove(HttpHeader.AUTHORIZATION);
         }
-        headers.put(ForwardedBy.HEADER, ForwardedBy.header(exchange));
+        headers.put(ForwardedBy.HEADER, ForwardedBy.header(exchange.context().nodeId(), exchange.remoteAddress()));
     }
 
     private static void relayResponse(Exchange exchange, Result result, byte[] content, Runnable onNoEffect) {

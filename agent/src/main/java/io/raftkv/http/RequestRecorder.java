@@ -103,7 +103,7 @@ public final class RequestRecorder {
 
     void onUnauthorized(Exchange exchange, AuthFailure failure) {
         metrics.authFailed(failure.label());
-        rejections.log(failure, AccessLog.remoteAddress(exchange));
+        rejections.log(failure, exchange.remoteAddress());
     }
 
     /** Starts to write the audit line, if the request needs one. The response waits for the result. */

@@ -44,8 +44,6 @@ import picocli.CommandLine.Spec;
             "  raftkv-agent --data-dir ./data --http-addr 127.0.0.1:8080"
         })
 final class AgentCommand implements Callable<Integer> {
-    /** A sentinel, not an exit code: the node is running on its own threads, and the process exits when they finish. */
-    static final int RUNNING = -1;
 
     @Spec
     private CommandSpec spec;
@@ -150,7 +148,7 @@ final class AgentCommand implements Callable<Integer> {
         Optional<Path> cache = throwaway || rehearsed != null ? Optional.empty() : SystemdNotifier.cacheDirectory();
         AgentProcess process = new AgentProcess(loaded, throwaway, cache, BuildInfo.load());
         int outcome = process.run(err);
-        return outcome == RUNNING && rehearsed != null ? process.runTraining(rehearsed, err) : outcome;
+        return outcome == AgentProcess.RUNNING && rehearsed != null ? process.runTraining(rehearsed, err) : outcome;
     }
 
     private AgentExitCode finishValidation(LoadedConfig loaded, PrintWriter err) {

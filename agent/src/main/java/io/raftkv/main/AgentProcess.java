@@ -27,6 +27,9 @@ final class AgentProcess {
     private static final Logger log = LoggerFactory.getLogger(AgentProcess.class);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(25);
 
+    /** A sentinel, not an exit code: the node is running on its own threads, and the process exits when they finish. */
+    static final int RUNNING = -1;
+
     private final AgentConfig config;
     private final LoadedConfig loaded;
     private final boolean throwaway;
@@ -52,7 +55,7 @@ final class AgentProcess {
     /**
      * Starts the agent. On failure, prints a one-line reason to {@code err}.
      *
-     * @return {@link AgentCommand#RUNNING}, or the exit code
+     * @return {@link #RUNNING}, or the exit code
      */
     int run(PrintWriter err) {
         LogSetup.apply(config.log().format(), config.log().level());
@@ -83,7 +86,7 @@ final class AgentProcess {
         } else {
             thread("raftkv-ready", supervisor::notifyReady);
         }
-        return AgentCommand.RUNNING;
+        return RUNNING;
     }
 
     /**
@@ -127,9 +130,9 @@ final class AgentProcess {
 
     private void monitorStartup() {
         StartupTimeoutExtender start = new StartupTimeoutExtender(supervisor::extendStartTimeout);
-        for (sleep(StartupTimeoutExtender.CHECK_INTERVAL);
+        for (Delays.sleep(StartupTimeoutExtender.CHECK_INTERVAL);
                 agent == null;
-                sleep(StartupTimeoutExtender.CHECK_INTERVAL)) {
+                Delays.sleep(StartupTimeoutExtender.CHECK_INTERVAL)) {
             start.checkProgress();
         }
     }
@@ -146,7 +149,7 @@ final class AgentProcess {
                     AgentExitCode.TERMINATED);
         }
         thread("raftkv-stop-limit", () -> {
-            sleep(STOP_TIMEOUT);
+            Delays.sleep(STOP_TIMEOUT);
             FatalExit.logAndHalt(
                     () -> log.warn(
                             "shutdown timed out after {} s, stopping immediately reason=\"{}\"",
@@ -184,14 +187,6 @@ final class AgentProcess {
 
     private static void thread(String name, Runnable task) {
         DaemonThreads.start(name, task);
-    }
-
-    static void sleep(Duration duration) {
-        try {
-            Thread.sleep(duration.toMillis());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     /**

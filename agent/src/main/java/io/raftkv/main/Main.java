@@ -25,7 +25,7 @@ public final class Main {
             System.exit(AgentExitCode.USAGE.value());
         }
         int code = commandLine(List.of(arguments)).execute(arguments);
-        if (code != AgentCommand.RUNNING) {
+        if (code != AgentProcess.RUNNING) {
             System.exit(code);
         }
     }

@@ -141,7 +141,7 @@ final class TrainingRun {
                     throw new IOException(request + " returned " + response.status() + " " + response.body());
                 }
             }
-            AgentProcess.sleep(RETRY_DELAY);
+            Delays.sleep(RETRY_DELAY);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.raftkv.metrics;
 
+import io.raftkv.metrics.RouteMeter.SizeMeter;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -8,7 +9,6 @@ import java.util.function.Supplier;
 
 /** Metrics for HTTP requests, by route. */
 public final class HttpMetrics {
-    static final String[] STATUS_CLASSES = {"2xx", "3xx", "4xx", "5xx"};
     private static final String UNMATCHED = "unmatched";
 
     private final Metrics metrics;
@@ -34,9 +34,9 @@ public final class HttpMetrics {
 
     /** Registers a route, with every series initialized to 0. */
     public RouteMeter route(String method, String template) {
-        LongAdder[] byClass = new LongAdder[STATUS_CLASSES.length];
-        for (int i = 0; i < STATUS_CLASSES.length; i++) {
-            byClass[i] = metrics.counter(MetricsCatalog.HTTP_REQUESTS, method, template, STATUS_CLASSES[i]);
+        LongAdder[] byClass = new LongAdder[RouteMeter.STATUS_CLASSES.length];
+        for (int i = 0; i < RouteMeter.STATUS_CLASSES.length; i++) {
+            byClass[i] = metrics.counter(MetricsCatalog.HTTP_REQUESTS, method, template, RouteMeter.STATUS_CLASSES[i]);
         }
         return new RouteMeter(
                 byClass,
@@ -70,6 +70,4 @@ public final class HttpMetrics {
     public void authFailed(String reason) {
         authFailures.get(reason).increment();
     }
-
-    record SizeMeter(AdderHistogram request, AdderHistogram response) {}
 }

@@ -12,6 +12,7 @@ import io.raftkv.command.Mutation;
 import io.raftkv.command.MutationResult;
 import io.raftkv.command.StateHash;
 import io.raftkv.command.StateHeader;
+import io.raftkv.util.Check;
 import io.raftkv.util.InvariantViolation;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +24,9 @@ import java.util.function.Consumer;
 final class ApplyBatch implements Command.Visitor<CommandResult> {
     /** Far exceeds the revision increase for one epoch. */
     private static final long REVISIONS_LEFT_MIN = 1L << 33;
+
+    /** The listener for a serving agent, which does not need replaced values and so avoids reading them. */
+    static final Consumer<KeyChange> NO_LISTENER = change -> {};
 
     private final KeySpaceReader before;
     private final ValueMetadataCache recent;
@@ -249,7 +253,7 @@ final class ApplyBatch implements Command.Visitor<CommandResult> {
         StoredValue next = mutation instanceof Mutation.Put put
                 ? new StoredValue(revision, put.value(), end(put.lifetime()))
                 : null;
-        if (listener != KvStateMachine.NO_LISTENER) {
+        if (listener != NO_LISTENER) {
             listener.accept(new KeyChange(
                     position, stampMillis, revision, keyNamespace, key, get(keyNamespace, key), next, cause));
         }

@@ -1,7 +1,6 @@
 package io.raftkv.statemachine;
 
 import io.raftkv.command.Bytes;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /** The kinds of key expiry, each with its own index. */
@@ -20,11 +19,6 @@ public enum ExpiryKind {
     /** Returns the key range of the entire index. */
     public KeyRange index() {
         return KeyRange.prefix(Bytes.utf8(prefix));
-    }
-
-    /** Decodes the expiry from an index entry. */
-    public KeyExpiry expiryOf(Bytes indexKey) {
-        return new KeyExpiry(this, ByteBuffer.wrap(indexKey.unsafeArray()).getLong(prefix.length()));
     }
 
     /** Decodes the data key from an index entry. */

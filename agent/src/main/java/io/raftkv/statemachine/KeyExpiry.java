@@ -33,4 +33,9 @@ public record KeyExpiry(ExpiryKind kind, long number) {
     public KeyRange indexRange() {
         return KeyRange.prefix(indexKey(Bytes.EMPTY));
     }
+
+    /** Decodes the expiry from an index entry. */
+    public static KeyExpiry fromIndexKey(ExpiryKind kind, Bytes indexKey) {
+        return new KeyExpiry(kind, ByteBuffer.wrap(indexKey.unsafeArray()).getLong(kind.prefix.length()));
+    }
 }

@@ -13,8 +13,6 @@ import java.util.function.Consumer;
 
 /** Applies committed entries to a key space, in order, on one thread. */
 public final class KvStateMachine {
-    /** The listener for a serving agent, which does not need replaced values and so avoids reading them. */
-    static final Consumer<KeyChange> NO_LISTENER = change -> {};
 
     private final KeySpace keySpace;
     private final Consumer<KeyChange> listener;
@@ -25,7 +23,7 @@ public final class KvStateMachine {
     private StateHash cachedStateHash;
 
     public KvStateMachine(KeySpace keySpace) {
-        this(keySpace, NO_LISTENER);
+        this(keySpace, ApplyBatch.NO_LISTENER);
     }
 
     /**

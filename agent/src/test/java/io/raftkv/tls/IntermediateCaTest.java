@@ -38,7 +38,7 @@ final class IntermediateCaTest {
                 List.of(own, own, expired, intermediate, top, intermediate))) {
             put(node(), text(order) + PemFiles.text(leaf.key()));
 
-            TlsCredentials read = raft(top).read();
+            TlsCredentials read = TlsCredentials.read(raft(top));
 
             assertThat(read.chain().certificates()).containsExactly(own, intermediate, top);
             assertThat(read.warnings()).isEmpty();
@@ -104,7 +104,8 @@ final class IntermediateCaTest {
     void shouldNotStartWithAnUnrelatedIntermediate() throws IOException {
         install(leaf, intermediateNamed("other"));
 
-        assertThatThrownBy(raft(root.certificate())::read).hasMessageContaining("has a broken chain");
+        assertThatThrownBy(() -> TlsCredentials.read(raft(root.certificate())))
+                .hasMessageContaining("has a broken chain");
     }
 
     @Test
@@ -113,12 +114,12 @@ final class IntermediateCaTest {
         X509Certificate expiringRoot = days(-9, 1).crossSign(root, root.certificate());
 
         install(leaf, expiring);
-        assertThat(raft(root.certificate()).read().firstToExpire()).isEqualTo(expiring);
-        assertThat(raft(expiringRoot).read().firstToExpire()).isEqualTo(expiringRoot);
-        assertThat(raft(expiringRoot, root.certificate()).read().firstToExpire())
+        assertThat(TlsCredentials.read(raft(root.certificate())).firstToExpire()).isEqualTo(expiring);
+        assertThat(TlsCredentials.read(raft(expiringRoot)).firstToExpire()).isEqualTo(expiringRoot);
+        assertThat(TlsCredentials.read(raft(expiringRoot, root.certificate())).firstToExpire())
                 .isEqualTo(expiring);
         install(leaf);
-        assertThat(raft(root.certificate(), expiring).read().firstToExpire()).isEqualTo(expiring);
+        assertThat(TlsCredentials.read(raft(root.certificate(), expiring)).firstToExpire()).isEqualTo(expiring);
     }
 
     @Test
@@ -137,7 +138,7 @@ final class IntermediateCaTest {
     void shouldWarnAboutATruncatedIntermediateAtAStart() throws IOException {
         put(node(), leaf.pem() + PemFiles.text(intermediate).substring(0, 100));
 
-        assertThat(http(HOST, List.of()).read().warnings())
+        assertThat(TlsCredentials.read(http(HOST, List.of())).warnings())
                 .singleElement()
                 .asString()
                 .contains("is not complete");

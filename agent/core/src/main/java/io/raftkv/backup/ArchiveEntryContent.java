@@ -6,6 +6,8 @@ import java.io.OutputStream;
 
 /** The content of one file in an archive, read in chunks. */
 interface ArchiveEntryContent {
+    int CHUNK_BYTES = 256 << 10;
+
     /**
      * Reads the next chunk.
      *
@@ -20,7 +22,7 @@ interface ArchiveEntryContent {
      */
     default String copyTo(OutputStream target) throws IOException {
         Sha256 digest = new Sha256();
-        byte[] buffer = new byte[ArchiveReader.BUFFER_BYTES];
+        byte[] buffer = new byte[CHUNK_BYTES];
         for (int count = read(buffer); count >= 0; count = read(buffer)) {
             digest.update(buffer, count);
             target.write(buffer, 0, count);

@@ -21,7 +21,7 @@ import java.util.zip.ZipException;
  * validated before its content is read.
  */
 public final class ArchiveReader {
-    static final int BUFFER_BYTES = 256 << 10;
+    private static final int BUFFER_BYTES = 256 << 10;
     private static final int TAR_MAGIC_OFFSET = 257;
 
     /** Bounds the names that are kept in memory. A data directory has thousands of files. */

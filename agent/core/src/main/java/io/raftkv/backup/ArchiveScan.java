@@ -63,7 +63,7 @@ final class ArchiveScan implements Closeable {
         String sha256;
         if (name.equals(BackupManifest.FILE_NAME)) {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-            NativeArchiveVerifier.requireManifestSize(archive, entry);
+            requireManifestSize(archive, entry);
             manifestBytes += entry.sizeBytes();
             if (manifestBytes > MANIFESTS_BYTES_MAX) {
                 throw new BackupInvalidException(archive, "it has manifests of " + manifestBytes + " bytes");
@@ -121,5 +121,12 @@ final class ArchiveScan implements Closeable {
     @Override
     public void close() throws IOException {
         spool.close();
+    }
+
+    /** Limits a manifest's size, because manifests are read into memory. */
+    static void requireManifestSize(Path archive, TarEntry manifest) throws BackupInvalidException {
+        if (manifest.sizeBytes() > BackupManifestCodec.SIZE_BYTES_MAX) {
+            throw new BackupInvalidException(archive, manifest.path() + " has " + manifest.sizeBytes() + " bytes");
+        }
     }
 }

@@ -72,8 +72,8 @@ public record BackupBase(
         files.add(new BackupFileEntry(
                 prefix + SnapshotManifest.FILE_NAME, Files.size(manifest), FileDigest.sha256(disk, manifest)));
         Stream.concat(
-                        snapshot.files().stream().filter(file -> !BackupWriter.isSstFile(file.name())),
-                        snapshot.files().stream().filter(file -> BackupWriter.isSstFile(file.name())))
+                        snapshot.files().stream().filter(file -> !BackupFileNames.isSstFile(file.name())),
+                        snapshot.files().stream().filter(file -> BackupFileNames.isSstFile(file.name())))
                 .map(file -> new BackupFileEntry(prefix + file.name(), file.sizeBytes(), file.sha256()))
                 .forEach(files::add);
         return files;

@@ -200,7 +200,7 @@ public final class BackupExtractor {
             }
             verifier.requireExpected(entry);
             if (verifier.relativePath(entry).equals(verifier.snapshotManifest())) {
-                NativeArchiveVerifier.requireManifestSize(archive, entry);
+                ArchiveScan.requireManifestSize(archive, entry);
             }
             String sha256;
             try (OutputStream file = files.create(target.resolve(verifier.relativePath(entry)))) {

@@ -16,16 +16,12 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.DigestOutputStream;
 import java.time.Clock;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.Set;
 
 /** Writes complete backup archives and syncs them to disk. */
 public final class BackupWriter {
-    private static final DateTimeFormatter ROOT_DIRECTORY_FORMAT =
-            DateTimeFormatter.ofPattern("'raftkv-'yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
 
     private final Disk disk;
     private final Clock clock;
@@ -44,13 +40,6 @@ public final class BackupWriter {
         this.disk = disk;
         this.clock = clock;
         this.key = key;
-    }
-
-    /**
-     * Returns the name of an archive's top-level directory, which is also the default archive name without its suffix.
-     */
-    public static String rootDirectoryName(Instant created) {
-        return ROOT_DIRECTORY_FORMAT.format(created);
     }
 
     /**
@@ -107,10 +96,6 @@ public final class BackupWriter {
             throw new FileAlreadyExistsException(archive.toString());
         }
         return archive;
-    }
-
-    static boolean isSstFile(String name) {
-        return name.endsWith(".sst");
     }
 
     /**
@@ -222,5 +207,12 @@ public final class BackupWriter {
             backgroundSync.await();
             channel.force(true);
         }
+    }
+
+    /**
+     * Returns the name of an archive's top-level directory, which is also the default archive name without its suffix.
+     */
+    public static String rootDirectoryName(Instant created) {
+        return BackupFileNames.rootDirectoryName(created);
     }
 }

@@ -49,7 +49,7 @@ final class NativeArchiveVerifier {
         if (!isManifest(first.path())) {
             return Optional.empty();
         }
-        requireManifestSize(archive, first);
+        ArchiveScan.requireManifestSize(archive, first);
         ByteArrayOutputStream json = new ByteArrayOutputStream();
         content.copyTo(json);
         BackupManifest manifest = BackupManifestCodec.decode(archive, json.toByteArray());
@@ -60,13 +60,6 @@ final class NativeArchiveVerifier {
     private static boolean isManifest(String path) {
         int slash = path.indexOf('/');
         return slash > 0 && path.substring(slash + 1).equals(BackupManifest.FILE_NAME);
-    }
-
-    /** Limits a manifest's size, because manifests are read into memory. */
-    static void requireManifestSize(Path archive, TarEntry manifest) throws BackupInvalidException {
-        if (manifest.sizeBytes() > BackupManifestCodec.SIZE_BYTES_MAX) {
-            throw new BackupInvalidException(archive, manifest.path() + " has " + manifest.sizeBytes() + " bytes");
-        }
     }
 
     BackupManifest manifest() {

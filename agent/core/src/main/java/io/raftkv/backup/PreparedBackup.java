@@ -116,7 +116,7 @@ public final class PreparedBackup implements BackupContent {
      * Returns the name of the archive's top-level directory, which is also the default archive name without its suffix.
      */
     public String name() {
-        return BackupWriter.rootDirectoryName(created);
+        return BackupFileNames.rootDirectoryName(created);
     }
 
     @Override
@@ -288,7 +288,7 @@ public final class PreparedBackup implements BackupContent {
                 writeSnapshotDirectories(file.path().substring(0, file.path().lastIndexOf('/') + 1));
             }
             tar.flush();
-            compressed.level(BackupWriter.isSstFile(file.path()) ? LEVEL_STORED : LEVEL_FAST);
+            compressed.level(BackupFileNames.isSstFile(file.path()) ? LEVEL_STORED : LEVEL_FAST);
             tar.write(TarHeader.file(root + "/" + file.path(), file.sizeBytes(), created));
             entry = file;
             digest = new Sha256();

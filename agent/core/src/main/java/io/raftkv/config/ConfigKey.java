@@ -23,16 +23,6 @@ record ConfigKey<T>(String name, String defaultText, String defaultShown, ValueP
         return new ConfigKey<>(name, "", defaultShown, parser, meaning);
     }
 
-    /** Returns whether the value is a size in bytes, which is displayed with a unit. */
-    boolean isSize() {
-        return ConfigKeys.SIZES.contains(this);
-    }
-
-    /** Returns whether the value is expected to differ between nodes. */
-    boolean isPerNode() {
-        return ConfigKeys.PER_NODE.contains(this);
-    }
-
     /** Returns the key's environment variable, such as {@code RAFTKV_RAFT__TLS__KEY} for {@code raft.tls.key}. */
     String environmentName() {
         return ENVIRONMENT_PREFIX + name.replace(".", ENVIRONMENT_SEPARATOR).toUpperCase(Locale.ROOT);

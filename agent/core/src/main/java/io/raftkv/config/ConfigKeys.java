@@ -329,7 +329,7 @@ final class ConfigKeys {
             key("audit.keep", "10", number(1, 1000), "number of audit files to retain; the oldest is deleted first");
 
     /** Keys whose values are sizes in bytes. */
-    static final Set<ConfigKey<?>> SIZES = Set.of(
+    private static final Set<ConfigKey<?>> SIZES = Set.of(
             RESERVE,
             BATCH_BYTES,
             SEGMENT_SIZE,
@@ -352,7 +352,7 @@ final class ConfigKeys {
             Set.of(JWT_SECRET.name(), JWT_SECRET_ALSO.name(), CLUSTER_TOKEN.name(), CLUSTER_TOKEN_ALSO.name());
 
     /** Keys that normally differ between the nodes of a cluster. */
-    static final Set<ConfigKey<?>> PER_NODE = Set.of(
+    private static final Set<ConfigKey<?>> PER_NODE = Set.of(
             HTTP_ADDR,
             ADVERTISE_HTTP,
             DATA_DIR,
@@ -389,5 +389,15 @@ final class ConfigKeys {
     private static <T> ConfigKey<T> register(ConfigKey<T> key) {
         ALL.add(key);
         return key;
+    }
+
+    /** Returns whether the key's value is a size in bytes, which is displayed with a unit. */
+    static boolean isSize(ConfigKey<?> key) {
+        return SIZES.contains(key);
+    }
+
+    /** Returns whether the key's value is expected to differ between nodes. */
+    static boolean isPerNode(ConfigKey<?> key) {
+        return PER_NODE.contains(key);
     }
 }

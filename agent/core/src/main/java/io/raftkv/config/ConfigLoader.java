@@ -119,7 +119,7 @@ public final class ConfigLoader {
     private void checkAmbiguousSizes(Map<String, RawSetting> byKey) {
         for (ConfigKey<?> key : ConfigKeys.all()) {
             RawSetting setting = byKey.get(key.name());
-            if (setting != null && (key.isSize() || key == MEMORY)) {
+            if (setting != null && (ConfigKeys.isSize(key) || key == MEMORY)) {
                 setting.values().stream()
                         .flatMap(size -> ValueParsers.ambiguityWarning(size).stream())
                         .forEach(message -> ambiguities.add(new ConfigProblem(setting.origin(), key.name(), message)));

@@ -29,13 +29,13 @@ public final class EffectiveSettings {
                                     defaultValue(key, derived),
                                     SettingSource.DEFAULT,
                                     DEFAULT,
-                                    key.isPerNode())
+                                    ConfigKeys.isPerNode(key))
                             : new EffectiveSetting(
                                     key.name(),
                                     configuredValue(key, setting),
                                     setting.source(),
                                     setting.origin(),
-                                    key.isPerNode()));
+                                    ConfigKeys.isPerNode(key)));
         }
         return all;
     }

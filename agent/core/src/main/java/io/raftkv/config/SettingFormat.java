@@ -23,7 +23,7 @@ final class SettingFormat {
                     : ValueParsers.formatSize(
                             ValueParsers.size(0, Long.MAX_VALUE).parse(input));
         }
-        return of(key.parser().parse(input), key.isSize());
+        return of(key.parser().parse(input), ConfigKeys.isSize(key));
     }
 
     private static String of(Object value, boolean isSize) {

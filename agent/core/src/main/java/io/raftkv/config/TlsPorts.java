@@ -2,6 +2,7 @@ package io.raftkv.config;
 
 import io.raftkv.tls.CertificateUsage;
 import io.raftkv.tls.PortTlsFiles;
+import io.raftkv.tls.TlsCredentials;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +38,7 @@ public final class TlsPorts {
         List<String> warnings = new ArrayList<>();
         for (PortTlsFiles port :
                 Stream.concat(http(config).stream(), raft(config).stream()).toList()) {
-            warnings.addAll(port.read().warnings());
+            warnings.addAll(TlsCredentials.read(port).warnings());
         }
         return warnings.stream().distinct().toList();
     }

@@ -15,7 +15,7 @@ import java.util.Set;
  */
 record PublishedMarker(Disk disk, FileTime time, Set<String> lines, Optional<String> damage) {
     boolean isImported(PublishedSnapshot snapshot) throws IOException {
-        return !lines.contains(PublishedMarkerFile.line(snapshot).strip())
+        return !lines.contains(line(snapshot).strip())
                 || isModifiedAfterMarker(snapshot.directory());
     }
 
@@ -23,5 +23,9 @@ record PublishedMarker(Disk disk, FileTime time, Set<String> lines, Optional<Str
         Path manifest = directory.resolve(SnapshotManifest.FILE_NAME);
         return disk.lastModified(directory).compareTo(time) > 0
                 || (disk.exists(manifest) && disk.lastModified(manifest).compareTo(time) > 0);
+    }
+
+    static String line(PublishedSnapshot snapshot) {
+        return snapshot.directory().getFileName() + " " + snapshot.manifestSha256() + "\n";
     }
 }

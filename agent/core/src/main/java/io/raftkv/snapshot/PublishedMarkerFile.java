@@ -40,7 +40,7 @@ final class PublishedMarkerFile {
 
     /** Writes the list of known snapshots, which also updates the file's modification time. */
     void write(Collection<PublishedSnapshot> known) throws IOException {
-        String lines = known.stream().map(PublishedMarkerFile::line).sorted().collect(Collectors.joining());
+        String lines = known.stream().map(PublishedMarker::line).sorted().collect(Collectors.joining());
         file.write((lines + "crc32c " + Checksum.of(lines) + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
@@ -56,9 +56,5 @@ final class PublishedMarkerFile {
                 ? new PublishedMarker(disk, time, Set.of(matcher.group(1).split("\n")), Optional.empty())
                 : new PublishedMarker(
                         disk, time, Set.of(), Optional.of(file.path() + " is corrupt: its checksum does not match"));
-    }
-
-    static String line(PublishedSnapshot snapshot) {
-        return snapshot.directory().getFileName() + " " + snapshot.manifestSha256() + "\n";
     }
 }

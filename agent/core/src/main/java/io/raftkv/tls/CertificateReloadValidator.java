@@ -28,7 +28,7 @@ final class CertificateReloadValidator {
                 throw new IOException(truncation.get());
             }
         }
-        TlsCredentials next = files.read();
+        TlsCredentials next = TlsCredentials.read(files);
         List<CertificateDefectKind> tolerated =
                 defects(files, active).stream().map(CertificateDefect::kind).toList();
         for (CertificateDefect defect : defects(files, next)) {

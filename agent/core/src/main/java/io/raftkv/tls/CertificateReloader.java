@@ -41,7 +41,7 @@ public final class CertificateReloader {
         this.files = files;
         lastSeen = readAttributes(files);
         lastRead = lastSeen;
-        current = files.read();
+        current = TlsCredentials.read(files);
         logWarnings();
     }
 

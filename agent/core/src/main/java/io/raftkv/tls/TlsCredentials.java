@@ -1,6 +1,7 @@
 package io.raftkv.tls;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
@@ -31,7 +32,34 @@ public record TlsCredentials(
         warnings = List.copyOf(warnings);
     }
 
-    static TlsCredentials of(
+    /**
+     * Reads and validates a port's files.
+     *
+     * @throws IOException if a file is missing or damaged, or the certificate has a fatal defect
+     */
+    public static TlsCredentials read(PortTlsFiles files) throws IOException {
+        List<X509Certificate> unsorted = PemFiles.certificates(files.certificate());
+        PrivateKey privateKey = PemFiles.privateKey(files.key());
+        List<X509Certificate> authorities =
+                files.ca().isPresent() ? PemFiles.certificates(files.ca().get()) : List.of();
+        CertificateChain chain = CertificateChain.of(unsorted, privateKey)
+                .orElseThrow(() -> new IOException(PemFiles.keyMismatch(files.certificate(), files.key())));
+        List<String> warnings = new ArrayList<>();
+        for (Path file : files.all()) {
+            PemFiles.truncation(file).ifPresent(warnings::add);
+        }
+        for (CertificateDefect defect : CertificateValidator.defects(files, chain, authorities)) {
+            if (defect.severity() == CertificateDefectSeverity.FATAL) {
+                throw new IOException(defect.message());
+            }
+            if (defect.severity() == CertificateDefectSeverity.WARNING) {
+                warnings.add(defect.message());
+            }
+        }
+        return of(files, chain, privateKey, authorities, warnings);
+    }
+
+    private static TlsCredentials of(
             PortTlsFiles files,
             CertificateChain chain,
             PrivateKey key,

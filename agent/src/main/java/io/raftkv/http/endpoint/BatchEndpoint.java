@@ -110,7 +110,7 @@ public final class BatchEndpoint {
             if (operation == null || operation.op() == null) {
                 throw badRequest(field + ".op is missing: put or delete");
             }
-            Bytes key = key(operation.key(), operation.keyEncoding(), field, keySizeBytesMax);
+            Bytes key = BatchFields.key(operation.key(), operation.keyEncoding(), field, keySizeBytesMax);
             ExpiryPolicy ttl = TtlParameters.of(
                     Optional.ofNullable(operation.ttl()), Optional.ofNullable(operation.session()), field + ".%s");
             switch (operation.op()) {
@@ -134,27 +134,7 @@ public final class BatchEndpoint {
         if (operation.value() == null) {
             throw badRequest(field + ".value is missing");
         }
-        return bytes(operation.value(), operation.encoding(), field + ".value");
-    }
-
-    static Bytes key(String text, String encoding, String field, int keySizeBytesMax) {
-        if (text == null || text.isEmpty()) {
-            throw badRequest(field + ".key is missing");
-        }
-        Bytes key = bytes(text, encoding, field + ".key");
-        if (key.isEmpty()) {
-            throw badRequest(field + ".key is empty");
-        }
-        KeySizeLimit.check(key, keySizeBytesMax);
-        return key;
-    }
-
-    static Bytes bytes(String text, String encoding, String field) {
-        try {
-            return TextEncoding.bytes(text, encoding);
-        } catch (IllegalArgumentException e) {
-            throw badRequest(field + ": encoding " + e.getMessage());
-        }
+        return BatchFields.bytes(operation.value(), operation.encoding(), field + ".value");
     }
 
     private static ApiException badRequest(String message) {

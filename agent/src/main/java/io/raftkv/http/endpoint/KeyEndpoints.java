@@ -46,7 +46,7 @@ public final class KeyEndpoints {
 
     void get(Exchange exchange) {
         Bytes key = key(exchange);
-        ReadConsistency consistency = consistency(exchange);
+        ReadConsistency consistency = ConsistencyParameter.parse(exchange);
         Preconditions preconditions = Preconditions.of(exchange.request().getHeaders());
         HttpField type = contentType(exchange);
         Optional<Duration> waitTimeout = exchange.parameters().waitTimeout();
@@ -231,17 +231,6 @@ public final class KeyEndpoints {
                         ? "the condition is not met: the key does not exist"
                         : "the condition is not met: the key has revision " + revision,
                 revision);
-    }
-
-    static ReadConsistency consistency(Exchange exchange) {
-        Optional<String> requested = exchange.parameters().text("consistency");
-        if (requested.isEmpty() || requested.get().equals("linearizable")) {
-            return ReadConsistency.LINEARIZABLE;
-        }
-        if (requested.get().equals("stale")) {
-            return ReadConsistency.STALE;
-        }
-        throw QueryParameters.badRequest("query parameter 'consistency' must be linearizable or stale");
     }
 
     private Bytes key(Exchange exchange) {

@@ -41,7 +41,7 @@ public final class ListEndpoint {
         boolean values = parameters.flag("values");
         int limit = parameters.integer("limit", LIMIT_DEFAULT, 1, LIMIT_MAX);
         KeyRange range = range(parameters, reverse);
-        ReadConsistency consistency = KeyEndpoints.consistency(exchange);
+        ReadConsistency consistency = ConsistencyParameter.parse(exchange);
         if (range.end() != null && range.start().compareTo(range.end()) >= 0) {
             exchange.respond(200, Exchange.JSON, page(new ListPage(List.of(), false, 0), reverse, values));
             return;

@@ -7,6 +7,7 @@ import io.raftkv.config.WatchConfig;
 import io.raftkv.http.AdmissionControl;
 import io.raftkv.http.BodyBudget;
 import io.raftkv.http.ClientSocket;
+import io.raftkv.http.ConnectionLimit;
 import io.raftkv.http.JettyTls;
 import io.raftkv.http.PlaintextRejectorFactory;
 import io.raftkv.http.RawTargetConnectionFactory;
@@ -90,7 +91,7 @@ public final class JettySetup {
         long desired = (long) connectionsMax
                 + streamsMax
                 + AdmissionControl.RESERVED_FOR_MEMBERS
-                + AdmissionControl.RESERVED_FOR_OPERATIONS;
+                + ConnectionLimit.RESERVED_FOR_OPERATIONS;
         return (int) Math.min(Math.min(desired, Integer.MAX_VALUE), openFilesMax() / 4 * 3);
     }
 

@@ -26,7 +26,6 @@ public final class LeaderExecutor implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LeaderExecutor.class);
     private static final Duration TICK = Duration.ofMillis(250);
     private static final int MAX_QUEUED_REQUESTS = 64;
-    private static final Duration POLL = Duration.ofMillis(5);
 
     private final ScheduledThreadPoolExecutor executor;
     private final AtomicInteger waiting = new AtomicInteger();
@@ -97,20 +96,6 @@ public final class LeaderExecutor implements AutoCloseable {
             result.completeExceptionally(error);
             fatal.accept(error);
         }
-    }
-
-    /** Sleeps briefly while a request waits for the engine. The thread has no other work in the meantime. */
-    public static void pause() {
-        try {
-            Thread.sleep(POLL.toMillis());
-        } catch (InterruptedException e) {
-            throw interrupted();
-        }
-    }
-
-    public static ApiException interrupted() {
-        Thread.currentThread().interrupt();
-        return new ApiException(ErrorCode.OUTCOME_UNKNOWN, "this node is stopping");
     }
 
     /** Runs all periodic tasks. A failing task does not affect the others. */

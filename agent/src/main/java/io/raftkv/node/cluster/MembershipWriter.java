@@ -68,7 +68,7 @@ public final class MembershipWriter {
                         "this node was just elected and is still applying entries from earlier leaders: nothing was changed;"
                                 + " try again");
             }
-            LeaderExecutor.pause();
+            LeaderPolling.pause();
             requireLeadership();
         }
     }

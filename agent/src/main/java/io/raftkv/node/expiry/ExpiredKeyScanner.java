@@ -19,8 +19,6 @@ import java.util.function.UnaryOperator;
  */
 final class ExpiredKeyScanner {
     static final KeyRange INDEX = ExpiryKind.DEADLINE.index();
-    static final int KEYS_MAX = 1000;
-    static final int BYTES_MAX = 256 << 10;
 
     private final KeySpaceReader state;
     /** A lower bound of all index entries, or {@code null} if there are none. */

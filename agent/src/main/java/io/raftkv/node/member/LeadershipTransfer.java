@@ -6,6 +6,7 @@ import io.raftkv.api.Quorum;
 import io.raftkv.api.cluster.TransferRequest;
 import io.raftkv.api.cluster.TransferResponse;
 import io.raftkv.node.cluster.LeaderExecutor;
+import io.raftkv.node.cluster.LeaderPolling;
 import io.raftkv.node.cluster.LeaderTracker;
 import io.raftkv.raft.EngineRole;
 import io.raftkv.raft.EngineStatus;
@@ -126,7 +127,7 @@ public final class LeadershipTransfer {
                         .map(voter -> unresponsive.contains(voter.id()) ? voter.asUnresponsive() : voter)
                         .toList();
             }
-            LeaderExecutor.pause();
+            LeaderPolling.pause();
         }
     }
 
@@ -201,7 +202,7 @@ public final class LeadershipTransfer {
                 throw new ApiException(
                         ErrorCode.CONFLICT, view.idOf(target) + " does not respond: the leader has not changed");
             }
-            LeaderExecutor.pause();
+            LeaderPolling.pause();
         }
     }
 
@@ -222,7 +223,7 @@ public final class LeadershipTransfer {
         } catch (TimeoutException e) {
             throw timeoutError(target);
         } catch (InterruptedException e) {
-            throw LeaderExecutor.interrupted();
+            throw LeaderPolling.interrupted();
         }
     }
 
@@ -251,7 +252,7 @@ public final class LeadershipTransfer {
                         ErrorCode.OUTCOME_UNKNOWN,
                         "leadership was offered to " + view.idOf(target) + ", which no longer responds");
             }
-            LeaderExecutor.pause();
+            LeaderPolling.pause();
         }
         throw timeoutError(target);
     }

@@ -12,11 +12,6 @@ import io.raftkv.command.Bytes;
  */
 public record KeyChangeEvent(
         long revision, long previous, long bookmark, long committedNanos, KeyChangeKind kind, Bytes key, Bytes value) {
-    /**
-     * Larger values are omitted, because they would evict many changes from the watch buffer. Clients read them
-     * separately.
-     */
-    static final int MAX_VALUE_BYTES = 64 << 10;
 
     /** The approximate wire size of the numbers and field names. */
     private static final int OVERHEAD_BYTES = 80;

@@ -15,6 +15,12 @@ public enum KeyChangeKind {
     /** Deleted because its session ended. */
     SESSION_ENDED;
 
+    /**
+     * Larger values are omitted, because they would evict many changes from the watch buffer. Clients read them
+     * separately.
+     */
+    private static final int MAX_VALUE_BYTES = 64 << 10;
+
     static KeyChangeKind of(AppliedKeyChange appliedKeyChange) {
         if (appliedKeyChange.cause() != null) {
             return appliedKeyChange.cause() == ExpiryCause.EXPIRED ? EXPIRED : SESSION_ENDED;
@@ -23,7 +29,7 @@ public enum KeyChangeKind {
     }
 
     static KeyChangeKind of(Bytes value) {
-        return value.length() > KeyChangeEvent.MAX_VALUE_BYTES ? OMITTED : PUT;
+        return value.length() > MAX_VALUE_BYTES ? OMITTED : PUT;
     }
 
     public boolean isPut() {

@@ -5,6 +5,9 @@ import java.util.concurrent.RejectedExecutionException;
 
 /** A task that the watchdog submits and that a healthy engine completes promptly. */
 final class LivenessProbe {
+    /** A slow disk may take many seconds to store a vote, and the engine's lock is held meanwhile. */
+    static final int MISSED_CHECKS_MAX = 15;
+
     final String failureMessage;
     final String thread;
     private final Executor executor;
@@ -36,7 +39,7 @@ final class LivenessProbe {
             missedChecks++;
         }
         submitted = submitted || submit();
-        return missedChecks > Watchdog.MISSED_CHECKS_MAX;
+        return missedChecks > MISSED_CHECKS_MAX;
     }
 
     private boolean submit() {

@@ -26,7 +26,6 @@ import org.slf4j.LoggerFactory;
  * 1.1 remain compatible.
  */
 final class PeerTls {
-    static final String NO_TLS = "the peer does not use TLS";
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerTls.class);
 

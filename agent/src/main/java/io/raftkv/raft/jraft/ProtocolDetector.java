@@ -79,7 +79,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
 
     private void reject(ChannelHandlerContext context, byte first) {
         if (!acceptsPlaintext()) {
-            rejectionLog.warn(context.channel(), PeerTls.NO_TLS);
+            rejectionLog.warn(context.channel(), TlsFailureHandler.NO_TLS);
         } else if (RaftTrafficClassifier.isTlsStart(first)) {
             rejectionLog.warn(context.channel(), "the peer uses TLS, but raft.tls.enabled is false here");
         }

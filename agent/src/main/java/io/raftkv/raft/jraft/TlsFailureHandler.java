@@ -10,6 +10,8 @@ import javax.net.ssl.SSLException;
  * completed.
  */
 final class TlsFailureHandler extends ChannelInboundHandlerAdapter {
+    static final String NO_TLS = "the peer does not use TLS";
+
     private final RejectionLog log;
 
     TlsFailureHandler(RejectionLog log) {
@@ -29,7 +31,7 @@ final class TlsFailureHandler extends ChannelInboundHandlerAdapter {
     /** Returns a sanitized reason, because the library's message may contain data from the peer. */
     private static String reason(SSLException failure) {
         return failure instanceof NotSslRecordException
-                ? PeerTls.NO_TLS
+                ? NO_TLS
                 : String.valueOf(failure.getMessage()).replaceAll("[\\p{Cntrl}\"]", "?");
     }
 }

@@ -29,8 +29,6 @@ import java.util.stream.Collectors;
  */
 final class Watchdog implements AutoCloseable {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
-    /** A slow disk may take many seconds to store a vote, and the engine's lock is held meanwhile. */
-    static final int MISSED_CHECKS_MAX = 15;
 
     private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     private final List<LivenessProbe> probes;

@@ -62,7 +62,7 @@ final class WatchdogTest {
         LivenessProbe missing = new LivenessProbe("no response", "none", task -> {}, () -> {});
         Watchdog watch = new Watchdog(List.of(missing), () -> 0, () -> true, fatal::add);
 
-        for (int i = 0; i < 2 * Watchdog.MISSED_CHECKS_MAX; i++) {
+        for (int i = 0; i < 2 * LivenessProbe.MISSED_CHECKS_MAX; i++) {
             watch.check();
         }
 
@@ -111,7 +111,7 @@ final class WatchdogTest {
                         .as("a client waits with the engine")
                         .isFalse();
 
-                for (int look = 0; look <= Watchdog.MISSED_CHECKS_MAX; look++) {
+                for (int look = 0; look <= LivenessProbe.MISSED_CHECKS_MAX; look++) {
                     watch.check();
                 }
                 assertThat(fatal).isEmpty();
@@ -135,13 +135,13 @@ final class WatchdogTest {
         Watchdog watch = new Watchdog(List.of(slow), applied::get, () -> false, fatal::add);
 
         for (int answers = 0; answers < 3; answers++) {
-            for (int look = 0; look <= Watchdog.MISSED_CHECKS_MAX; look++) {
+            for (int look = 0; look <= LivenessProbe.MISSED_CHECKS_MAX; look++) {
                 watch.check();
             }
             assertThat(waiting).hasSize(1);
             waiting.remove(0).run();
         }
-        for (int look = 0; look < 2 * Watchdog.MISSED_CHECKS_MAX; look++) {
+        for (int look = 0; look < 2 * LivenessProbe.MISSED_CHECKS_MAX; look++) {
             applied.incrementAndGet();
             watch.check();
         }
