@@ -48,8 +48,8 @@ final class EventDetector {
      */
     EventDetector(List<HistoryEvent> earlier) {
         for (HistoryEvent event : earlier) {
-            diskLow = event.code().equals(HistoryEvent.ROOM_LOW)
-                    || (diskLow && !event.code().equals(HistoryEvent.ROOM_BACK));
+            diskLow = event.code().equals(HistoryEvent.DISK_SPACE_LOW)
+                    || (diskLow && !event.code().equals(HistoryEvent.DISK_SPACE_RECOVERED));
         }
     }
 
@@ -86,7 +86,7 @@ final class EventDetector {
             if (!diskLow) {
                 events.add(HistoryEvent.of(
                         now,
-                        HistoryEvent.ROOM_LOW,
+                        HistoryEvent.DISK_SPACE_LOW,
                         "free_bytes",
                         disk.freeBytes(),
                         "reserve_bytes",
@@ -95,7 +95,8 @@ final class EventDetector {
             diskLow = true;
             pendingDiskRecovery = null;
         } else if (diskLow && pendingDiskRecovery == null) {
-            pendingDiskRecovery = HistoryEvent.of(now, HistoryEvent.ROOM_BACK, "free_bytes", disk.freeBytes());
+            pendingDiskRecovery =
+                    HistoryEvent.of(now, HistoryEvent.DISK_SPACE_RECOVERED, "free_bytes", disk.freeBytes());
         } else if (diskLow && hasLasted(pendingDiskRecovery.time(), now)) {
             events.add(pendingDiskRecovery);
             diskLow = false;

@@ -14,13 +14,13 @@ import java.util.concurrent.TimeUnit;
 /**
  * A node's metric values at one instant.
  *
- * @param figures counters since the agent started, and gauges
+ * @param values counters since the agent started, and gauges
  * @param times latency histograms since the agent started
  */
 record MetricsReading(
         long nanos,
         long cpuNanos,
-        Map<HistoryMetric, Long> figures,
+        Map<HistoryMetric, Long> values,
         Map<HistoryMetric, HistogramCounts> times,
         List<PeerStats> peers) {
     private static final double P99 = 0.99;
@@ -43,8 +43,8 @@ record MetricsReading(
             case ROUND_TRIP_MICROS -> TimeUnit.NANOSECONDS.toMicros(slowestRoundTrip(earlier));
             default ->
                 switch (historyMetric.kind()) {
-                    case COUNT -> figures.get(historyMetric) - earlier.figures.getOrDefault(historyMetric, 0L);
-                    case STATE -> figures.get(historyMetric);
+                    case COUNT -> values.get(historyMetric) - earlier.values.getOrDefault(historyMetric, 0L);
+                    case STATE -> values.get(historyMetric);
                     case TIME ->
                         TimeUnit.NANOSECONDS.toMicros(times.get(historyMetric)
                                 .since(earlier.times.getOrDefault(historyMetric, HistogramCounts.NONE))

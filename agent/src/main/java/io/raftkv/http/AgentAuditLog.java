@@ -83,8 +83,7 @@ public final class AgentAuditLog {
             return Optional.of(write(entry(exchange, status, null, 0)));
         }
         String code = code(content);
-        int suppressed =
-                budget(String.valueOf(code), exchange.remoteAddress()).tryAcquire();
+        int suppressed = budget(String.valueOf(code), exchange.remoteAddress()).tryAcquire();
         return suppressed < 0 ? Optional.empty() : Optional.of(write(entry(exchange, status, code, suppressed)));
     }
 

@@ -98,7 +98,7 @@ public final class EngineEventDispatcher implements EngineListener {
         revision = run.header().revision();
         // Notify watches last, so that woken readers see the new value and a token that these entries revoked sees none
         // of them.
-        watches.ifPresent(present -> present.onApplied(run.trail(), run.header()));
+        watches.ifPresent(present -> present.onApplied(run.appliedChanges(), run.header()));
     }
 
     @Override

@@ -23,7 +23,7 @@ record ExpiryNodeAdapter(
         ThrottledReadIndex rounds,
         CommandWriter writer,
         TtlFeatureGate formats,
-        Supplier<Optional<ApiException>> room)
+        Supplier<Optional<ApiException>> diskSpaceCheck)
         implements LeaderOperations {
 
     @Override
@@ -33,7 +33,7 @@ record ExpiryNodeAdapter(
 
     @Override
     public Optional<ApiException> diskSpaceError() {
-        return room.get();
+        return diskSpaceCheck.get();
     }
 
     /**

@@ -99,8 +99,8 @@ final class HashingState implements ReplicatedState {
         }
         List<List<CommandResult>> results = new ArrayList<>(first.results());
         results.addAll(second.results());
-        AppliedChanges trail =
-                first.trail().concat(second.trail(), first.header().revision());
+        AppliedChanges trail = first.appliedChanges()
+                .concat(second.appliedChanges(), first.header().revision());
         return new ApplyResult(results, changeSet, trail, second.header());
     }
 }

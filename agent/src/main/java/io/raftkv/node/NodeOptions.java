@@ -34,7 +34,7 @@ public record NodeOptions(AgentConfig config) {
                 config.storage().dataDir().resolve("raft"),
                 self.clusterId(),
                 self.epoch(),
-                parts.foundingIndex(),
+                parts.bootstrapIndex(),
                 self.address(),
                 raft.enabled()
                         ? Optional.of(new BindAddress(

@@ -17,7 +17,7 @@ import java.util.Set;
 /**
  * The resources and recovered state that are prepared before a node starts.
  *
- * @param foundingIndex the log's last index when this node bootstrapped its epoch, otherwise 0
+ * @param bootstrapIndex the log's last index when this node bootstrapped its epoch, otherwise 0
  * @param initialMembership only this node for a bootstrap node, or empty for a joining node
  * @param fence the reason that this node was fenced in an earlier run, if any
  * @param membersOnDisk the base URLs to contact until the state lists members
@@ -31,8 +31,8 @@ public record NodeResources(
         DisposableState state,
         SnapshotStore snapshots,
         RecoveredWal wal,
-        WalCounters walFigures,
-        long foundingIndex,
+        WalCounters walCounters,
+        long bootstrapIndex,
         Membership initialMembership,
         Optional<FenceRecord> fence,
         List<HigherEpochMember> ahead,

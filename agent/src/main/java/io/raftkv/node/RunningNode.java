@@ -360,7 +360,7 @@ public final class RunningNode implements AutoCloseable {
                 self,
                 config.storage().dataDir(),
                 parts.wal().wal(),
-                parts.walFigures(),
+                parts.walCounters(),
                 cache,
                 reserve,
                 state::newestSnapshot);

@@ -168,8 +168,8 @@ record DumpedEntry(
                     // Cluster records may contain secrets, even if only as hashes.
                     values && keyNamespace == KeyNamespace.DATA ? PrintableBytes.of(put.value()) : null,
                     null,
-                    put.lifetime() instanceof ExpiryPolicy.Ttl ttl ? ttl.millis() : null,
-                    put.lifetime() instanceof ExpiryPolicy.Session bound ? bound.id() : null);
+                    put.expiry() instanceof ExpiryPolicy.Ttl ttl ? ttl.millis() : null,
+                    put.expiry() instanceof ExpiryPolicy.Session bound ? bound.id() : null);
         }
 
         static DumpedChange ofKey(String what, KeyNamespace keyNamespace, Bytes key, Long revision) {

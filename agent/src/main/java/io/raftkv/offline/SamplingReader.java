@@ -69,9 +69,8 @@ final class SamplingReader implements KeySpaceReader {
         candidates.add(one);
         if (candidates.size() > size) {
             candidates.poll();
-            highestRank = candidates.isEmpty()
-                    ? Long.MIN_VALUE
-                    : candidates.peek().rank();
+            highestRank =
+                    candidates.isEmpty() ? Long.MIN_VALUE : candidates.peek().rank();
         }
     }
 

@@ -14,7 +14,7 @@ import java.util.function.ToLongFunction;
  * {@link EngineFiles}.
  *
  * @param raftDirectory {@code <data dir>/raft}
- * @param foundingIndex the last log index when this node bootstrapped the current epoch; 0 for a joining node or a
+ * @param bootstrapIndex the last log index when this node bootstrapped the current epoch; 0 for a joining node or a
  *     bootstrap without data. Configurations up to this index predate the epoch. The engine treats each as containing
  *     only this node, so that former members do not count during replay
  * @param self this node's advertised address
@@ -34,7 +34,7 @@ public record EngineOptions(
         Path raftDirectory,
         UUID clusterId,
         long epoch,
-        long foundingIndex,
+        long bootstrapIndex,
         PeerAddress self,
         Optional<BindAddress> bind,
         Membership initialMembership,
@@ -52,7 +52,7 @@ public record EngineOptions(
 
     public EngineOptions {
         Check.argument(epoch >= 1, "epochs start at 1: %s", epoch);
-        Check.argument(foundingIndex >= 0, "bootstrapping index is negative: %s", foundingIndex);
+        Check.argument(bootstrapIndex >= 0, "bootstrapping index is negative: %s", bootstrapIndex);
         Check.argument(electionTimeout.toMillis() >= 100, "election timeout below 100 ms: %s", electionTimeout);
     }
 }

@@ -12,7 +12,6 @@ import io.raftkv.command.Mutation;
 import io.raftkv.command.MutationResult;
 import io.raftkv.command.StateHash;
 import io.raftkv.command.StateHeader;
-import io.raftkv.util.Check;
 import io.raftkv.util.InvariantViolation;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +33,7 @@ final class ApplyBatch implements Command.Visitor<CommandResult> {
     private final Consumer<KeyChange> listener;
     private final ChangeSet changeSet = new ChangeSet();
 
-    private AppliedChanges trail;
+    private AppliedChanges appliedChanges;
     private LogPosition position;
     private long revision;
     private long stampMillis;
@@ -62,7 +61,7 @@ final class ApplyBatch implements Command.Visitor<CommandResult> {
         this.recent = recent;
         this.hasher = hasher;
         this.listener = listener;
-        this.trail = new AppliedChanges(header.revision(), new ArrayList<>());
+        this.appliedChanges = new AppliedChanges(header.revision(), new ArrayList<>());
         this.position = header.applied();
         this.revision = header.revision();
         this.stampMillis = header.stampMillis();
@@ -95,8 +94,8 @@ final class ApplyBatch implements Command.Visitor<CommandResult> {
         return changeSet;
     }
 
-    AppliedChanges trail() {
-        return trail;
+    AppliedChanges appliedChanges() {
+        return appliedChanges;
     }
 
     StateHeader header() {
@@ -108,7 +107,7 @@ final class ApplyBatch implements Command.Visitor<CommandResult> {
         // Check sessions before conditions, so that a lock waiter learns that it can never acquire the lock.
         for (Mutation mutation : write.mutations()) {
             if (mutation instanceof Mutation.Put put
-                    && put.lifetime() instanceof ExpiryPolicy.Session session
+                    && put.expiry() instanceof ExpiryPolicy.Session session
                     && !isSessionActive(session.id())) {
                 return new CommandResult.SessionGone(session.id());
             }
@@ -133,7 +132,7 @@ final class ApplyBatch implements Command.Visitor<CommandResult> {
         if (openEpoch.epoch() > epoch) {
             epoch = openEpoch.epoch();
             revision = openEpoch.revisionAfter(revisionPlus(REVISIONS_LEFT_MIN) - REVISIONS_LEFT_MIN);
-            trail = new AppliedChanges(revision, new ArrayList<>());
+            appliedChanges = new AppliedChanges(revision, new ArrayList<>());
         }
         return new CommandResult.EpochOpened(epoch, revision);
     }
@@ -250,16 +249,16 @@ final class ApplyBatch implements Command.Visitor<CommandResult> {
         }
         boolean first = revision == commandStartRevision;
         revision = revisionPlus(1);
-        StoredValue next = mutation instanceof Mutation.Put put
-                ? new StoredValue(revision, put.value(), end(put.lifetime()))
-                : null;
+        StoredValue next =
+                mutation instanceof Mutation.Put put ? new StoredValue(revision, put.value(), end(put.expiry())) : null;
         if (listener != NO_LISTENER) {
             listener.accept(new KeyChange(
                     position, stampMillis, revision, keyNamespace, key, get(keyNamespace, key), next, cause));
         }
         if (keyNamespace == KeyNamespace.DATA) {
             long previous = current == null ? 0 : current.revision();
-            trail.steps()
+            appliedChanges
+                    .steps()
                     .add(new AppliedKeyChange(
                             revision, previous, first, key, next == null ? null : next.value(), cause));
         }

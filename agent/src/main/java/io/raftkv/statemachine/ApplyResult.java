@@ -11,4 +11,4 @@ import java.util.List;
  * @param changes the net effect of all entries
  */
 public record ApplyResult(
-        List<List<CommandResult>> results, ChangeSet changes, AppliedChanges trail, StateHeader header) {}
+        List<List<CommandResult>> results, ChangeSet changes, AppliedChanges appliedChanges, StateHeader header) {}

@@ -65,7 +65,7 @@ public final class KvStateMachine {
             keySpace.commit(applyBatch.changes(), after);
         }
         cachedStateHash = after.hash();
-        return new ApplyResult(results, applyBatch.changes(), applyBatch.trail(), after);
+        return new ApplyResult(results, applyBatch.changes(), applyBatch.appliedChanges(), after);
     }
 
     /** Advances the applied position past an entry without commands. */

@@ -112,15 +112,15 @@ final class AuthenticatorTest {
         return "Bearer " + Tokens.signed(header, claims, secret);
     }
 
-    private static Arguments bad(String what, AuthFailure failure, String header) {
-        return Arguments.of(what, failure, header);
+    private static Arguments bad(String description, AuthFailure failure, String header) {
+        return Arguments.of(description, failure, header);
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("bad")
-    void shouldRejectInvalidCredentials(String what, AuthFailure failure, String header) {
+    void shouldRejectInvalidCredentials(String description, AuthFailure failure, String header) {
         assertThatThrownBy(() -> authenticator.authenticate(header))
-                .as(what)
+                .as(description)
                 .isInstanceOfSatisfying(
                         AuthException.class, e -> assertThat(e.failure()).isEqualTo(failure))
                 .extracting(Throwable::getMessage)

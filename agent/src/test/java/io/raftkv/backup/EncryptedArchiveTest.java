@@ -67,12 +67,12 @@ final class EncryptedArchiveTest {
         return bytes;
     }
 
-    private void assertRefused(byte[] stored, String what) {
-        assertThatThrownBy(() -> decrypt(stored)).as(what).isInstanceOf(IOException.class);
+    private void assertRefused(byte[] stored, String description) {
+        assertThatThrownBy(() -> decrypt(stored)).as(description).isInstanceOf(IOException.class);
     }
 
-    private void assertRefused(byte[] stored, String what, String reason) {
-        assertThatThrownBy(() -> decrypt(stored)).as(what).hasMessageContaining(reason);
+    private void assertRefused(byte[] stored, String description, String reason) {
+        assertThatThrownBy(() -> decrypt(stored)).as(description).hasMessageContaining(reason);
     }
 
     @Test

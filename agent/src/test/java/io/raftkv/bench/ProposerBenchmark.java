@@ -58,11 +58,11 @@ public class ProposerBenchmark {
 
     @Benchmark
     public List<CommandResult> submitAndAwaitAll() {
-        List<CompletableFuture<CommandResult>> answers = new ArrayList<>(clients);
+        List<CompletableFuture<CommandResult>> responses = new ArrayList<>(clients);
         for (Command command : commands) {
-            answers.add(proposer.submit(command));
+            responses.add(proposer.submit(command));
         }
-        return answers.stream().map(CompletableFuture::join).toList();
+        return responses.stream().map(CompletableFuture::join).toList();
     }
 
     private static final class InstantEngine extends RaftEngineStub {

@@ -21,8 +21,8 @@ record Damage(String what, String[] names, OptionalLong prefix, Damage.Spoiling 
         void spoil(Path data) throws Exception;
     }
 
-    static Damage of(String what, Spoiling spoiling, String... names) {
-        return new Damage(what, names, OptionalLong.empty(), spoiling);
+    static Damage of(String description, Spoiling spoiling, String... names) {
+        return new Damage(description, names, OptionalLong.empty(), spoiling);
     }
 
     /** New content of a file from an offset on, as a bad disk has it: its time does not change. */
@@ -39,9 +39,9 @@ record Damage(String what, String[] names, OptionalLong prefix, Damage.Spoiling 
 
     /** Bytes {@code from} to {@code to} of a file of the log or of another file are not what was written. */
     static Damage inFile(
-            StoppedNode node, Path relative, long from, long to, boolean cutOff, String what, Bytes bytes) {
+            StoppedNode node, Path relative, long from, long to, boolean cutOff, String description, Bytes bytes) {
         return new Damage(
-                relative + " bytes " + from + " to " + to + " " + what,
+                relative + " bytes " + from + " to " + to + " " + description,
                 names(relative),
                 prefix(node, relative, from, to, cutOff),
                 data -> rot(data.resolve(relative), bytes));

@@ -51,12 +51,12 @@ class DamagedDirectoryTest {
         }
     }
 
-    private static Case of(String what, Ending ending, Damage.Spoiling spoiling, String... names) {
-        return new Case(what, ending, ending, names, spoiling);
+    private static Case of(String description, Ending ending, Damage.Spoiling spoiling, String... names) {
+        return new Case(description, ending, ending, names, spoiling);
     }
 
-    private static Case unlessCompacted(String what, Damage.Spoiling spoiling, String... names) {
-        return new Case(what, Ending.SAME_DATA, Ending.REFUSED, names, spoiling);
+    private static Case unlessCompacted(String description, Damage.Spoiling spoiling, String... names) {
+        return new Case(description, Ending.SAME_DATA, Ending.REFUSED, names, spoiling);
     }
 
     static Stream<Case> segments() {
@@ -294,10 +294,10 @@ class DamagedDirectoryTest {
     void shouldKeepDataOrRefuseToStart(Case damaged) throws Exception {
         for (Map.Entry<Shape, StoppedNode> node : NODES.entrySet()) {
             Ending expected = node.getKey() == Shape.WHOLE_LOG ? damaged.withWholeLog() : damaged.compacted();
-            String what = damaged.what() + ", " + node.getKey();
+            String description = damaged.what() + ", " + node.getKey();
             assertThat(new DamageTrial(node.getValue(), tmpfsDirectory.path())
-                            .of(Damage.of(what, damaged.spoiling(), damaged.names())))
-                    .as(what)
+                            .of(Damage.of(description, damaged.spoiling(), damaged.names())))
+                    .as(description)
                     .isEqualTo(expected);
         }
     }

@@ -25,18 +25,19 @@ final class EventDetectorTest {
 
         assertThat(events)
                 .containsExactly(
-                        HistoryEvent.of(at(10), HistoryEvent.ROOM_LOW, "free_bytes", 99, "reserve_bytes", RESERVE),
-                        HistoryEvent.of(at(36), HistoryEvent.ROOM_BACK, "free_bytes", 101));
+                        HistoryEvent.of(
+                                at(10), HistoryEvent.DISK_SPACE_LOW, "free_bytes", 99, "reserve_bytes", RESERVE),
+                        HistoryEvent.of(at(36), HistoryEvent.DISK_SPACE_RECOVERED, "free_bytes", 101));
     }
 
     @Test
     void shouldResolveLowDiskEventFromPreviousProcess() {
-        eventDetector = new EventDetector(
-                List.of(HistoryEvent.of(at(-9), HistoryEvent.ROOM_LOW), HistoryEvent.of(at(-8), HistoryEvent.STOPPED)));
+        eventDetector = new EventDetector(List.of(
+                HistoryEvent.of(at(-9), HistoryEvent.DISK_SPACE_LOW), HistoryEvent.of(at(-8), HistoryEvent.STOPPED)));
 
         assertThat(minute(second -> room(second, 500)))
                 .extracting(HistoryEvent::code)
-                .containsExactly(HistoryEvent.ROOM_BACK);
+                .containsExactly(HistoryEvent.DISK_SPACE_RECOVERED);
     }
 
     @Test

@@ -88,11 +88,11 @@ final class HistoryFileTest {
             historyFile.add(HistoryEvent.of(minute(minute), HistoryEvent.SNAPSHOT_FAILED));
         }
 
-        HistoryResponse told =
+        HistoryResponse reported =
                 historyFile.query(HistoryResolution.MINUTE, minute(1).plusSeconds(30), minute(3), minute(5));
 
-        assertThat(told.samples()).extracting(HistorySample::time).containsExactly(minute(1), minute(2));
-        assertThat(told.events()).extracting(HistoryEvent::time).containsExactly(minute(2));
+        assertThat(reported.samples()).extracting(HistorySample::time).containsExactly(minute(1), minute(2));
+        assertThat(reported.events()).extracting(HistoryEvent::time).containsExactly(minute(2));
     }
 
     @Test
@@ -107,10 +107,10 @@ final class HistoryFileTest {
             file.setLength(1000);
         }
 
-        HistoryResponse told = all(HistoryResolution.MINUTE, minute(3));
+        HistoryResponse reported = all(HistoryResolution.MINUTE, minute(3));
 
-        assertThat(told.samples()).containsExactly(puts(minute(0), 5), puts(minute(2), 5));
-        assertThat(told.damaged()).isOne();
+        assertThat(reported.samples()).containsExactly(puts(minute(0), 5), puts(minute(2), 5));
+        assertThat(reported.damaged()).isOne();
     }
 
     @Test
@@ -158,8 +158,8 @@ final class HistoryFileTest {
         SampleRollup second = new SampleRollup(historyFile, minute(1).plusSeconds(30), reading(0, 0, 0));
         second.write(minute(2), reading(30, 7, 103));
 
-        assertThat(figures(HistoryResolution.MINUTE)).containsExactly(List.of(60L, 10L, 101L), List.of(50L, 12L, 103L));
-        assertThat(figures(HistoryResolution.HOUR)).containsExactly(List.of(110L, 22L, 103L));
+        assertThat(stats(HistoryResolution.MINUTE)).containsExactly(List.of(60L, 10L, 101L), List.of(50L, 12L, 103L));
+        assertThat(stats(HistoryResolution.HOUR)).containsExactly(List.of(110L, 22L, 103L));
     }
 
     @Test
@@ -170,7 +170,7 @@ final class HistoryFileTest {
         assertThat(slow.merge(fast)).isEqualTo(slow);
     }
 
-    private List<List<Long>> figures(HistoryResolution historyResolution) throws IOException {
+    private List<List<Long>> stats(HistoryResolution historyResolution) throws IOException {
         return all(historyResolution, minute(2)).samples().stream()
                 .map(sample -> List.of(
                         sample.get(HistoryMetric.SECONDS),
@@ -180,15 +180,15 @@ final class HistoryFileTest {
     }
 
     private static MetricsReading reading(long seconds, long puts, long keys) {
-        Map<HistoryMetric, Long> figures = new EnumMap<>(HistoryMetric.class);
+        Map<HistoryMetric, Long> stats = new EnumMap<>(HistoryMetric.class);
         Map<HistoryMetric, HistogramCounts> times = new EnumMap<>(HistoryMetric.class);
         for (HistoryMetric historyMetric : HistoryMetric.values()) {
-            figures.put(
+            stats.put(
                     historyMetric,
                     historyMetric == HistoryMetric.PUTS ? puts : historyMetric == HistoryMetric.KEYS ? keys : 0);
             times.put(historyMetric, HistogramCounts.NONE);
         }
-        return new MetricsReading(Duration.ofSeconds(seconds).toNanos(), 0, figures, times, List.of());
+        return new MetricsReading(Duration.ofSeconds(seconds).toNanos(), 0, stats, times, List.of());
     }
 
     private HistoryResponse all(HistoryResolution historyResolution, Instant now) throws IOException {

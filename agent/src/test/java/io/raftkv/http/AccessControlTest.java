@@ -77,12 +77,12 @@ final class AccessControlTest {
     @Test
     void shouldRequireCredentialsExactlyAsSpecified() throws IOException {
         for (var row : CONTRACT.entrySet()) {
-            RawClient.Answer answer = send(row.getKey());
+            RawClient.Answer response = send(row.getKey());
             if (row.getValue() == Role.PUBLIC) {
-                assertThat(answer.status()).as(row.getKey()).isLessThan(400);
+                assertThat(response.status()).as(row.getKey()).isLessThan(400);
             } else {
-                assertThat(answer.status()).as(row.getKey()).isEqualTo(401);
-                assertThat(answer.header("WWW-Authenticate")).startsWith("Bearer");
+                assertThat(response.status()).as(row.getKey()).isEqualTo(401);
+                assertThat(response.header("WWW-Authenticate")).startsWith("Bearer");
             }
         }
     }

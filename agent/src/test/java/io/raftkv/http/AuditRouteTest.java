@@ -236,9 +236,9 @@ final class AuditRouteTest {
         Files.writeString(file(server), "{\"v\":1,\"time\":\"2026-0", StandardOpenOption.APPEND);
         send(server, "POST", "/cluster/remove", "{\"node_id\":\"after\"}");
 
-        JsonNode answer = get(server, "");
-        assertThat(answer.path("entries").findValuesAsText("node_id")).containsExactly("after", "before");
-        assertThat(answer.path("damaged_lines").asInt()).isEqualTo(1);
+        JsonNode response = get(server, "");
+        assertThat(response.path("entries").findValuesAsText("node_id")).containsExactly("after", "before");
+        assertThat(response.path("damaged_lines").asInt()).isEqualTo(1);
     }
 
     /** A full disk mostly: what an operator does then is the remedy, and must go on. */

@@ -6,15 +6,15 @@ import java.util.function.BooleanSupplier;
 
 /** Waits for something to become true, with a deadline. */
 public final class Await {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private Await() {}
 
     public static void that(BooleanSupplier condition) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadline) {
-                throw new AssertionError("not within " + PATIENCE);
+                throw new AssertionError("not within " + TIMEOUT);
             }
             LockSupport.parkNanos(1_000_000);
         }

@@ -33,11 +33,11 @@ final class BadInputTest {
             strings = {"/", "/nothing", "/keysx", "/cluster", "/cluster/nodes/", "/metrics/x", "//keys/a", "/%6beys"})
     void shouldReturn404ForUnknownPaths(String path) throws IOException {
         try (RawClient client = SERVER.client()) {
-            RawClient.Answer answer = client.get(path);
-            assertThat(answer.status()).isEqualTo(404);
-            assertThat(answer.code()).isEqualTo("UNKNOWN_PATH");
-            assertThat(answer.header("X-Request-ID")).isNotBlank();
-            assertThat(answer.header("X-Raftkv-Cluster")).isEqualTo("c0ffee/1");
+            RawClient.Answer response = client.get(path);
+            assertThat(response.status()).isEqualTo(404);
+            assertThat(response.code()).isEqualTo("UNKNOWN_PATH");
+            assertThat(response.header("X-Request-ID")).isNotBlank();
+            assertThat(response.header("X-Raftkv-Cluster")).isEqualTo("c0ffee/1");
         }
     }
 
@@ -57,10 +57,10 @@ final class BadInputTest {
             })
     void shouldReturn405WithAllowHeader(String method, String path, String allow) throws IOException {
         try (RawClient client = SERVER.client()) {
-            RawClient.Answer answer = client.request(method, path, null);
-            assertThat(answer.status()).isEqualTo(405);
-            assertThat(answer.code()).isEqualTo("METHOD_NOT_ALLOWED");
-            assertThat(answer.header("Allow")).isEqualTo(allow);
+            RawClient.Answer response = client.request(method, path, null);
+            assertThat(response.status()).isEqualTo(405);
+            assertThat(response.code()).isEqualTo("METHOD_NOT_ALLOWED");
+            assertThat(response.header("Allow")).isEqualTo(allow);
         }
     }
 
@@ -81,9 +81,9 @@ final class BadInputTest {
             })
     void shouldNameInvalidParameter(String target, String name, String advice) throws IOException {
         try (RawClient client = SERVER.client()) {
-            RawClient.Answer answer = client.get(target);
-            assertThat(answer.status()).isEqualTo(400);
-            assertThat(answer.json().path("error").asText()).contains(name).contains(advice);
+            RawClient.Answer response = client.get(target);
+            assertThat(response.status()).isEqualTo(400);
+            assertThat(response.json().path("error").asText()).contains(name).contains(advice);
         }
     }
 
@@ -92,18 +92,18 @@ final class BadInputTest {
         try (RawClient client = SERVER.client()) {
             // Nothing of the body is sent: the answer must not wait for it.
             client.send("PUT /keys/large HTTP/1.1\r\nHost: x\r\nContent-Length: 67108864\r\n\r\n");
-            RawClient.Answer answer = client.answer(false);
-            assertThat(answer.status()).isEqualTo(413);
-            assertThat(answer.code()).isEqualTo("TOO_LARGE");
-            assertThat(answer.text()).contains("max_request_size");
+            RawClient.Answer response = client.answer(false);
+            assertThat(response.status()).isEqualTo(413);
+            assertThat(response.code()).isEqualTo("TOO_LARGE");
+            assertThat(response.text()).contains("max_request_size");
         }
     }
 
     @Test
     void shouldDrainOversizedBodySoClientCanReadError() throws IOException {
         try (RawClient client = SERVER.client()) {
-            RawClient.Answer answer = client.request("PUT", "/keys/large", new byte[16 << 20]);
-            assertThat(answer.status()).isEqualTo(413);
+            RawClient.Answer response = client.request("PUT", "/keys/large", new byte[16 << 20]);
+            assertThat(response.status()).isEqualTo(413);
             assertThat(client.get("/health").status())
                     .as("the connection lives on")
                     .isEqualTo(200);
@@ -219,9 +219,9 @@ final class BadInputTest {
         try (RawClient client = SERVER.client()) {
             client.send("PUT /keys/smuggled HTTP/1.1\r\nHost: x\r\n" + rest);
             client.shutdownOutput();
-            RawClient.Answer answer = client.answer(false);
-            assertThat(answer.status()).isBetween(400, 501);
-            assertThat(answer.json().path("code").asText()).isNotEmpty();
+            RawClient.Answer response = client.answer(false);
+            assertThat(response.status()).isBetween(400, 501);
+            assertThat(response.json().path("code").asText()).isNotEmpty();
             assertThat(client.drainUntilClosed()).as("no second answer").isZero();
         }
         assertThat(SERVER.kv.writes).isEqualTo(before);
@@ -241,10 +241,10 @@ final class BadInputTest {
     void shouldReturnJsonErrorForMalformedHttp(String bytes) throws IOException {
         try (RawClient client = SERVER.client()) {
             client.send(bytes);
-            RawClient.Answer answer = client.answer(false);
-            assertThat(answer.status()).isEqualTo(400);
-            assertThat(answer.code()).isEqualTo("BAD_REQUEST");
-            assertThat(answer.json().path("request_id").asText()).isNotBlank();
+            RawClient.Answer response = client.answer(false);
+            assertThat(response.status()).isEqualTo(400);
+            assertThat(response.code()).isEqualTo("BAD_REQUEST");
+            assertThat(response.json().path("request_id").asText()).isNotBlank();
         }
     }
 

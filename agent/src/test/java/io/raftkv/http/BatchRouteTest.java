@@ -32,18 +32,18 @@ final class BatchRouteTest {
     @Test
     void shouldApplyAllOperationsAndReportEachResult() throws IOException {
         server.kv.set("old", "x");
-        RawClient.Answer answer = batch("""
+        RawClient.Answer response = batch("""
                 {"operations":[
                   {"op":"put","key":"a","value":"text"},
                   {"op":"put","key":"/wA=","key_encoding":"base64","value":"/wA=","encoding":"base64"},
                   {"op":"delete","key":"old"},
                   {"op":"delete","key":"absent"}]}""");
-        assertThat(answer.status()).as(answer.text()).isEqualTo(200);
-        assertThat(answer.json().path("revision").asLong()).isEqualTo(4);
-        assertThat(answer.json().at("/results/0/op").asText()).isEqualTo("put");
-        assertThat(answer.json().at("/results/0/revision").asLong()).isEqualTo(2);
-        assertThat(answer.json().at("/results/2/existed").asBoolean()).isTrue();
-        assertThat(answer.json().at("/results/3/existed").asBoolean()).isFalse();
+        assertThat(response.status()).as(response.text()).isEqualTo(200);
+        assertThat(response.json().path("revision").asLong()).isEqualTo(4);
+        assertThat(response.json().at("/results/0/op").asText()).isEqualTo("put");
+        assertThat(response.json().at("/results/0/revision").asLong()).isEqualTo(2);
+        assertThat(response.json().at("/results/2/existed").asBoolean()).isTrue();
+        assertThat(response.json().at("/results/3/existed").asBoolean()).isFalse();
         Bytes binary = Bytes.wrap(new byte[] {(byte) 0xff, 0});
         assertThat(server.kv.find(binary).orElseThrow().value()).isEqualTo(binary);
         assertThat(server.kv.find(Bytes.utf8("old"))).isEmpty();
@@ -103,12 +103,12 @@ final class BatchRouteTest {
     @Test
     void shouldChangeNothingAndNameTheConditionThatFailed() throws IOException {
         server.kv.set("held", "x");
-        RawClient.Answer answer = batch("""
+        RawClient.Answer response = batch("""
                 {"conditions":[{"key":"held","revision":1},{"key":"new","revision":7}],
                  "operations":[{"op":"put","key":"new","value":"y"}]}""");
-        assertThat(answer.status()).isEqualTo(412);
-        assertThat(answer.text()).contains("conditions[1]").contains("'new'");
-        assertThat(answer.json().path("revision").asLong()).isZero();
+        assertThat(response.status()).isEqualTo(412);
+        assertThat(response.text()).contains("conditions[1]").contains("'new'");
+        assertThat(response.json().path("revision").asLong()).isZero();
         assertThat(server.kv.find(Bytes.utf8("new"))).isEmpty();
     }
 
@@ -147,9 +147,9 @@ final class BatchRouteTest {
                 "{\"operations\":[{\"op\":\"put\",\"key\":\"a\",\"value\":\"b\"}]} x | JSON"
             })
     void shouldRejectInvalidBatchWithReason(String body, String advice) throws IOException {
-        RawClient.Answer answer = batch(body);
-        assertThat(answer.status()).as(answer.text()).isEqualTo(400);
-        assertThat(answer.json().path("error").asText()).contains(advice);
+        RawClient.Answer response = batch(body);
+        assertThat(response.status()).as(response.text()).isEqualTo(400);
+        assertThat(response.json().path("error").asText()).contains(advice);
         assertThat(server.kv.writes).isZero();
     }
 

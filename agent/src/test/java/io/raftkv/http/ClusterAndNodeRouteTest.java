@@ -112,21 +112,21 @@ final class ClusterAndNodeRouteTest {
         server.cluster.before = () -> CompletableFuture.failedFuture(
                 new ApiException(ErrorCode.QUORUM_AT_RISK, "2 of 3 voters are up; without node2 1 of 2 would be"));
         try (RawClient client = server.client()) {
-            RawClient.Answer answer = client.post("/cluster/remove", "{\"node_id\":\"node2\"}");
-            assertThat(answer.status()).isEqualTo(409);
-            assertThat(answer.code()).isEqualTo("QUORUM_AT_RISK");
-            assertThat(answer.text()).contains("1 of 2 would be");
+            RawClient.Answer response = client.post("/cluster/remove", "{\"node_id\":\"node2\"}");
+            assertThat(response.status()).isEqualTo(409);
+            assertThat(response.code()).isEqualTo("QUORUM_AT_RISK");
+            assertThat(response.text()).contains("1 of 2 would be");
         }
     }
 
     @Test
     void shouldServeRunbookSnapshotRequest() throws IOException {
         try (RawClient client = server.client()) {
-            RawClient.Answer answer = client.request("POST", "/admin/snapshot", null);
-            assertThat(answer.status()).isEqualTo(200);
-            assertThat(answer.json().path("snapshot").asText()).startsWith("/");
-            assertThat(answer.json().path("message").asText()).isEqualTo("snapshot created successfully");
-            assertThat(answer.json().path("size_bytes").asLong()).isEqualTo(2048);
+            RawClient.Answer response = client.request("POST", "/admin/snapshot", null);
+            assertThat(response.status()).isEqualTo(200);
+            assertThat(response.json().path("snapshot").asText()).startsWith("/");
+            assertThat(response.json().path("message").asText()).isEqualTo("snapshot created successfully");
+            assertThat(response.json().path("size_bytes").asLong()).isEqualTo(2048);
         }
     }
 
@@ -188,9 +188,9 @@ final class ClusterAndNodeRouteTest {
         };
         try (RawClient client = server.client()) {
             for (int i = 0; i < 2; i++) {
-                RawClient.Answer answer = client.get("/health");
-                assertThat(answer.status()).isEqualTo(200);
-                assertThat(answer.json().path("status").asText()).isEqualTo("degraded");
+                RawClient.Answer response = client.get("/health");
+                assertThat(response.status()).isEqualTo(200);
+                assertThat(response.json().path("status").asText()).isEqualTo("degraded");
             }
         } finally {
             never.countDown();
@@ -217,9 +217,9 @@ final class ClusterAndNodeRouteTest {
 
     private JsonNode json(String path) throws IOException {
         try (RawClient client = server.client()) {
-            RawClient.Answer answer = client.get(path);
-            assertThat(answer.status()).as(answer.text()).isEqualTo(200);
-            return answer.json();
+            RawClient.Answer response = client.get(path);
+            assertThat(response.status()).as(response.text()).isEqualTo(200);
+            return response.json();
         }
     }
 

@@ -43,20 +43,20 @@ final class DrainRouteTest {
 
         held.complete(null);
         assertThat(read.join()).isEqualTo(404);
-        JsonNode answer = Json.mapper().readTree(drain.join());
-        assertThat(answer.path("status").asText()).isEqualTo("drained");
-        assertThat(answer.path("in_flight").asInt()).isZero();
-        assertThat(answer.path("leader").asText()).isEqualTo("node1");
+        JsonNode response = Json.mapper().readTree(drain.join());
+        assertThat(response.path("status").asText()).isEqualTo("drained");
+        assertThat(response.path("in_flight").asInt()).isZero();
+        assertThat(response.path("leader").asText()).isEqualTo("node1");
         assertThat(text("GET", "/admin/drain")).contains("\"status\":\"drained\"");
     }
 
     @Test
     void shouldResumeServingAfterUndrain() throws IOException {
         text("POST", "/admin/drain");
-        JsonNode answer = Json.mapper().readTree(text("POST", "/admin/undrain"));
+        JsonNode response = Json.mapper().readTree(text("POST", "/admin/undrain"));
 
         assertThat(server.node.drained).isFalse();
-        assertThat(answer.path("status").asText()).isEqualTo("serving");
+        assertThat(response.path("status").asText()).isEqualTo("serving");
         assertThat(text("GET", "/admin/drain")).contains("\"status\":\"serving\"");
     }
 

@@ -153,7 +153,7 @@ public final class FakeKv implements KvService, WatchBackend {
                                 revision + 1, previous, trail.steps().isEmpty(), mutation.key(), value, null));
             }
             if (mutation instanceof Mutation.Put put) {
-                values.put(put.key(), new StoredValue(++revision, put.value(), end(put.lifetime())));
+                values.put(put.key(), new StoredValue(++revision, put.value(), end(put.expiry())));
                 results.add(new MutationResult(revision, existed));
             } else {
                 revision += existed ? 1 : 0;

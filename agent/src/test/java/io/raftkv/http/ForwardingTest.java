@@ -92,11 +92,11 @@ final class ForwardingTest {
         // Each takes the other for the leader.
         leader.kv.before = () -> CompletableFuture.failedFuture(new NotLeaderException(Optional.of(follower.url())));
         try (RawClient client = follower.client()) {
-            RawClient.Answer answer = client.put("/keys/a", "x");
-            assertThat(answer.status()).isEqualTo(503);
-            assertThat(answer.code()).isEqualTo("NO_LEADER");
-            assertThat(answer.json().path("error").asText()).contains("no leader");
-            assertThat(answer.header("Retry-After")).isNotNull();
+            RawClient.Answer response = client.put("/keys/a", "x");
+            assertThat(response.status()).isEqualTo(503);
+            assertThat(response.code()).isEqualTo("NO_LEADER");
+            assertThat(response.json().path("error").asText()).contains("no leader");
+            assertThat(response.header("Retry-After")).isNotNull();
         }
         try (RawClient client = leader.client()) {
             assertThat(client.put("/keys/a", "x", "X-Raftkv-Forwarded: 1").code())
@@ -112,9 +112,9 @@ final class ForwardingTest {
         }
         pointTo(Optional.of("http://127.0.0.1:" + closedPort));
         try (RawClient client = follower.client()) {
-            RawClient.Answer answer = client.put("/keys/a", "x");
-            assertThat(answer.status()).as(answer.text()).isEqualTo(503);
-            assertThat(answer.code()).isEqualTo("NO_LEADER");
+            RawClient.Answer response = client.put("/keys/a", "x");
+            assertThat(response.status()).as(response.text()).isEqualTo(503);
+            assertThat(response.code()).isEqualTo("NO_LEADER");
         }
     }
 
@@ -157,9 +157,9 @@ final class ForwardingTest {
             reader.start();
             pointTo(Optional.of("http://127.0.0.1:" + deaf.getLocalPort()));
             try (RawClient client = follower.client()) {
-                RawClient.Answer answer = client.put("/keys/a", "x");
-                assertThat(answer.status()).as(answer.text()).isEqualTo(504);
-                assertThat(answer.code()).isEqualTo("OUTCOME_UNKNOWN");
+                RawClient.Answer response = client.put("/keys/a", "x");
+                assertThat(response.status()).as(response.text()).isEqualTo(504);
+                assertThat(response.code()).isEqualTo("OUTCOME_UNKNOWN");
             }
             reader.join();
             deaf.setSoTimeout(500);
@@ -219,9 +219,9 @@ final class ForwardingTest {
         pointTo(Optional.empty());
         long begun = System.nanoTime();
         try (RawClient client = follower.client()) {
-            RawClient.Answer answer = client.put("/keys/a", "x");
-            assertThat(answer.status()).isEqualTo(503);
-            assertThat(answer.json().path("error").asText()).contains("no leader");
+            RawClient.Answer response = client.put("/keys/a", "x");
+            assertThat(response.status()).isEqualTo(503);
+            assertThat(response.json().path("error").asText()).contains("no leader");
         }
         // At the request timeout, the error would have been TIMEOUT.
         assertThat(Duration.ofNanos(System.nanoTime() - begun)).isGreaterThan(Duration.ofMillis(900));
@@ -232,9 +232,9 @@ final class ForwardingTest {
         leader.kv.before =
                 () -> CompletableFuture.failedFuture(new ApiException(ErrorCode.NO_SPACE, "the disk is full"));
         try (RawClient client = follower.client()) {
-            RawClient.Answer answer = client.put("/keys/a", "x");
-            assertThat(answer.status()).isEqualTo(507);
-            assertThat(answer.code()).isEqualTo("NO_SPACE");
+            RawClient.Answer response = client.put("/keys/a", "x");
+            assertThat(response.status()).isEqualTo(507);
+            assertThat(response.code()).isEqualTo("NO_SPACE");
         }
     }
 

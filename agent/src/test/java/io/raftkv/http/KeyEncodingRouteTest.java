@@ -118,9 +118,9 @@ final class KeyEncodingRouteTest {
     @ValueSource(strings = {"%", "%4", "%zz", "a%2", "%-1", "%\u00b2\u00b21"})
     void shouldRefuseBrokenPercentEncoding(String target) throws IOException {
         try (RawClient client = SERVER.client()) {
-            RawClient.Answer answer = client.get("/keys/" + target);
-            assertThat(answer.status()).isEqualTo(400);
-            assertThat(answer.code()).isEqualTo("BAD_REQUEST");
+            RawClient.Answer response = client.get("/keys/" + target);
+            assertThat(response.status()).isEqualTo(400);
+            assertThat(response.code()).isEqualTo("BAD_REQUEST");
         }
     }
 
@@ -128,9 +128,9 @@ final class KeyEncodingRouteTest {
     void shouldRefuseAnEmptyKey() throws IOException {
         try (RawClient client = SERVER.client()) {
             for (String method : new String[] {"GET", "PUT", "DELETE"}) {
-                RawClient.Answer answer = client.request(method, "/keys/", method.equals("PUT") ? new byte[1] : null);
-                assertThat(answer.status()).isEqualTo(400);
-                assertThat(answer.text()).contains("empty");
+                RawClient.Answer response = client.request(method, "/keys/", method.equals("PUT") ? new byte[1] : null);
+                assertThat(response.status()).isEqualTo(400);
+                assertThat(response.text()).contains("empty");
             }
         }
     }
@@ -151,9 +151,9 @@ final class KeyEncodingRouteTest {
     void shouldReturn413ForOversizedRequestTarget() throws IOException {
         try (RawClient client = SERVER.client()) {
             client.send("GET /keys/" + "k".repeat(100_000) + " HTTP/1.1\r\nHost: x\r\n\r\n");
-            RawClient.Answer answer = client.answer(false);
-            assertThat(answer.status()).isEqualTo(413);
-            assertThat(answer.code()).isEqualTo("TOO_LARGE");
+            RawClient.Answer response = client.answer(false);
+            assertThat(response.status()).isEqualTo(413);
+            assertThat(response.code()).isEqualTo("TOO_LARGE");
         }
     }
 

@@ -83,12 +83,12 @@ final class KeyRouteTest {
     @Test
     void shouldReturn404WithRequestIdForAbsentKey() throws IOException {
         try (RawClient client = SERVER.client()) {
-            RawClient.Answer answer = client.get("/keys/absent", "X-Request-ID: abc-1");
-            assertThat(answer.status()).isEqualTo(404);
-            assertThat(answer.code()).isEqualTo("KEY_NOT_FOUND");
-            assertThat(answer.json().path("request_id").asText()).isEqualTo("abc-1");
-            assertThat(answer.header("X-Request-ID")).isEqualTo("abc-1");
-            assertThat(answer.header("Content-Type")).isEqualTo("application/json");
+            RawClient.Answer response = client.get("/keys/absent", "X-Request-ID: abc-1");
+            assertThat(response.status()).isEqualTo(404);
+            assertThat(response.code()).isEqualTo("KEY_NOT_FOUND");
+            assertThat(response.json().path("request_id").asText()).isEqualTo("abc-1");
+            assertThat(response.header("X-Request-ID")).isEqualTo("abc-1");
+            assertThat(response.header("Content-Type")).isEqualTo("application/json");
         }
     }
 

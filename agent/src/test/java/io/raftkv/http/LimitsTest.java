@@ -54,9 +54,9 @@ final class LimitsTest {
         try (TestServer server = new TestServer().limits(1 << 20, 64, SHORT, 0).start();
                 RawClient client = server.client()) {
             client.send("PUT /keys/slow HTTP/1.1\r\nHost: x\r\nContent-Length: 1000\r\n\r\n12345");
-            RawClient.Answer answer = client.answer(false);
-            assertThat(answer.status()).isEqualTo(400);
-            assertThat(answer.text()).contains("800 ms");
+            RawClient.Answer response = client.answer(false);
+            assertThat(response.status()).isEqualTo(400);
+            assertThat(response.text()).contains("800 ms");
             client.drainUntilClosed();
             assertThat(server.kv.writes).isZero();
         }
@@ -198,8 +198,8 @@ final class LimitsTest {
             server.log = new LoggingConfig("info", "text", Duration.ofNanos(1), false);
             server.start();
             try (RawClient client = server.client()) {
-                RawClient.Answer answer = client.put("/keys/secret-key", "secret-value", "X-Request-ID: slow-1");
-                assertThat(answer.header("Server-Timing")).contains("total;dur=");
+                RawClient.Answer response = client.put("/keys/secret-key", "secret-value", "X-Request-ID: slow-1");
+                assertThat(response.header("Server-Timing")).contains("total;dur=");
                 Await.that(() -> !lines.list.isEmpty());
                 assertThat(lines.list.get(0).getFormattedMessage())
                         .contains("slow operation", "route=/keys/{key}", "request_id=slow-1")

@@ -114,9 +114,9 @@ final class ListRouteTest {
 
     private JsonNode list(String query) throws IOException {
         try (RawClient client = server.client()) {
-            RawClient.Answer answer = client.get("/keys" + query);
-            assertThat(answer.status()).as(answer.text()).isEqualTo(200);
-            return answer.json();
+            RawClient.Answer response = client.get("/keys" + query);
+            assertThat(response.status()).as(response.text()).isEqualTo(200);
+            return response.json();
         }
     }
 

@@ -50,18 +50,18 @@ final class MalformedHttpTest {
     private static void send(int port, MalformedRequest request, Random random) throws IOException {
         byte[] bytes = request.bytes();
         int cut = random.nextInt(bytes.length);
-        RawResponses answers = random.nextInt(3) == 0
+        RawResponses responses = random.nextInt(3) == 0
                 ? RawResponses.to(port, Arrays.copyOf(bytes, cut), Arrays.copyOfRange(bytes, cut, bytes.length))
                 : RawResponses.to(port, bytes);
-        String what = request.what() + ": " + new String(bytes, StandardCharsets.ISO_8859_1);
-        assertThat(answers.statuses()).as("%.400s", what).allMatch(status -> status >= 400 && status < 500);
-        assertThat(answers.statuses().size()).as("%.400s", what).isLessThanOrEqualTo(1);
-        if (!request.mayBeSilent() && !answers.reset()) {
-            assertThat(answers.statuses()).as("%.400s", what).hasSize(1);
+        String description = request.what() + ": " + new String(bytes, StandardCharsets.ISO_8859_1);
+        assertThat(responses.statuses()).as("%.400s", description).allMatch(status -> status >= 400 && status < 500);
+        assertThat(responses.statuses().size()).as("%.400s", description).isLessThanOrEqualTo(1);
+        if (!request.mayBeSilent() && !responses.reset()) {
+            assertThat(responses.statuses()).as("%.400s", description).hasSize(1);
         }
-        if (!answers.statuses().isEmpty()) {
-            assertThat(answers.text())
-                    .as("%.400s", what)
+        if (!responses.statuses().isEmpty()) {
+            assertThat(responses.text())
+                    .as("%.400s", description)
                     .contains("\"code\":\"")
                     .contains("\"request_id\":\"");
         }

@@ -55,8 +55,8 @@ record MalformedRequest(String what, byte[] bytes, boolean mayBeSilent) {
         };
     }
 
-    private static MalformedRequest of(String what, String text, boolean mayBeSilent) {
-        return new MalformedRequest(what, text.getBytes(StandardCharsets.ISO_8859_1), mayBeSilent);
+    private static MalformedRequest of(String description, String text, boolean mayBeSilent) {
+        return new MalformedRequest(description, text.getBytes(StandardCharsets.ISO_8859_1), mayBeSilent);
     }
 
     private static String requestLine(Random random, String method, String target) {

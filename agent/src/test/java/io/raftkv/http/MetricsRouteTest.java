@@ -61,9 +61,9 @@ final class MetricsRouteTest {
     void shouldExposeSameSeriesInPrometheusAndOpenMetricsFormats() throws IOException {
         String openMetrics;
         try (RawClient client = server.client()) {
-            RawClient.Answer answer = client.get("/metrics", "Accept: application/openmetrics-text; version=1.0.0");
-            assertThat(answer.header("Content-Type")).startsWith("application/openmetrics-text");
-            openMetrics = answer.text();
+            RawClient.Answer response = client.get("/metrics", "Accept: application/openmetrics-text; version=1.0.0");
+            assertThat(response.header("Content-Type")).startsWith("application/openmetrics-text");
+            openMetrics = response.text();
         }
         assertThat(openMetrics).endsWith("# EOF\n");
         assertThat(Scrape.of(openMetrics).series).isEqualTo(Scrape.of(text()).series);
@@ -155,9 +155,9 @@ final class MetricsRouteTest {
 
     private String text() throws IOException {
         try (RawClient client = server.client()) {
-            RawClient.Answer answer = client.get("/metrics");
-            assertThat(answer.status()).isEqualTo(200);
-            return answer.text();
+            RawClient.Answer response = client.get("/metrics");
+            assertThat(response.status()).isEqualTo(200);
+            return response.text();
         }
     }
 

@@ -98,9 +98,9 @@ final class MixedPortTest {
             try (RawClient client = server.client()) {
                 client.send(sent);
 
-                RawClient.Answer answer = client.answer(false);
-                assertThat(answer.status()).isEqualTo(400);
-                assertThat(answer.json().path("error").asText()).startsWith("this port speaks https");
+                RawClient.Answer response = client.answer(false);
+                assertThat(response.status()).isEqualTo(400);
+                assertThat(response.json().path("error").asText()).startsWith("this port speaks https");
                 assertThat(client.isClosedByServer()).isTrue();
             }
         }

@@ -68,10 +68,10 @@ final class OriginCheckTest {
     void shouldAllowWritesFromOtherClients(String who, String host, String origin, String type) throws IOException {
         server.start();
 
-        RawClient.Answer answer = send("POST /batch", host, origin, type);
+        RawClient.Answer response = send("POST /batch", host, origin, type);
 
-        assertThat(answer.status()).as(who).isEqualTo(200);
-        assertThat(answer.header("X-Content-Type-Options")).isEqualTo("nosniff");
+        assertThat(response.status()).as(who).isEqualTo(200);
+        assertThat(response.header("X-Content-Type-Options")).isEqualTo("nosniff");
     }
 
     @Test
@@ -113,10 +113,10 @@ final class OriginCheckTest {
     void shouldRejectCorsPreflight() throws IOException {
         server.start();
 
-        RawClient.Answer answer = send("OPTIONS /keys/k", "node1:8080", "https://news.example", null);
+        RawClient.Answer response = send("OPTIONS /keys/k", "node1:8080", "https://news.example", null);
 
-        assertThat(answer.status()).isEqualTo(405);
-        assertThat(answer.header("Access-Control-Allow-Origin")).isNull();
+        assertThat(response.status()).isEqualTo(405);
+        assertThat(response.header("Access-Control-Allow-Origin")).isNull();
     }
 
     @ParameterizedTest

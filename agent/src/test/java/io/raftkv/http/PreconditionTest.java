@@ -128,9 +128,9 @@ final class PreconditionTest {
     void shouldRejectMalformedEntityTag(String value) throws IOException {
         try (RawClient client = SERVER.client()) {
             for (String header : new String[] {"If-Match", "If-None-Match"}) {
-                RawClient.Answer answer = client.put("/keys/bad", "1", header + ": " + value);
-                assertThat(answer.status()).as(value).isEqualTo(400);
-                assertThat(answer.text()).contains(header);
+                RawClient.Answer response = client.put("/keys/bad", "1", header + ": " + value);
+                assertThat(response.status()).as(value).isEqualTo(400);
+                assertThat(response.text()).contains(header);
             }
         }
     }
@@ -139,9 +139,9 @@ final class PreconditionTest {
     void shouldReturn304WhenNotModified() throws IOException {
         try (RawClient client = SERVER.client()) {
             String revision = client.put("/keys/fresh", "1").header("ETag");
-            RawClient.Answer answer = client.get("/keys/fresh", "If-None-Match: W/" + revision);
-            assertThat(answer.status()).isEqualTo(304);
-            assertThat(answer.header("ETag")).isEqualTo(revision);
+            RawClient.Answer response = client.get("/keys/fresh", "If-None-Match: W/" + revision);
+            assertThat(response.status()).isEqualTo(304);
+            assertThat(response.header("ETag")).isEqualTo(revision);
             assertThat(client.get("/keys/fresh", "If-None-Match: \"1\", \"2\"").text())
                     .isEqualTo("1");
             assertThat(client.get("/keys/fresh", "If-Match: \"7\"").status()).isEqualTo(412);

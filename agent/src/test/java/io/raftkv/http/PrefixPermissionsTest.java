@@ -37,9 +37,9 @@ final class PrefixPermissionsTest {
         server.close();
     }
 
-    private String refusal(RawClient.Answer answer) {
-        assertThat(answer.status()).as(answer.text()).isEqualTo(403);
-        return answer.json().path("error").asText();
+    private String refusal(RawClient.Answer response) {
+        assertThat(response.status()).as(response.text()).isEqualTo(403);
+        return response.json().path("error").asText();
     }
 
     @Test

@@ -16,13 +16,13 @@ import java.util.regex.Pattern;
 /** Everything that a server sent on one connection until it closed it. */
 public record RawResponses(String text, boolean reset) {
     private static final Pattern STATUS = Pattern.compile("HTTP/1\\.1 (\\d{3})");
-    private static final int PATIENCE_MILLIS = 30_000;
+    private static final int TIMEOUT_MILLIS = 30_000;
 
     /** Sends the pieces, says that no more will come, and reads to the end. */
     public static RawResponses to(int port, byte[]... pieces) throws IOException {
         try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), PATIENCE_MILLIS);
-            socket.setSoTimeout(PATIENCE_MILLIS);
+            socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), TIMEOUT_MILLIS);
+            socket.setSoTimeout(TIMEOUT_MILLIS);
             socket.setTcpNoDelay(true);
             try {
                 for (byte[] piece : pieces) {

@@ -134,8 +134,8 @@ final class SessionRouteTest {
                 .isEqualTo("FORBIDDEN");
     }
 
-    private static String refusal(RawClient.Answer answer) {
-        assertThat(answer.status()).as(answer.text()).isEqualTo(400);
-        return answer.json().path("error").asText();
+    private static String refusal(RawClient.Answer response) {
+        assertThat(response.status()).as(response.text()).isEqualTo(400);
+        return response.json().path("error").asText();
     }
 }

@@ -23,9 +23,9 @@ final class TimeLimitTest {
             CompletableFuture<Void> lateRead = new CompletableFuture<>();
             server.kv.before = () -> lateRead;
             // A list cannot be a condition of the state machine: the revision is read first, and that takes too long.
-            RawClient.Answer answer = client.put("/keys/a", "new", "If-Match: \"1\", \"2\"");
-            assertThat(answer.status()).isEqualTo(504);
-            assertThat(answer.code()).as("certainly no effect").isEqualTo("TIMEOUT");
+            RawClient.Answer response = client.put("/keys/a", "new", "If-Match: \"1\", \"2\"");
+            assertThat(response.status()).isEqualTo(504);
+            assertThat(response.code()).as("certainly no effect").isEqualTo("TIMEOUT");
 
             lateRead.complete(null);
             assertThat(client.get("/keys/a").text()).isEqualTo("old");
@@ -43,8 +43,8 @@ final class TimeLimitTest {
                     RawClient idle = server.client()) {
                 server.kv.before =
                         () -> new CompletableFuture<Void>().completeOnTimeout(null, 1500, TimeUnit.MILLISECONDS);
-                RawClient.Answer answer = client.put("/keys/a", "x");
-                assertThat(answer.status()).isEqualTo(201);
+                RawClient.Answer response = client.put("/keys/a", "x");
+                assertThat(response.status()).isEqualTo(201);
                 assertThat(idle.isClosedByServer())
                         .as("nothing was ever asked on this one")
                         .isTrue();

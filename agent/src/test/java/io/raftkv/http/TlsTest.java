@@ -147,8 +147,8 @@ final class TlsTest {
             follower.kv.before = () -> java.util.concurrent.CompletableFuture.failedFuture(
                     new NotLeaderException(Optional.of("https://localhost:" + leader.port())));
             try (RawClient client = client(follower, "TLSv1.3", "node")) {
-                RawClient.Answer answer = client.put("/keys/a", "x");
-                assertThat(answer.status()).as(answer.text()).isEqualTo(201);
+                RawClient.Answer response = client.put("/keys/a", "x");
+                assertThat(response.status()).as(response.text()).isEqualTo(201);
             }
             assertThat(leader.kv.writes).isEqualTo(1);
         }

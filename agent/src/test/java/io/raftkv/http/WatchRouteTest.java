@@ -200,9 +200,9 @@ final class WatchRouteTest {
             })
     void shouldRejectInvalidQueryWithReason(String target, String words) throws IOException {
         start();
-        RawClient.Answer answer = client.get(target);
-        assertThat(answer.status()).isEqualTo(400);
-        assertThat(answer.text()).contains(words);
+        RawClient.Answer response = client.get(target);
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.text()).contains(words);
         awaitMetric("raftkv_waiting_requests 0.0");
     }
 
@@ -212,9 +212,9 @@ final class WatchRouteTest {
         server.kv.set("a", "1");
         server.kv.install("a", "2");
         for (String query : List.of("after=1", "after=3", "after=1&wait=1s")) {
-            RawClient.Answer answer = client.get("/watch?" + query);
-            assertThat(answer.status() + " " + answer.code()).as(query).isEqualTo("410 COMPACTED");
-            assertThat(answer.json().path("revision").asLong()).isEqualTo(2);
+            RawClient.Answer response = client.get("/watch?" + query);
+            assertThat(response.status() + " " + response.code()).as(query).isEqualTo("410 COMPACTED");
+            assertThat(response.json().path("revision").asLong()).isEqualTo(2);
         }
         assertThat(watch("after=2").text()).isEqualTo(json("{'revision':2}"));
         assertThat(watch("after=3&initial=true").next().reset()).isTrue();
@@ -231,10 +231,10 @@ final class WatchRouteTest {
                 .hasSize(10_000);
         server.kv.set("one more", "v");
 
-        RawClient.Answer answer = client.get("/watch?initial=true");
+        RawClient.Answer response = client.get("/watch?initial=true");
 
-        assertThat(answer.status()).isEqualTo(413);
-        assertThat(answer.text()).contains("GET /keys");
+        assertThat(response.status()).isEqualTo(413);
+        assertThat(response.text()).contains("GET /keys");
     }
 
     @Test

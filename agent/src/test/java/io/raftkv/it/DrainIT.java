@@ -23,10 +23,10 @@ class DrainIT {
         TestNode drained = cluster.awaitLeader();
         try (Writer writer = Writer.start(cluster, 2)) {
             writer.awaitMore(20);
-            TestResponse answer = drained.post("/admin/drain", "");
-            JsonNode drain = answer.json();
+            TestResponse response = drained.post("/admin/drain", "");
+            JsonNode drain = response.json();
 
-            assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
+            assertThat(response.status()).as(response.toString()).isEqualTo(200);
             assertThat(drain.path("status").asText()).isEqualTo("drained");
             assertThat(drain.path("leader").asText()).isNotEqualTo(drained.id());
             assertThat(drained.put("x", "y").code()).isEqualTo("DRAINING");

@@ -307,14 +307,14 @@ final class ExamplesIT {
     }
 
     private void batch(List<Map<String, String>> operations) throws IOException {
-        TestResponse answer = send("POST /batch", JSON.writeValueAsString(Map.of("operations", operations)));
-        assertThat(answer.status()).as("%s", answer).isEqualTo(200);
+        TestResponse response = send("POST /batch", JSON.writeValueAsString(Map.of("operations", operations)));
+        assertThat(response.status()).as("%s", response).isEqualTo(200);
     }
 
     private TestResponse send(String request, String body) {
         return Await.until(request, SOON, () -> {
-            TestResponse answer = TokenAdministrator.send(leader, ADMIN, request, body);
-            return answer.status() == 503 ? null : answer;
+            TestResponse response = TokenAdministrator.send(leader, ADMIN, request, body);
+            return response.status() == 503 ? null : response;
         });
     }
 
@@ -441,9 +441,9 @@ final class ExamplesIT {
                             name -> Stream.of(name, exchange.getRequestHeaders().getFirst(name)))
                     .toArray(String[]::new);
             byte[] body = exchange.getRequestBody().readAllBytes();
-            TestResponse answer = Http.send(exchange.getRequestMethod(), leader.url(target), body, headers);
-            if (target.contains("wait=") && answer.status() == 201) {
-                granted = answer.revision();
+            TestResponse response = Http.send(exchange.getRequestMethod(), leader.url(target), body, headers);
+            if (target.contains("wait=") && response.status() == 201) {
+                granted = response.revision();
                 exchange.close();
                 return;
             }
@@ -452,13 +452,13 @@ final class ExamplesIT {
             } else if (target.equals("/batch")) {
                 silent.set(true);
             }
-            answer.headers().forEach((name, value) -> {
+            response.headers().forEach((name, value) -> {
                 if (name.equalsIgnoreCase("ETag") || name.equalsIgnoreCase(SessionApi.SESSION)) {
                     exchange.getResponseHeaders().add(name, value);
                 }
             });
-            exchange.sendResponseHeaders(answer.status(), answer.body().length == 0 ? -1 : answer.body().length);
-            exchange.getResponseBody().write(answer.body());
+            exchange.sendResponseHeaders(response.status(), response.body().length == 0 ? -1 : response.body().length);
+            exchange.getResponseBody().write(response.body());
             exchange.close();
         }
     }

@@ -35,7 +35,7 @@ final class FailoverIT {
     private static final int WRITES_BETWEEN_MAX = 300;
     private static final Duration SERVES_WITHIN = Duration.ofSeconds(15);
     private static final Duration BACK_WITHIN = Duration.ofSeconds(90);
-    private static final Duration PATIENCE = Duration.ofSeconds(4);
+    private static final Duration TIMEOUT = Duration.ofSeconds(4);
     private static final Duration INTERRUPTED_WITHIN = Duration.ofSeconds(60);
 
     @RegisterExtension
@@ -121,8 +121,8 @@ final class FailoverIT {
         String url = node.url("/keys/served-by-" + node.id());
         byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
         Await.that(node.id() + " serves, see " + node.log(), limit, () -> {
-            TestResponse written = Http.send(PATIENCE, "PUT", url, bytes);
-            TestResponse read = Http.send(PATIENCE, "GET", url, null);
+            TestResponse written = Http.send(TIMEOUT, "PUT", url, bytes);
+            TestResponse read = Http.send(TIMEOUT, "GET", url, null);
             if (written.status() != 201 || read.status() != 200) {
                 throw new IOException("PUT: " + written + ", GET: " + read);
             }

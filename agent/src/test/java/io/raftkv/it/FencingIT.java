@@ -23,15 +23,16 @@ class FencingIT {
     @Test
     void shouldNotCreateSecondClusterWhenBootstrapNodeLostItsDisk() throws IOException {
         List<TestNode> nodes = cluster.voters(3);
-        TestNode founder = nodes.get(0);
-        assertThat(founder.put("a", "1").status()).isEqualTo(201);
-        founder.set("raft.join_addr", nodes.get(1).url("") + "," + nodes.get(2).url(""));
+        TestNode bootstrapNode = nodes.get(0);
+        assertThat(bootstrapNode.put("a", "1").status()).isEqualTo(201);
+        bootstrapNode.set(
+                "raft.join_addr", nodes.get(1).url("") + "," + nodes.get(2).url(""));
 
-        founder.kill9();
-        founder.wipe().launch();
+        bootstrapNode.kill9();
+        bootstrapNode.wipe().launch();
 
-        assertThat(founder.awaitExit()).isNotZero();
-        assertThat(founder.logTail()).contains("still counts").contains("raftkvctl replace node1");
+        assertThat(bootstrapNode.awaitExit()).isNotZero();
+        assertThat(bootstrapNode.logTail()).contains("still counts").contains("raftkvctl replace node1");
         cluster.awaitLeader();
         assertThat(nodes.get(1).getServed("/keys/a").text()).isEqualTo("1");
     }
@@ -147,11 +148,11 @@ class FencingIT {
         assertThat(nodes.get(0).post("/admin/snapshot", "").status()).isEqualTo(200);
         nodes.forEach(TestNode::terminate);
 
-        TestNode founder = nodes.get(0);
-        cluster.shell("rm -rf " + founder.data() + "/raft " + founder.data() + "/*.wal");
-        founder.start();
-        cluster.awaitReady(founder);
-        assertThat(founder.put("b", "2").status()).isEqualTo(201);
+        TestNode bootstrapNode = nodes.get(0);
+        cluster.shell("rm -rf " + bootstrapNode.data() + "/raft " + bootstrapNode.data() + "/*.wal");
+        bootstrapNode.start();
+        cluster.awaitReady(bootstrapNode);
+        assertThat(bootstrapNode.put("b", "2").status()).isEqualTo(201);
         nodes.get(1).start();
         nodes.get(2).start();
 
@@ -166,7 +167,7 @@ class FencingIT {
             old.start();
             assertThat(old.put("c", "3").code()).isEqualTo("SUPERSEDED");
         }
-        assertThat(founder.get("/keys/b").text()).isEqualTo("2");
+        assertThat(bootstrapNode.get("/keys/b").text()).isEqualTo("2");
     }
 
     @Test

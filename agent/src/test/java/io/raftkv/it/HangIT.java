@@ -74,7 +74,7 @@ final class HangIT {
 
     /** Runs in the agent. */
     public static final class Hang {
-        private static final long LOOK_NANOS = 10_000_000;
+        private static final long POLL_NANOS = 10_000_000;
 
         private Hang() {}
 
@@ -84,7 +84,7 @@ final class HangIT {
             Lock other = new ReentrantLock();
             CyclicBarrier both = new CyclicBarrier(2, () -> {
                 while (!Files.exists(Path.of(trigger))) {
-                    LockSupport.parkNanos(LOOK_NANOS);
+                    LockSupport.parkNanos(POLL_NANOS);
                 }
             });
             start("hang-one", one, other, both);

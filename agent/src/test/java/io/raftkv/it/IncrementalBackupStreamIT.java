@@ -93,8 +93,8 @@ final class IncrementalBackupStreamIT {
     }
 
     private void requireRefused(String query, String reason) throws IOException {
-        TestResponse answer = node.get("/admin/backup" + query);
-        assertThat(answer.status()).isEqualTo(409);
-        assertThat(answer.text()).contains("NO_CONTINUATION").contains(reason).contains("Create a full backup");
+        TestResponse response = node.get("/admin/backup" + query);
+        assertThat(response.status()).isEqualTo(409);
+        assertThat(response.text()).contains("NO_CONTINUATION").contains(reason).contains("Create a full backup");
     }
 }

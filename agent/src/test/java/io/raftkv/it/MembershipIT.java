@@ -145,15 +145,15 @@ class MembershipIT {
         cluster.awaitReady(third);
 
         TestResponse promoted = Await.until("node3 may be promoted", SOON, () -> {
-            TestResponse answer = nodes.get(1).post("/cluster/promote", "{\"node_id\":\"node3\"}");
-            return answer.status() == 200 ? answer : null;
+            TestResponse response = nodes.get(1).post("/cluster/promote", "{\"node_id\":\"node3\"}");
+            return response.status() == 200 ? response : null;
         });
         assertThat(promoted.json().path("suffrage").asText()).isEqualTo("Voter");
         cluster.awaitVoters(3);
 
         TestResponse transferred = Await.until("leadership goes to node3", SOON, () -> {
-            TestResponse answer = nodes.get(0).post("/cluster/transfer", "{\"node_id\":\"node3\"}");
-            return answer.status() == 200 ? answer : null;
+            TestResponse response = nodes.get(0).post("/cluster/transfer", "{\"node_id\":\"node3\"}");
+            return response.status() == 200 ? response : null;
         });
         assertThat(transferred.json().path("leader").asText()).isEqualTo("node3");
         assertThat(third.json("/cluster/leader").path("state").asText()).isEqualTo("Leader");
@@ -173,9 +173,9 @@ class MembershipIT {
             Thread client = new Thread(() -> {
                 for (int i = 0; !enough.get(); i++) {
                     try {
-                        TestResponse answer = node.put(node.id() + "/" + i % 100, "value");
-                        if (answer.status() != 201 && !answer.code().equals("OUTCOME_UNKNOWN")) {
-                            failures.add(answer.toString());
+                        TestResponse response = node.put(node.id() + "/" + i % 100, "value");
+                        if (response.status() != 201 && !response.code().equals("OUTCOME_UNKNOWN")) {
+                            failures.add(response.toString());
                         }
                     } catch (IOException e) {
                         failures.add(e.toString());

@@ -86,11 +86,11 @@ final class RevisionInvariants {
 
     /** A write that must succeed. @return its revision, above all that were ever given */
     private long write(TestNode node, String key, String header, String value) throws IOException {
-        TestResponse answer = node.put(key, "x", header, value);
-        assertThat(answer.status()).as(answer.toString()).isEqualTo(201);
-        assertThat(answer.revision()).isGreaterThan(given.last());
-        given.add(answer.revision());
-        return answer.revision();
+        TestResponse response = node.put(key, "x", header, value);
+        assertThat(response.status()).as(response.toString()).isEqualTo(201);
+        assertThat(response.revision()).isGreaterThan(given.last());
+        given.add(response.revision());
+        return response.revision();
     }
 
     private static String tag(long revision) {

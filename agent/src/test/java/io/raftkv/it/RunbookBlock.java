@@ -24,34 +24,34 @@ record RunbookBlock(
     }
 
     /** Runs it on every host that it is for. @return what is wrong, with what was seen; empty when all is well */
-    List<String> complaints(OperatorShell shell, RunbookMode mode, List<TestNode> nodes) {
-        List<String> complaints = new ArrayList<>();
+    List<String> findings(OperatorShell shell, RunbookMode mode, List<TestNode> nodes) {
+        List<String> findings = new ArrayList<>();
         for (String at :
                 host != null ? List.of(host) : nodes.stream().map(TestNode::id).toList()) {
             OperatorShell.Result result = shell.run(at, run);
             List<String> wrong = new ArrayList<>();
-            answers.get(mode).forEach(answer -> wrong.addAll(answer.complaints(result)));
+            answers.get(mode).forEach(response -> wrong.addAll(response.findings(result)));
             if (!wrong.isEmpty()) {
-                complaints.add(chapter + ", " + title + ", on " + at + ": " + wrong + "\n" + run + "\n" + result);
+                findings.add(chapter + ", " + title + ", on " + at + ": " + wrong + "\n" + run + "\n" + result);
             }
         }
-        return complaints;
+        return findings;
     }
 
     /** Runs it once; it must answer as it should. */
     void verify(OperatorShell shell, TestCluster cluster) {
-        List<String> complaints = complaints(shell, RunbookMode.CLUSTER, cluster.alive());
-        if (!complaints.isEmpty()) {
-            throw new AssertionError(String.join("\n", complaints));
+        List<String> findings = findings(shell, RunbookMode.CLUSTER, cluster.alive());
+        if (!findings.isEmpty()) {
+            throw new AssertionError(String.join("\n", findings));
         }
     }
 
     /** Runs it until it answers as it should: it looks at something that takes its time. */
     void awaitVerified(OperatorShell shell, TestCluster cluster) {
         Await.until(title, EVENTUALLY, () -> {
-            List<String> complaints = complaints(shell, RunbookMode.CLUSTER, cluster.alive());
-            if (!complaints.isEmpty()) {
-                throw new IllegalStateException(String.join("\n", complaints));
+            List<String> findings = findings(shell, RunbookMode.CLUSTER, cluster.alive());
+            if (!findings.isEmpty()) {
+                throw new IllegalStateException(String.join("\n", findings));
             }
             return true;
         });

@@ -68,8 +68,8 @@ class RunbookCommandsIT {
         assertThat(blocks).hasSizeGreaterThan(15);
         SoftAssertions all = new SoftAssertions();
         try (OperatorShell shell = new OperatorShell(cluster, environment)) {
-            blocks.forEach(block ->
-                    all.assertThat(block.complaints(shell, mode, nodes)).isEmpty());
+            blocks.forEach(
+                    block -> all.assertThat(block.findings(shell, mode, nodes)).isEmpty());
         }
         all.assertAll();
     }

@@ -20,47 +20,47 @@ import java.util.regex.Pattern;
 record RunbookExpectation(int exit, List<String> json, List<String> some, List<String> lines) {
     static RunbookExpectation of(Map<?, ?> entry) {
         RunbookYaml.requireKeys(entry, "exit", "json", "some", "lines");
-        RunbookExpectation answer = new RunbookExpectation(
+        RunbookExpectation response = new RunbookExpectation(
                 entry.containsKey("exit") ? (Integer) entry.get("exit") : 0,
                 RunbookYaml.texts(entry, "json"),
                 RunbookYaml.texts(entry, "some"),
                 RunbookYaml.texts(entry, "lines"));
-        if (answer.exit == 0 && answer.json.isEmpty() && answer.some.isEmpty() && answer.lines.isEmpty()) {
+        if (response.exit == 0 && response.json.isEmpty() && response.some.isEmpty() && response.lines.isEmpty()) {
             throw new IllegalArgumentException("an answer that says nothing");
         }
-        return answer;
+        return response;
     }
 
     /** What is wrong with a result; empty when nothing is. */
-    List<String> complaints(OperatorShell.Result result) {
-        List<String> complaints = new ArrayList<>();
+    List<String> findings(OperatorShell.Result result) {
+        List<String> findings = new ArrayList<>();
         if (result.exit() != exit) {
-            complaints.add("exit is " + result.exit() + " and not " + exit);
+            findings.add("exit is " + result.exit() + " and not " + exit);
         }
         json.stream()
                 .filter(filter -> !isTrue(filter, result.output()))
-                .forEach(filter -> complaints.add("not true: " + filter));
+                .forEach(filter -> findings.add("not true: " + filter));
         List<String> printed =
                 result.output().lines().filter(line -> !line.isBlank()).toList();
         some.stream()
                 .map(Pattern::compile)
                 .filter(wanted ->
                         printed.stream().noneMatch(line -> wanted.matcher(line).find()))
-                .forEach(wanted -> complaints.add("in no line: " + wanted));
+                .forEach(wanted -> findings.add("in no line: " + wanted));
         if (!lines.isEmpty()) {
-            compareLines(printed, complaints);
+            compareLines(printed, findings);
         }
-        return complaints;
+        return findings;
     }
 
-    private void compareLines(List<String> printed, List<String> complaints) {
+    private void compareLines(List<String> printed, List<String> findings) {
         if (printed.size() != lines.size()) {
-            complaints.add(printed.size() + " lines and not " + lines.size());
+            findings.add(printed.size() + " lines and not " + lines.size());
             return;
         }
         for (int i = 0; i < lines.size(); i++) {
             if (!printed.get(i).matches(lines.get(i))) {
-                complaints.add("line " + (i + 1) + " does not match: " + lines.get(i));
+                findings.add("line " + (i + 1) + " does not match: " + lines.get(i));
             }
         }
     }

@@ -173,16 +173,16 @@ class RunbookRestoreIT {
     }
 
     private static long put(TestNode node, String key, String value) throws IOException {
-        TestResponse answer = node.put(key, value);
-        assertThat(answer.status()).as(answer.toString()).isEqualTo(201);
-        return answer.revision();
+        TestResponse response = node.put(key, value);
+        assertThat(response.status()).as(response.toString()).isEqualTo(201);
+        return response.revision();
     }
 
     /** Every key with value and revision; {@code stale} is what stands in this node's own state. */
     private static JsonNode listing(TestNode node, String consistency) throws IOException {
-        TestResponse answer = node.get("/keys?values=true&limit=10000&consistency=" + consistency);
-        assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
-        assertThat(answer.json().path("has_more").asBoolean()).isFalse();
-        return answer.json().path("keys");
+        TestResponse response = node.get("/keys?values=true&limit=10000&consistency=" + consistency);
+        assertThat(response.status()).as(response.toString()).isEqualTo(200);
+        assertThat(response.json().path("has_more").asBoolean()).isFalse();
+        return response.json().path("keys");
     }
 }

@@ -35,17 +35,17 @@ final class RunbookYaml {
 
     private static RunbookBlock block(String chapter, Map<?, ?> entry) {
         requireKeys(entry, "title", "host", "run", "answer", "cluster", "single", "open", "protected");
-        Map<RunbookMode, List<RunbookExpectation>> answers = new LinkedHashMap<>();
+        Map<RunbookMode, List<RunbookExpectation>> responses = new LinkedHashMap<>();
         for (RunbookMode mode : RunbookMode.values()) {
             List<RunbookExpectation> wanted = new ArrayList<>();
             Stream.concat(Stream.of("answer"), mode.keys().stream())
                     .map(entry::get)
                     .filter(Objects::nonNull)
-                    .forEach(answer -> wanted.add(RunbookExpectation.of((Map<?, ?>) answer)));
-            answers.put(mode, wanted);
+                    .forEach(response -> wanted.add(RunbookExpectation.of((Map<?, ?>) response)));
+            responses.put(mode, wanted);
         }
         return new RunbookBlock(
-                chapter, (String) entry.get("title"), (String) entry.get("host"), (String) entry.get("run"), answers);
+                chapter, (String) entry.get("title"), (String) entry.get("host"), (String) entry.get("run"), responses);
     }
 
     static void requireKeys(Map<?, ?> entry, String... known) {

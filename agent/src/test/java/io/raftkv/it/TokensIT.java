@@ -129,10 +129,10 @@ final class TokensIT {
 
     @Test
     void shouldNotSendClusterTokenToAdminSuppliedAddress() throws IOException {
-        List<String> heard = new CopyOnWriteArrayList<>();
+        List<String> received = new CopyOnWriteArrayList<>();
         HttpServer elsewhere = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         elsewhere.createContext("/", request -> {
-            heard.add(
+            received.add(
                     request.getRequestURI() + " " + request.getRequestHeaders().getFirst("Authorization"));
             request.sendResponseHeaders(404, -1);
             request.close();
@@ -164,7 +164,7 @@ final class TokensIT {
                     "a round of hellos has put the member's own address back",
                     SOON,
                     () -> leader.get("/cluster/nodes").text().contains(member.url("")));
-            assertThat(heard).containsExactly("/version null");
+            assertThat(received).containsExactly("/version null");
             assertThat(send(leader, ADMIN, "POST /cluster/remove", "{\"node_id\":\"node9\"}")
                             .status())
                     .isEqualTo(200);

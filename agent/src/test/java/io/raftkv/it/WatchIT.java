@@ -266,8 +266,8 @@ final class WatchIT {
 
     private static TestResponse served(TestNode node, String request, String body) {
         return Await.until(request, SOON, () -> {
-            TestResponse answer = TokenAdministrator.send(node, ADMIN, request, body);
-            return answer.status() < 300 ? answer : null;
+            TestResponse response = TokenAdministrator.send(node, ADMIN, request, body);
+            return response.status() < 300 ? response : null;
         });
     }
 

@@ -82,8 +82,8 @@ final class BruteForceChecker {
         if (revision == 0 || value == null) {
             return revision == 0 && value == null;
         }
-        Long told = revisions.get(key + "=" + value);
-        return told == null ? !revisions.containsValue(revision) : told == revision;
+        Long reported = revisions.get(key + "=" + value);
+        return reported == null ? !revisions.containsValue(revision) : reported == revision;
     }
 
     private boolean certainlyHas(String key, long revision, Map<String, String> state) {
@@ -105,20 +105,20 @@ final class BruteForceChecker {
     }
 
     private boolean learn(Operation operation) {
-        Map<String, Long> told = new HashMap<>();
+        Map<String, Long> reported = new HashMap<>();
         if (operation.outcome() instanceof Outcome.Seen seen) {
-            seen.versions().forEach((key, version) -> told.put(key + "=" + version.value(), version.revision()));
+            seen.versions().forEach((key, version) -> reported.put(key + "=" + version.value(), version.revision()));
         } else if (operation.outcome() instanceof Outcome.Written written) {
             List<Request.Change> changes = ((Request.Write) operation.request()).changes();
             for (int i = 0; i < changes.size(); i++) {
                 if (changes.get(i).value() != null) {
-                    told.put(
+                    reported.put(
                             changes.get(i).key() + "=" + changes.get(i).value(),
                             written.revisions().get(i));
                 }
             }
         }
-        for (Map.Entry<String, Long> entry : told.entrySet()) {
+        for (Map.Entry<String, Long> entry : reported.entrySet()) {
             Long before = revisions.get(entry.getKey());
             if (before == null && revisions.containsValue(entry.getValue())
                     || before != null && !before.equals(entry.getValue())) {

@@ -45,10 +45,10 @@ final class RevisionOrder {
     }
 
     private static Acknowledged acknowledged(Operation operation) {
-        List<Long> told = ((Outcome.Written) operation.outcome())
+        List<Long> reported = ((Outcome.Written) operation.outcome())
                 .revisions().stream().filter(revision -> revision > 0).sorted().toList();
-        return told.isEmpty()
+        return reported.isEmpty()
                 ? new Acknowledged(operation, 0, 0)
-                : new Acknowledged(operation, told.get(0), told.get(told.size() - 1));
+                : new Acknowledged(operation, reported.get(0), reported.get(reported.size() - 1));
     }
 }

@@ -92,7 +92,7 @@ public final class WatchChecker {
         checker.stretches.forEach(checker::compareWithWriters);
         int compared = checker.compareWithEachOther();
         int commands = checker.stretches.stream()
-                .mapToInt(stretch -> stretch.commands.size())
+                .mapToInt(timeRange -> timeRange.commands.size())
                 .sum();
         assertThat(commands).as("commands that watchers saw").isPositive();
         assertThat(compared).as("resets that another watcher could judge").isPositive();
@@ -101,7 +101,7 @@ public final class WatchChecker {
     }
 
     private void follow(List<Connection> connections) {
-        Stretch stretch = null;
+        Stretch timeRange = null;
         for (Connection connection : connections) {
             List<WatchChange> pending = new ArrayList<>();
             boolean reset = false;
@@ -118,16 +118,16 @@ public final class WatchChecker {
                 String where = connection.node() + " after " + connection.after() + ": " + line;
                 assertThat(line.revision())
                         .as("the bookmark of %s", where)
-                        .isGreaterThanOrEqualTo(stretch == null ? 0 : stretch.upTo);
+                        .isGreaterThanOrEqualTo(timeRange == null ? 0 : timeRange.upTo);
                 if (reset) {
-                    stretch = new Stretch(line.revision(), pending);
-                    stretches.add(stretch);
+                    timeRange = new Stretch(line.revision(), pending);
+                    stretches.add(timeRange);
                     pending.forEach(this::requestOf);
                 } else {
                     assertThat(connection.after() != null || confirmed)
                             .as("a reset comes first: %s", where)
                             .isTrue();
-                    add(stretch, line.revision(), pending, where);
+                    add(timeRange, line.revision(), pending, where);
                 }
                 if (!confirmed && line.changes() == null) {
                     confirmed = true;
@@ -141,8 +141,8 @@ public final class WatchChecker {
         }
     }
 
-    private void add(Stretch stretch, long bookmark, List<WatchChange> changes, String where) {
-        long last = stretch.upTo;
+    private void add(Stretch timeRange, long bookmark, List<WatchChange> changes, String where) {
+        long last = timeRange.upTo;
         Set<Operation> requests = new HashSet<>();
         for (WatchChange change : changes) {
             assertThat(change.revision())
@@ -150,11 +150,11 @@ public final class WatchChecker {
                     .isGreaterThan(last)
                     .isLessThanOrEqualTo(bookmark);
             last = change.revision();
-            Outcome.Version had = stretch.copy.get(change.key());
+            Outcome.Version had = timeRange.copy.get(change.key());
             assertThat(change.previous())
                     .as("what was replaced in %s", where)
                     .isEqualTo(had == null ? null : had.revision());
-            apply(stretch.copy, change);
+            apply(timeRange.copy, change);
             if (change.value() != null) {
                 requests.add(requestOf(change));
             }
@@ -168,14 +168,14 @@ public final class WatchChecker {
                     .changes().stream()
                             .filter(change -> change.value() != null
                                     || shown.contains(change)
-                                    || stretch.copy.containsKey(change.key()))
+                                    || timeRange.copy.containsKey(change.key()))
                             .toList();
             assertThat(shown).as("the whole batch in %s", where).isEqualTo(due);
         }
         if (!changes.isEmpty()) {
-            stretch.commands.put(bookmark, changes);
+            timeRange.commands.put(bookmark, changes);
         }
-        stretch.upTo = bookmark;
+        timeRange.upTo = bookmark;
     }
 
     private Operation requestOf(WatchChange put) {
@@ -198,11 +198,13 @@ public final class WatchChecker {
                 .reduce(0L, Math::max);
     }
 
-    private void compareWithWriters(Stretch stretch) {
+    private void compareWithWriters(Stretch timeRange) {
         Set<Long> shown = new HashSet<>();
-        stretch.commands.values().forEach(changes -> changes.forEach(change -> shown.add(change.revision())));
-        assertThat(acknowledged.subMap(stretch.from, false, stretch.upTo, true).keySet())
-                .as("acknowledged puts from %d to %d", stretch.from, stretch.upTo)
+        timeRange.commands.values().forEach(changes -> changes.forEach(change -> shown.add(change.revision())));
+        assertThat(acknowledged
+                        .subMap(timeRange.from, false, timeRange.upTo, true)
+                        .keySet())
+                .as("acknowledged puts from %d to %d", timeRange.from, timeRange.upTo)
                 .allMatch(shown::contains);
     }
 

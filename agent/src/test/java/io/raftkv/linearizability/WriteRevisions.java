@@ -52,8 +52,8 @@ final class WriteRevisions {
 
     /** @return 0 when nobody was told */
     long revision(String key, String value) {
-        Told told = revisions.get(new Name(key, value));
-        return told == null ? 0 : told.revision();
+        Told reported = revisions.get(new Name(key, value));
+        return reported == null ? 0 : reported.revision();
     }
 
     private void learn(Name name, long revision, Operation by) {

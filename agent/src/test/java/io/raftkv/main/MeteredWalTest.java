@@ -88,9 +88,9 @@ class MeteredWalTest {
     }
 
     private String scraped(String metric) throws IOException {
-        ByteArrayOutputStream answer = new ByteArrayOutputStream();
-        metrics.scrape(null, answer);
-        return answer.toString(StandardCharsets.UTF_8)
+        ByteArrayOutputStream response = new ByteArrayOutputStream();
+        metrics.scrape(null, response);
+        return response.toString(StandardCharsets.UTF_8)
                 .lines()
                 .filter(line -> line.startsWith(metric))
                 .reduce("", (above, line) -> above + line + "\n");

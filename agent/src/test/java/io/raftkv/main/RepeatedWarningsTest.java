@@ -29,7 +29,7 @@ final class RepeatedWarningsTest {
         root.addAppender(appender);
     }
 
-    private List<String> said() {
+    private List<String> output() {
         return appender.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
     }
 
@@ -42,7 +42,7 @@ final class RepeatedWarningsTest {
         }
         engine.warn("no connection to {}", "node3");
 
-        assertThat(said())
+        assertThat(output())
                 .containsExactly("no connection to node2", "no connection to node2", "no connection to node3");
     }
 
@@ -54,7 +54,7 @@ final class RepeatedWarningsTest {
         }
         engine.warn("Node {} reject AppendEntriesRequest, prevLogIndex={}, term=1", "10.0.0.2:7000", 1);
 
-        assertThat(said()).hasSize(2);
+        assertThat(output()).hasSize(2);
     }
 
     @Test
@@ -63,7 +63,7 @@ final class RepeatedWarningsTest {
         own.warn("the disk is full");
         own.warn("the disk is full");
 
-        assertThat(said()).hasSize(2);
+        assertThat(output()).hasSize(2);
     }
 
     /** What is not written must not keep the same words from being written once somebody asked for more. */
@@ -74,6 +74,6 @@ final class RepeatedWarningsTest {
         engine.setLevel(Level.INFO);
         engine.info("connected");
 
-        assertThat(said()).containsExactly("connected");
+        assertThat(output()).containsExactly("connected");
     }
 }

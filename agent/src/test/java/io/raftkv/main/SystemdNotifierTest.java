@@ -11,47 +11,47 @@ import org.junit.jupiter.api.Test;
 final class SystemdNotifierTest {
     private static final Duration TIME_FOR_A_START = Duration.ofMinutes(15);
 
-    private final List<String> heard = new ArrayList<>();
+    private final List<String> received = new ArrayList<>();
     private Duration passed = Duration.ZERO;
 
     @Test
     void shouldSignalReadinessDespiteLostNotifications() {
         int lost = 5;
-        List<String> said = new ArrayList<>();
+        List<String> output = new ArrayList<>();
         SystemdNotifier supervisor = new SystemdNotifier(
                 true,
                 message -> {
-                    said.add(message);
-                    if (said.size() > lost) {
-                        heard.add(message);
+                    output.add(message);
+                    if (output.size() > lost) {
+                        received.add(message);
                     }
                 },
                 pause -> passed = passed.plus(pause));
 
         supervisor.notifyReady();
 
-        assertThat(heard).isNotEmpty().containsOnly("READY=1");
+        assertThat(received).isNotEmpty().containsOnly("READY=1");
         assertThat(passed).isLessThan(TIME_FOR_A_START.dividedBy(2));
     }
 
     @Test
     void shouldNotSignalReadinessAfterStopping() {
         SystemdNotifier[] supervisor = new SystemdNotifier[1];
-        supervisor[0] = new SystemdNotifier(true, heard::add, pause -> supervisor[0].stopping());
+        supervisor[0] = new SystemdNotifier(true, received::add, pause -> supervisor[0].stopping());
 
         supervisor[0].notifyReady();
 
-        assertThat(heard).containsExactly("READY=1", "STOPPING=1");
+        assertThat(received).containsExactly("READY=1", "STOPPING=1");
     }
 
     @Test
     void shouldSendNoNotificationsWithoutSystemd() {
-        SystemdNotifier supervisor = new SystemdNotifier(false, heard::add, pause -> passed = passed.plus(pause));
+        SystemdNotifier supervisor = new SystemdNotifier(false, received::add, pause -> passed = passed.plus(pause));
 
         supervisor.notifyReady();
         supervisor.stopping();
 
-        assertThat(heard).isEmpty();
+        assertThat(received).isEmpty();
         assertThat(passed).isZero();
     }
 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** The replay ends when everything is applied that was in the log, and not before. */
 final class ReplayWatchTest {
     private final AtomicLong clock = new AtomicLong(100);
-    private final List<Long> heard = new ArrayList<>();
+    private final List<Long> received = new ArrayList<>();
     private long applied;
 
     @Test
@@ -32,19 +32,19 @@ final class ReplayWatchTest {
                 new NodeListener() {
                     @Override
                     public void replayed(long durationNanos) {
-                        heard.add(durationNanos);
+                        received.add(durationNanos);
                     }
                 },
                 clock::get);
         applied = 19;
         clock.set(150);
         assertThat(watch.checkFinished()).isFalse();
-        assertThat(heard).isEmpty();
+        assertThat(received).isEmpty();
 
         applied = 20;
         clock.set(180);
         assertThat(watch.checkFinished()).isTrue();
-        assertThat(heard).containsExactly(80L);
+        assertThat(received).containsExactly(80L);
     }
 
     @Test

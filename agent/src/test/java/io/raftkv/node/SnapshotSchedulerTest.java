@@ -118,12 +118,12 @@ final class SnapshotSchedulerTest {
         return made[0];
     }
 
-    /** @param answers by the names of the methods; no other may be called */
-    private static <T> T answering(Class<T> type, Map<String, Object> answers) {
+    /** @param responses by the names of the methods; no other may be called */
+    private static <T> T answering(Class<T> type, Map<String, Object> responses) {
         return type.cast(
                 Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
-                    assertThat(answers).containsKey(method.getName());
-                    return answers.get(method.getName());
+                    assertThat(responses).containsKey(method.getName());
+                    return responses.get(method.getName());
                 }));
     }
 }

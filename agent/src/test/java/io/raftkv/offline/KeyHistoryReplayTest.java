@@ -63,15 +63,15 @@ class KeyHistoryReplayTest {
             WrittenLog log = new WrittenLog(home.resolve("node" + round), random);
             Path parts = Files.createDirectory(home.resolve("parts" + round));
 
-            Heard heard = new Heard(log);
+            Heard received = new Heard(log);
             Optional<Path> state = Optional.empty();
             for (Part part : parts(log, random)) {
                 Path data = log.cut(part, parts.resolve("data-" + part.from() + "-" + part.to()));
                 Path kept = parts.resolve("state-" + part.from() + "-" + part.to());
-                history(data, HistoryKeyFilter.of(List.of(), List.of(KeyRange.ALL)), heard)
+                history(data, HistoryKeyFilter.of(List.of(), List.of(KeyRange.ALL)), received)
                         .replay(new ReplayPeriod(Optional.empty(), Optional.empty()), state, Optional.of(kept));
                 state = Optional.of(kept);
-                heard.requireAll(part);
+                received.requireAll(part);
             }
         }
     }

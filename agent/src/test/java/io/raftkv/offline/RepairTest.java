@@ -131,10 +131,10 @@ class RepairTest {
         Path snapshot = node.data.resolve("snapshots/snapshot-" + node.secondSnapshotIndex);
         Files.createDirectories(twice.resolve("snapshots"));
         StoppedNodeFixture.copy(snapshot, twice.resolve("snapshots"));
-        StartingNode founder = StoppedNodeFixture.node(twice).with("raft.bootstrap", "true");
-        founder.start().close();
+        StartingNode bootstrapNode = StoppedNodeFixture.node(twice).with("raft.bootstrap", "true");
+        bootstrapNode.start().close();
         new LocalDisk().deleteTree(twice.resolve("raft"));
-        try (NodeIncarnation nodeIncarnation = founder.live(StoppedNodeFixture.TERM + 1)) {
+        try (NodeIncarnation nodeIncarnation = bootstrapNode.live(StoppedNodeFixture.TERM + 1)) {
             nodeIncarnation.write("after", 5);
         }
         long last = json(run("hash", "-o", "json", twice)).path("index").asLong();

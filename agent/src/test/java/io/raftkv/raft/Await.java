@@ -13,17 +13,17 @@ import java.util.function.BooleanSupplier;
 /** Waiting with a deadline: for a condition that another thread brings about, and for futures. */
 public final class Await {
     public static final Duration DEADLINE = Duration.ofSeconds(60);
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private Await() {}
 
-    public static void until(String what, BooleanSupplier holds) {
+    public static void until(String description, BooleanSupplier holds) {
         long deadline = System.nanoTime() + DEADLINE.toNanos();
         while (!holds.getAsBoolean()) {
             if (System.nanoTime() > deadline) {
-                fail("waited %s in vain until %s", DEADLINE, what);
+                fail("waited %s in vain until %s", DEADLINE, description);
             }
-            LockSupport.parkNanos(LOOK_NANOS);
+            LockSupport.parkNanos(POLL_NANOS);
         }
     }
 

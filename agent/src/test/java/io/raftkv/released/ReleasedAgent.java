@@ -96,15 +96,15 @@ public enum ReleasedAgent {
                         version)
                 .redirectErrorStream(true)
                 .start();
-        String said = new String(build.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = new String(build.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         try {
             int status = build.waitFor();
             if (status == NO_HISTORY) {
-                System.err.println(said);
-                throw new TestAbortedException(said.strip());
+                System.err.println(output);
+                throw new TestAbortedException(output.strip());
             }
             if (status != 0) {
-                throw new AssertionError(this + " was not built: " + said);
+                throw new AssertionError(this + " was not built: " + output);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -13,18 +13,18 @@ final class ExpectedFencingState {
     private long supersededUnforced;
 
     /** The node hears this answer now; what it makes of it must be durable when it is done. */
-    void hear(PeerHello mine, PeerHello answer) {
-        boolean judged = mine.epoch() > 0 && mine.clusterId().equals(answer.clusterId());
+    void hear(PeerHello mine, PeerHello response) {
+        boolean judged = mine.epoch() > 0 && mine.clusterId().equals(response.clusterId());
         if (!judged) {
             return;
         }
-        if (answer.epoch() <= mine.epoch()) {
-            ahead.remove(answer.nodeId());
-            aheadUnforced.remove(answer.nodeId());
-        } else if ("Leader".equals(answer.state()) || answer.leaderAddress() != null) {
-            supersededUnforced = Math.max(supersededUnforced, answer.epoch());
+        if (response.epoch() <= mine.epoch()) {
+            ahead.remove(response.nodeId());
+            aheadUnforced.remove(response.nodeId());
+        } else if ("Leader".equals(response.state()) || response.leaderAddress() != null) {
+            supersededUnforced = Math.max(supersededUnforced, response.epoch());
         } else {
-            aheadUnforced.put(answer.nodeId(), answer.epoch());
+            aheadUnforced.put(response.nodeId(), response.epoch());
         }
     }
 

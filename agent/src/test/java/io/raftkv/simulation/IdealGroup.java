@@ -41,12 +41,13 @@ final class IdealGroup {
     private IdealEngine leader;
     private long term;
 
-    IdealGroup(String name, long epoch, PeerAddress founder, MemoryKeySpace beginning, Random random, Trace trace) {
+    IdealGroup(
+            String name, long epoch, PeerAddress bootstrapNode, MemoryKeySpace beginning, Random random, Trace trace) {
         this.name = name;
         this.random = random;
         this.trace = trace;
         this.committedStateOracle = new CommittedStateOracle(epoch, beginning);
-        this.members = new Membership(List.of(founder), List.of());
+        this.members = new Membership(List.of(bootstrapNode), List.of());
     }
 
     String name() {
@@ -90,9 +91,9 @@ final class IdealGroup {
     }
 
     /** All that the founder holds is committed: it is the only voter. */
-    void foundedOn(IdealEngine founder, long foundingIndex) {
-        for (long index = committedStateOracle.committed() + 1; index <= foundingIndex; index++) {
-            committedStateOracle.commit(founder.log().read(index));
+    void foundedOn(IdealEngine bootstrapNode, long bootstrapIndex) {
+        for (long index = committedStateOracle.committed() + 1; index <= bootstrapIndex; index++) {
+            committedStateOracle.commit(bootstrapNode.log().read(index));
         }
     }
 

@@ -233,14 +233,14 @@ final class World implements SteppedStart.World {
             if (target == null || target.id().equals(mine.nodeId())) {
                 return CompletableFuture.failedFuture(new IOException("nobody at " + baseUrl));
             }
-            PeerHello answer = target.node().hello(mine);
+            PeerHello response = target.node().hello(mine);
             if (target.isPowerCut() || !target.isUp()) {
                 return CompletableFuture.failedFuture(new IOException("connection lost"));
             }
             machines.stream()
                     .filter(machine -> machine.id().equals(mine.nodeId()))
-                    .forEach(machine -> machine.lessons().hear(mine, answer));
-            return CompletableFuture.completedFuture(answer);
+                    .forEach(machine -> machine.lessons().hear(mine, response));
+            return CompletableFuture.completedFuture(response);
         }
 
         @Override

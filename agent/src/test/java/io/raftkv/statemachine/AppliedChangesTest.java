@@ -20,13 +20,14 @@ final class AppliedChangesTest {
         for (int length = 2; length <= all.size(); length++) {
             List<CommittedEntry> run = all.subList(0, length);
             AppliedChanges whole =
-                    new KvStateMachine(new MemoryKeySpace()).apply(run).trail();
+                    new KvStateMachine(new MemoryKeySpace()).apply(run).appliedChanges();
             assertThat(whole.steps()).hasSize(length < 3 ? length : length - 3);
             for (int cut = 1; cut < length; cut++) {
                 KvStateMachine machine = new KvStateMachine(new MemoryKeySpace());
                 ApplyResult first = machine.apply(run.subList(0, cut));
                 ApplyResult second = machine.apply(run.subList(cut, length));
-                assertThat(first.trail().concat(second.trail(), first.header().revision()))
+                assertThat(first.appliedChanges()
+                                .concat(second.appliedChanges(), first.header().revision()))
                         .isEqualTo(whole);
             }
         }

@@ -123,7 +123,7 @@ final class TtlCommandsTest {
         LogPosition next = new LogPosition(TERM, state.header().applied().index() + 1);
         ApplyResult run =
                 machine.apply(List.of(new CommittedEntry(next, new CommandGroup(0, clock, List.of(command)))));
-        trail = run.trail();
+        trail = run.appliedChanges();
         return run.results().get(0).get(0);
     }
 }

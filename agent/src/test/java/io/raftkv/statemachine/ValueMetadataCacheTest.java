@@ -21,7 +21,7 @@ final class ValueMetadataCacheTest {
         return Bytes.utf8("key" + number);
     }
 
-    private static ValueMetadata figures(long number) {
+    private static ValueMetadata stats(long number) {
         return new ValueMetadata(number, number + 1, new StateHash(number + 2, number + 3), null);
     }
 
@@ -41,8 +41,8 @@ final class ValueMetadataCacheTest {
                 recent.remove(KeyNamespace.DATA, key(number));
                 expected.remove(number);
             } else {
-                recent.put(KeyNamespace.DATA, key(number), figures(i));
-                expected.put(number, figures(i));
+                recent.put(KeyNamespace.DATA, key(number), stats(i));
+                expected.put(number, stats(i));
             }
         }
     }
@@ -52,7 +52,7 @@ final class ValueMetadataCacheTest {
         int keys = (int) (HEAP_BYTES / 2048 / 4);
         for (int round = 0; round < 3; round++) {
             for (int number = 0; number < keys; number++) {
-                recent.put(KeyNamespace.DATA, key(number), figures(number));
+                recent.put(KeyNamespace.DATA, key(number), stats(number));
             }
         }
         int known = 0;
@@ -66,18 +66,18 @@ final class ValueMetadataCacheTest {
     void shouldNotCacheOversizedKeys() {
         Bytes longest = Bytes.wrap(new byte[ValueMetadataCache.KEY_BYTES_MAX]);
         Bytes tooLong = Bytes.wrap(new byte[ValueMetadataCache.KEY_BYTES_MAX + 1]);
-        recent.put(KeyNamespace.DATA, longest, figures(1));
-        recent.put(KeyNamespace.DATA, tooLong, figures(2));
-        assertThat(recent.get(KeyNamespace.DATA, longest)).isEqualTo(figures(1));
+        recent.put(KeyNamespace.DATA, longest, stats(1));
+        recent.put(KeyNamespace.DATA, tooLong, stats(2));
+        assertThat(recent.get(KeyNamespace.DATA, longest)).isEqualTo(stats(1));
         assertThat(recent.get(KeyNamespace.DATA, tooLong)).isNull();
     }
 
     @Test
     void shouldDistinguishSameKeyInDifferentSpaces() {
-        recent.put(KeyNamespace.DATA, key(1), figures(1));
+        recent.put(KeyNamespace.DATA, key(1), stats(1));
         assertThat(recent.get(KeyNamespace.SYSTEM, key(1))).isNull();
-        recent.put(KeyNamespace.SYSTEM, key(1), figures(2));
+        recent.put(KeyNamespace.SYSTEM, key(1), stats(2));
         recent.remove(KeyNamespace.SYSTEM, key(1));
-        assertThat(recent.get(KeyNamespace.DATA, key(1))).isEqualTo(figures(1));
+        assertThat(recent.get(KeyNamespace.DATA, key(1))).isEqualTo(stats(1));
     }
 }

@@ -92,8 +92,8 @@ final class CertificateGeneratorTest {
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(said).containsAnyOf(": OK", "verification failed");
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(output).containsAnyOf(": OK", "verification failed");
         return process.waitFor() == 0;
     }
 }

@@ -114,12 +114,14 @@ final class IntermediateCaTest {
         X509Certificate expiringRoot = days(-9, 1).crossSign(root, root.certificate());
 
         install(leaf, expiring);
-        assertThat(TlsCredentials.read(raft(root.certificate())).firstToExpire()).isEqualTo(expiring);
+        assertThat(TlsCredentials.read(raft(root.certificate())).firstToExpire())
+                .isEqualTo(expiring);
         assertThat(TlsCredentials.read(raft(expiringRoot)).firstToExpire()).isEqualTo(expiringRoot);
         assertThat(TlsCredentials.read(raft(expiringRoot, root.certificate())).firstToExpire())
                 .isEqualTo(expiring);
         install(leaf);
-        assertThat(TlsCredentials.read(raft(root.certificate(), expiring)).firstToExpire()).isEqualTo(expiring);
+        assertThat(TlsCredentials.read(raft(root.certificate(), expiring)).firstToExpire())
+                .isEqualTo(expiring);
     }
 
     @Test

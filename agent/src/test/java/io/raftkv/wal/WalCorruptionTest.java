@@ -169,10 +169,10 @@ class WalCorruptionTest {
     private void require(Damage damage) throws IOException {
         Map<Path, byte[]> files = log.files();
         files.put(damage.file(), damage.damaged());
-        String what = damage.file().getFileName() + " bytes " + damage.from() + " to " + damage.to()
+        String description = damage.file().getFileName() + " bytes " + damage.from() + " to " + damage.to()
                 + (damage.cutOff() ? " cut off" : " changed");
         if (damage.from() < SegmentHeader.SIZE_BYTES) {
-            requireRefused(files, what);
+            requireRefused(files, description);
             return;
         }
         Optional<SmallLog.Record> first = log.records().stream()
@@ -188,18 +188,18 @@ class WalCorruptionTest {
                                     && record.file().equals(damage.file())
                                     && record.offset() >= damage.to());
             if (forcedLater) {
-                requireRefused(files, what);
+                requireRefused(files, description);
             } else {
-                requireEntries(files, log.records().indexOf(first.get()), what);
+                requireEntries(files, log.records().indexOf(first.get()), description);
             }
             return;
         }
         boolean beyondTheSeal = damage.to() > log.endOffset(damage.file()) + RecordHeader.SIZE_BYTES;
         boolean hitsTheSeal = damage.from() < log.endOffset(damage.file()) + RecordHeader.SIZE_BYTES;
         if (!lastSegment && hitsTheSeal && beyondTheSeal && !damage.cutOff() && !zeros(damage)) {
-            requireRefused(files, what);
+            requireRefused(files, description);
         } else {
-            requireEntries(files, log.records().size(), what);
+            requireEntries(files, log.records().size(), description);
         }
     }
 
@@ -214,36 +214,36 @@ class WalCorruptionTest {
         return true;
     }
 
-    private void requireEntries(Map<Path, byte[]> files, int count, String what) throws IOException {
+    private void requireEntries(Map<Path, byte[]> files, int count, String description) throws IOException {
         SimulatedDisk disk = SmallLog.diskOf(files);
         List<WalEntry> expected = log.entries().subList(0, count);
         WalEntry next = WalFixture.entry(9, count + 1, 100);
         try (Wal wal = SmallLog.open(disk).wal()) {
-            requireSame(what, readAll(wal), expected);
+            requireSame(description, readAll(wal), expected);
             wal.append(List.of(next));
         } catch (WalCorruptException e) {
-            fail(what + ": refused, expected " + count + " entries", e);
+            fail(description + ": refused, expected " + count + " entries", e);
         }
         RecoveredWal again = SmallLog.open(disk);
         try (Wal wal = again.wal()) {
-            assertThat(again.tornBytes()).as(what + ", cut before").isZero();
-            assertThat(wal.lastIndex()).as(what + ", after a new append").isEqualTo(count + 1);
-            requireSame(what, List.of(wal.read(count + 1)), List.of(next));
+            assertThat(again.tornBytes()).as(description + ", cut before").isZero();
+            assertThat(wal.lastIndex()).as(description + ", after a new append").isEqualTo(count + 1);
+            requireSame(description, List.of(wal.read(count + 1)), List.of(next));
         }
     }
 
-    private static void requireRefused(Map<Path, byte[]> files, String what) throws IOException {
+    private static void requireRefused(Map<Path, byte[]> files, String description) throws IOException {
         SimulatedDisk disk = SmallLog.diskOf(files);
         try (Wal wal = SmallLog.open(disk).wal()) {
-            fail(what + ": opened with entries up to " + wal.lastIndex());
+            fail(description + ": opened with entries up to " + wal.lastIndex());
         } catch (WalCorruptException e) {
-            assertThat(files).as(what).containsKey(e.file());
-            assertThat(e.offsetBytes()).as(what).isBetween(0L, (long) files.get(e.file()).length);
+            assertThat(files).as(description).containsKey(e.file());
+            assertThat(e.offsetBytes()).as(description).isBetween(0L, (long) files.get(e.file()).length);
             assertThat(e).hasMessageContaining(e.file().toString()).hasMessageContaining("byte " + e.offsetBytes());
         }
         assertThat(disk.list(SmallLog.DIRECTORY)).containsExactlyElementsOf(files.keySet());
         for (Path file : files.keySet()) {
-            assertThat(disk.content(file)).as(what).isEqualTo(files.get(file));
+            assertThat(disk.content(file)).as(description).isEqualTo(files.get(file));
         }
     }
 }

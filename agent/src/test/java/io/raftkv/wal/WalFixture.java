@@ -66,7 +66,7 @@ final class WalFixture {
     }
 
     /** Compares payloads too; what differs is shown as text. */
-    static void requireSame(String what, List<WalEntry> found, List<WalEntry> expected) {
+    static void requireSame(String description, List<WalEntry> found, List<WalEntry> expected) {
         boolean same = found.size() == expected.size();
         for (int at = 0; same && at < found.size(); at++) {
             WalEntry one = found.get(at);
@@ -78,7 +78,7 @@ final class WalFixture {
                     && Arrays.equals(one.payload(), other.payload());
         }
         if (!same) {
-            assertThat(described(found)).as(what).isEqualTo(described(expected));
+            assertThat(described(found)).as(description).isEqualTo(described(expected));
         }
     }
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class CtlProcessIT {
     private static final String PROGRAM =
             Path.of("target/dist/bin/raftkvctl").toAbsolutePath().toString();
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     @TempDir
     private Path home;
@@ -131,7 +131,7 @@ final class CtlProcessIT {
     private void awaitRequests(int count) throws InterruptedException {
         Await.closely(
                 () -> "requests come: " + cluster.node(1).requests() + text(home.resolve("err")),
-                PATIENCE,
+                TIMEOUT,
                 () -> cluster.node(1).requests().size() >= count);
     }
 

@@ -270,9 +270,9 @@ public final class CommandCodec {
         }
 
         private void put(Mutation.Put put) {
-            if (put.lifetime() instanceof ExpiryPolicy.Ttl ttl) {
+            if (put.expiry() instanceof ExpiryPolicy.Ttl ttl) {
                 put(CommandCodec.MUTATION_PUT_WITH_TTL, put).putLong(ttl.millis());
-            } else if (put.lifetime() instanceof ExpiryPolicy.Session session) {
+            } else if (put.expiry() instanceof ExpiryPolicy.Session session) {
                 put(CommandCodec.MUTATION_PUT_IN_SESSION, put).putLong(session.id());
             } else {
                 put(CommandCodec.MUTATION_PUT, put);
@@ -309,7 +309,7 @@ public final class CommandCodec {
                 size = Math.addExact(size, 1 + lengthPrefixedSize(mutation.key()));
                 if (mutation instanceof Mutation.Put put) {
                     size = Math.addExact(
-                            size, lengthPrefixedSize(put.value()) + (put.lifetime() == null ? 0 : Long.BYTES));
+                            size, lengthPrefixedSize(put.value()) + (put.expiry() == null ? 0 : Long.BYTES));
                 }
             }
             return size;

@@ -10,7 +10,7 @@ public sealed interface Mutation {
     /** Returns whether any mutation puts a key with a TTL or session. */
     static boolean anyTimed(List<Mutation> mutations) {
         for (Mutation mutation : mutations) {
-            if (mutation instanceof Put put && put.lifetime() != null) {
+            if (mutation instanceof Put put && put.expiry() != null) {
                 return true;
             }
         }
@@ -20,9 +20,9 @@ public sealed interface Mutation {
     /**
      * Sets a key, whether or not it exists.
      *
-     * @param lifetime {@code null} for a permanent key, which clears any previous TTL or session
+     * @param expiry {@code null} for a permanent key, which clears any previous TTL or session
      */
-    record Put(Bytes key, Bytes value, ExpiryPolicy lifetime) implements Mutation {
+    record Put(Bytes key, Bytes value, ExpiryPolicy expiry) implements Mutation {
         public Put {
             Check.argument(!key.isEmpty(), "a key must not be empty");
         }

@@ -15,8 +15,7 @@ import java.util.Set;
  */
 record PublishedMarker(Disk disk, FileTime time, Set<String> lines, Optional<String> damage) {
     boolean isImported(PublishedSnapshot snapshot) throws IOException {
-        return !lines.contains(line(snapshot).strip())
-                || isModifiedAfterMarker(snapshot.directory());
+        return !lines.contains(line(snapshot).strip()) || isModifiedAfterMarker(snapshot.directory());
     }
 
     boolean isModifiedAfterMarker(Path directory) throws IOException {

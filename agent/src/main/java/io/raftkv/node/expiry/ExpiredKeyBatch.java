@@ -29,7 +29,9 @@ final class ExpiredKeyBatch {
     long overdueMillis(long nowMillis) {
         return firstEntry == null
                 ? 0
-                : nowMillis - KeyExpiry.fromIndexKey(ExpiryKind.DEADLINE, firstEntry).number();
+                : nowMillis
+                        - KeyExpiry.fromIndexKey(ExpiryKind.DEADLINE, firstEntry)
+                                .number();
     }
 
     boolean add(Bytes entry, StoredValue value) {

@@ -152,7 +152,7 @@ public final class RaftSessionService implements SessionService {
     public CompletableFuture<?> admit(Caller caller, List<Mutation> mutations, RequestTrace trace) {
         Set<Long> ids = new HashSet<>();
         for (Mutation mutation : mutations) {
-            if (mutation instanceof Mutation.Put put && put.lifetime() instanceof ExpiryPolicy.Session session) {
+            if (mutation instanceof Mutation.Put put && put.expiry() instanceof ExpiryPolicy.Session session) {
                 ids.add(session.id());
             }
         }

@@ -122,7 +122,7 @@ final class WatchDispatcher {
         if (!buffered || (request.initial() && request.after().isEmpty())) {
             handleCompacted(watcher);
         } else {
-            watcher.bookmarkPending = request.patience().isEmpty();
+            watcher.bookmarkPending = request.timeout().isEmpty();
             enqueue(watcher);
         }
     }

@@ -8,7 +8,7 @@ import java.util.Optional;
  *
  * @param after the revision up to which the client has all changes, or empty to start at the current revision
  * @param initial whether to send the range's full contents if {@code after} is absent or no longer buffered
- * @param patience empty for a stream; otherwise the long-poll timeout. A long poll gets one delivery: the first change,
+ * @param timeout empty for a stream; otherwise the long-poll timeout. A long poll gets one delivery: the first change,
  *     or a bookmark at the timeout
  */
-public record WatchRequest(WatchSpec subject, Optional<Long> after, boolean initial, Optional<Duration> patience) {}
+public record WatchRequest(WatchSpec subject, Optional<Long> after, boolean initial, Optional<Duration> timeout) {}

@@ -70,7 +70,7 @@ final class WatcherRegistry {
         }
         all.add(watcher);
         watcher.bookmarkDueNanos = watcher.openedNanos
-                + watcher.request.patience().orElse(limits.bookmark()).toNanos();
+                + watcher.request.timeout().orElse(limits.bookmark()).toNanos();
         node.rejection()
                 .ifPresentOrElse(
                         rejection -> watchDispatcher.end(watcher, WatchDispatcher.terminationFor(rejection)),

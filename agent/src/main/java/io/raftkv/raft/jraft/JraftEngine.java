@@ -122,7 +122,7 @@ public final class JraftEngine implements RaftEngine {
                 new TermAndVoteFile(options.disk(), options.raftDirectory()), diskOperationTracker, fatal);
         log = new JraftLogStorage(
                 options.wal(),
-                options.foundingIndex(),
+                options.bootstrapIndex(),
                 options.self(),
                 options.compaction(),
                 () -> newestSnapshot().map(SnapshotManifest::index).orElse(0L),

@@ -175,16 +175,16 @@ final class LeaderFailureDetector implements AutoCloseable {
      * Staggers the members' campaigns. Simultaneous candidates split the vote and then wait a full election timeout, so
      * each member campaigns only at the start of its own time slot.
      *
-     * @param place this member's zero-based position
+     * @param rank this member's zero-based position
      */
-    record CampaignSchedule(int place, int members, long stepMillis, long beginNanos) {
+    record CampaignSchedule(int rank, int members, long stepMillis, long beginNanos) {
         /**
          * Returns the offset from the schedule's start at which an attempt is due.
          *
          * @param attempt the zero-based attempt number
          */
         long dueMillis(int attempt) {
-            long slot = (long) (attempt / ATTEMPTS_PER_SLOT) * members + place;
+            long slot = (long) (attempt / ATTEMPTS_PER_SLOT) * members + rank;
             return slot * STEPS_PER_SLOT * stepMillis + attempt % ATTEMPTS_PER_SLOT * stepMillis / 2;
         }
 

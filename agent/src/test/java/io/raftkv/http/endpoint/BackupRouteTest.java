@@ -87,9 +87,9 @@ final class BackupRouteTest {
             throw new ApiException(ErrorCode.SUPERSEDED, "the cluster went on without this node");
         };
         try (RawClient client = server.client()) {
-            RawClient.Answer answer = client.get("/admin/backup?consistency=stale");
-            assertThat(answer.status()).isEqualTo(503);
-            assertThat(answer.text()).contains("SUPERSEDED").contains("went on without");
+            RawClient.Answer response = client.get("/admin/backup?consistency=stale");
+            assertThat(response.status()).isEqualTo(503);
+            assertThat(response.text()).contains("SUPERSEDED").contains("went on without");
         }
         assertThat(server.node.backupConsistency).isEqualTo(ReadConsistency.STALE);
     }
@@ -183,10 +183,10 @@ final class BackupRouteTest {
             assertThat(first.getInputStream().read()).isEqualTo('H');
             assertThat(second.getInputStream().read()).isEqualTo('H');
             try (RawClient client = server.client()) {
-                RawClient.Answer answer = client.get("/admin/backup");
-                assertThat(answer.status()).isEqualTo(503);
-                assertThat(answer.header("Retry-After")).isNotBlank();
-                assertThat(answer.text()).contains("OVERLOADED");
+                RawClient.Answer response = client.get("/admin/backup");
+                assertThat(response.status()).isEqualTo(503);
+                assertThat(response.header("Retry-After")).isNotBlank();
+                assertThat(response.text()).contains("OVERLOADED");
             }
         }
         awaitMetric("raftkv_backup_streams_running 0.0");

@@ -119,8 +119,8 @@ final class LockWaitQueueTest {
         server.kv.set("lock", "first");
         server.kv.remove("lock");
 
-        RawClient.Answer answer = waiter.answer(false);
-        assertThat(answer.status()).as(answer.text()).isEqualTo(201);
+        RawClient.Answer response = waiter.answer(false);
+        assertThat(response.status()).as(response.text()).isEqualTo(201);
         assertThat(leader.kv.asked).as("it did not ask again and again").hasValue(2);
     }
 

@@ -41,14 +41,14 @@ final class StartupServerTest {
             Await.until("the first answer, however starved the machine is", () -> answers(port));
             try (RawClient client = RawClient.connect(port)) {
                 for (String probe : new String[] {"/health", "/ready"}) {
-                    RawClient.Answer answer = client.get(probe);
-                    assertThat(answer.status()).isEqualTo(503);
-                    assertThat(answer.text())
+                    RawClient.Answer response = client.get(probe);
+                    assertThat(response.status()).isEqualTo(503);
+                    assertThat(response.text())
                             .contains("\"status\":\"joining\"", "\"node_id\":\"node4\"", "node1 answered 503");
                 }
-                RawClient.Answer answer = client.put("/keys/a", "x");
-                assertThat(answer.status()).isEqualTo(503);
-                assertThat(answer.text()).contains("\"code\":\"NOT_READY\"", "this node is joining");
+                RawClient.Answer response = client.put("/keys/a", "x");
+                assertThat(response.status()).isEqualTo(503);
+                assertThat(response.text()).contains("\"code\":\"NOT_READY\"", "this node is joining");
             }
         }
         try (ServerSocket free = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {

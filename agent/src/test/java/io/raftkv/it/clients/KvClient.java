@@ -65,9 +65,9 @@ public final class KvClient {
     /** @return what was told; empty when that is nothing about the keys */
     Optional<Outcome> carryOut(String client, Server node, Request request) {
         History.Pending pending = history.begin(client + "@" + node.id(), request);
-        TestResponse answer;
+        TestResponse response;
         try {
-            answer = send(node, request);
+            response = send(node, request);
         } catch (ConnectException | HttpConnectTimeoutException notSent) {
             withoutEffect.count("not connected");
             return Optional.empty();
@@ -76,19 +76,19 @@ public final class KvClient {
             pending.unknown();
             return Optional.empty();
         }
-        if (answer.status() < 300
-                || answer.code().equals(ErrorCode.KEY_NOT_FOUND.name())
-                || answer.code().equals(ErrorCode.CONDITION_FAILED.name())) {
-            Outcome outcome = outcome(request, answer);
+        if (response.status() < 300
+                || response.code().equals(ErrorCode.KEY_NOT_FOUND.name())
+                || response.code().equals(ErrorCode.CONDITION_FAILED.name())) {
+            Outcome outcome = outcome(request, response);
             pending.returned(outcome);
             return Optional.of(outcome);
         }
-        ErrorCode code = ErrorCode.valueOf(answer.code());
+        ErrorCode code = ErrorCode.valueOf(response.code());
         if (code.effect() == RequestEffect.UNKNOWN) {
             pending.unknown();
         }
-        if (answer.status() < 500 || code == ErrorCode.INTERNAL) {
-            throw new AssertionError(node.id() + " answered a well-formed request with " + answer);
+        if (response.status() < 500 || code == ErrorCode.INTERNAL) {
+            throw new AssertionError(node.id() + " answered a well-formed request with " + response);
         }
         withoutEffect.count(code.name());
         return Optional.empty();
@@ -154,38 +154,38 @@ public final class KvClient {
         return body.toString();
     }
 
-    private static Outcome outcome(Request request, TestResponse answer) {
+    private static Outcome outcome(Request request, TestResponse response) {
         if (request instanceof Request.Read read) {
-            return new Outcome.Seen(read.keys().size() > 1 ? listed(answer) : single(read, answer));
+            return new Outcome.Seen(read.keys().size() > 1 ? listed(response) : single(read, response));
         }
         Request.Write write = (Request.Write) request;
-        if (answer.status() == 412) {
-            Matcher condition = FAILED_CONDITION.matcher(answer.text());
+        if (response.status() == 412) {
+            Matcher condition = FAILED_CONDITION.matcher(response.text());
             int failed = condition.find() ? Integer.parseInt(condition.group(1)) : 0;
             return new Outcome.Refused(
                     write.conditions().get(failed).key(),
-                    answer.json().path("revision").asLong());
+                    response.json().path("revision").asLong());
         }
         List<Long> revisions = new ArrayList<>();
         if (!isSingle(write)) {
-            answer.json()
+            response.json()
                     .path("results")
                     .forEach(result -> revisions.add(result.path("revision").asLong()));
         } else {
-            revisions.add(write.changes().get(0).value() == null ? 0 : answer.revision());
+            revisions.add(write.changes().get(0).value() == null ? 0 : response.revision());
         }
         return new Outcome.Written(revisions);
     }
 
-    private static Map<String, Outcome.Version> single(Request.Read read, TestResponse answer) {
-        return answer.status() == 404
+    private static Map<String, Outcome.Version> single(Request.Read read, TestResponse response) {
+        return response.status() == 404
                 ? Map.of()
-                : Map.of(read.keys().iterator().next(), new Outcome.Version(answer.text(), answer.revision()));
+                : Map.of(read.keys().iterator().next(), new Outcome.Version(response.text(), response.revision()));
     }
 
-    private static Map<String, Outcome.Version> listed(TestResponse answer) {
+    private static Map<String, Outcome.Version> listed(TestResponse response) {
         Map<String, Outcome.Version> versions = new HashMap<>();
-        for (JsonNode item : answer.json().path("keys")) {
+        for (JsonNode item : response.json().path("keys")) {
             versions.put(
                     item.path("key").asText(),
                     new Outcome.Version(

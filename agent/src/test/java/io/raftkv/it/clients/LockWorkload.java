@@ -32,7 +32,7 @@ import java.util.function.Supplier;
 final class LockWorkload implements AutoCloseable {
     private static final int HOLDERS = 3;
     private static final String LOCK = "/keys/held/lock";
-    private static final Duration ANSWER_WITHIN = Duration.ofMillis(1500);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofMillis(1500);
     private static final long PAUSE_NANOS =
             Duration.ofMillis(Campaign.scaled(250, 100)).toNanos();
     private static final Duration FINISHED_WITHIN = Duration.ofSeconds(90);
@@ -119,9 +119,9 @@ final class LockWorkload implements AutoCloseable {
                 return;
             }
             for (int writes = 1 + random.nextInt(6); writes > 0 && renew(); writes--) {
-                guarded(fence.get()).ifPresent(answer -> {
-                    if (answer.status() != 200) {
-                        requireOver(safeUntil, "a holder that was told " + answer);
+                guarded(fence.get()).ifPresent(response -> {
+                    if (response.status() != 200) {
+                        requireOver(safeUntil, "a holder that was told " + response);
                     }
                 });
                 pause();
@@ -140,13 +140,13 @@ final class LockWorkload implements AutoCloseable {
         }
 
         private Optional<Long> acquire() {
-            Optional<TestResponse> answer =
+            Optional<TestResponse> response =
                     send("PUT", LOCK + "?wait=400ms&session=" + session, "", "If-None-Match", "*");
-            if (answer.filter(LockWorkload::isDone).isEmpty()) { // an earlier request may have taken it
-                answer = send("GET", LOCK, null)
+            if (response.filter(LockWorkload::isDone).isEmpty()) { // an earlier request may have taken it
+                response = send("GET", LOCK, null)
                         .filter(found -> session.equals(found.headers().get("x-raftkv-session")));
             }
-            return answer.map(TestResponse::revision);
+            return response.map(TestResponse::revision);
         }
 
         private Optional<TestResponse> guarded(long fence) {
@@ -173,7 +173,7 @@ final class LockWorkload implements AutoCloseable {
                     renew();
                 }
                 Optional<String> keys = send("GET", "/keys?prefix=" + prefix, null)
-                        .map(answer -> answer.json().path("keys").toString());
+                        .map(response -> response.json().path("keys").toString());
                 if (keys.isPresent() && areGone(keys.get(), keySafeUntil)) {
                     seenToEnd.incrementAndGet();
                     return;
@@ -200,15 +200,16 @@ final class LockWorkload implements AutoCloseable {
             ttlNanos = Duration.ofSeconds(seconds).toNanos();
             safeUntil = System.nanoTime() + ttlNanos;
             Optional<TestResponse> opened = send("POST", "/sessions?ttl=" + seconds + "s", null);
-            opened.ifPresent(answer -> session = answer.json().path("session").asText());
+            opened.ifPresent(
+                    response -> session = response.json().path("session").asText());
             return opened.isPresent();
         }
 
         /** @return false if the session can no longer be relied on */
         private boolean renew() {
             long sent = System.nanoTime();
-            Optional<TestResponse> answer = send("PUT", "/sessions?session=" + session, null);
-            if (answer.filter(LockWorkload::isDone).isPresent()) {
+            Optional<TestResponse> response = send("PUT", "/sessions?session=" + session, null);
+            if (response.filter(LockWorkload::isDone).isPresent()) {
                 safeUntil = sent + ttlNanos;
             }
             return System.nanoTime() - safeUntil < 0;
@@ -220,13 +221,16 @@ final class LockWorkload implements AutoCloseable {
             String url = now.get(random.nextInt(now.size())).url(target);
             try {
                 byte[] bytes = body == null ? null : body.getBytes(StandardCharsets.UTF_8);
-                TestResponse answer = Http.send(ANSWER_WITHIN, method, url, bytes, headers);
-                assertThat(answer.status()).as("%s %s: %s", method, url, answer).isNotIn(400, 500);
-                if (answer.code().equals("SESSION_LOST")) {
+                TestResponse response = Http.send(RESPONSE_TIMEOUT, method, url, bytes, headers);
+                assertThat(response.status())
+                        .as("%s %s: %s", method, url, response)
+                        .isNotIn(400, 500);
+                if (response.code().equals("SESSION_LOST")) {
                     requireOver(safeUntil, "session " + session);
                 }
-                if (answer.status() < 500 && !answer.code().equals("UNKNOWN_PATH")) { // of a version without sessions
-                    return Optional.of(answer);
+                if (response.status() < 500
+                        && !response.code().equals("UNKNOWN_PATH")) { // of a version without sessions
+                    return Optional.of(response);
                 }
             } catch (IOException unanswered) {
                 // The same as a node that cannot tell.
@@ -237,14 +241,14 @@ final class LockWorkload implements AutoCloseable {
     }
 
     /** It was seen gone just now, so it ended no later. */
-    private static void requireOver(long safeUntilNanos, String what) {
+    private static void requireOver(long safeUntilNanos, String description) {
         assertThat(Duration.ofNanos(safeUntilNanos - System.nanoTime()))
-                .as("the time that was still promised to %s", what)
+                .as("the time that was still promised to %s", description)
                 .isLessThanOrEqualTo(Duration.ZERO);
     }
 
-    private static boolean isDone(TestResponse answer) {
-        return answer.status() < 300;
+    private static boolean isDone(TestResponse response) {
+        return response.status() < 300;
     }
 
     private static void pause() {

@@ -10,7 +10,7 @@ public final class Await {
     private Await() {}
 
     /** Waits until {@code look} returns something; {@code null} and exceptions mean "not yet". */
-    public static <T> T until(String what, Duration limit, Callable<T> look) {
+    public static <T> T until(String description, Duration limit, Callable<T> look) {
         long end = System.nanoTime() + limit.toNanos();
         Exception last = null;
         do {
@@ -24,12 +24,12 @@ public final class Await {
             }
             pause();
         } while (System.nanoTime() < end);
-        throw new AssertionError("not within " + limit.toSeconds() + " s: " + what, last);
+        throw new AssertionError("not within " + limit.toSeconds() + " s: " + description, last);
     }
 
     /** Waits until {@code look} says yes. */
-    public static void that(String what, Duration limit, Callable<Boolean> look) {
-        until(what, limit, () -> Boolean.TRUE.equals(look.call()) ? true : null);
+    public static void that(String description, Duration limit, Callable<Boolean> look) {
+        until(description, limit, () -> Boolean.TRUE.equals(look.call()) ? true : null);
     }
 
     private static void pause() {

@@ -40,14 +40,14 @@ public final class ServiceControl implements AutoCloseable {
     private void handle(HttpExchange exchange) throws IOException {
         String[] path = exchange.getRequestURI().getPath().split("/");
         int status = 200;
-        String answer = "";
+        String response = "";
         try {
-            answer = carryOut(cluster.node(path[1]), path[2]);
+            response = carryOut(cluster.node(path[1]), path[2]);
         } catch (RuntimeException | AssertionError e) {
             status = 500;
-            answer = e + "\n";
+            response = e + "\n";
         }
-        byte[] body = answer.getBytes(StandardCharsets.UTF_8);
+        byte[] body = response.getBytes(StandardCharsets.UTF_8);
         exchange.sendResponseHeaders(status, body.length == 0 ? -1 : body.length);
         exchange.getResponseBody().write(body);
         exchange.close();

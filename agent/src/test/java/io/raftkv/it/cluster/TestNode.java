@@ -180,11 +180,12 @@ public final class TestNode implements Server {
      * Waits for something of a node that has to keep running, and fails at once when it has ended. The failure has the node's
      * health and the end of its log, because it may be all that is kept of a run.
      */
-    public void await(String what, Duration limit, Callable<Boolean> look) {
+    public void await(String description, Duration limit, Callable<Boolean> look) {
         try {
-            Await.that(id + " " + what, limit, () -> {
+            Await.that(id + " " + description, limit, () -> {
                 if (!isAlive()) {
-                    throw new AssertionError("ended with " + process.exitValue() + " before: " + id + " " + what);
+                    throw new AssertionError(
+                            "ended with " + process.exitValue() + " before: " + id + " " + description);
                 }
                 return look.call();
             });
@@ -317,8 +318,8 @@ public final class TestNode implements Server {
     /** The answer once there is one: on a busy machine a leader may be missing for a moment more. */
     public TestResponse getServed(String path) {
         return Await.until(id + " answers GET " + path, SERVED_WITHIN, () -> {
-            TestResponse answer = get(path);
-            return answer.status() == 503 || answer.status() == 504 ? null : answer;
+            TestResponse response = get(path);
+            return response.status() == 503 || response.status() == 504 ? null : response;
         });
     }
 

@@ -57,10 +57,10 @@ public final class TokenAdministrator {
     public void change(String request, Object body) {
         long revision = Await.until(request, SOON, () -> {
             TestNode asked = cluster.alive().size() > 1 ? cluster.awaitFollower() : cluster.awaitLeader();
-            TestResponse answer = send(
+            TestResponse response = send(
                     asked, own, request, body == null ? null : Json.mapper().writeValueAsString(body));
-            assertThat(answer.status()).as(answer.text()).isIn(200, 503, 504);
-            return answer.status() == 200 ? (Long) revisionIn(answer) : null;
+            assertThat(response.status()).as(response.text()).isIn(200, 503, 504);
+            return response.status() == 200 ? (Long) revisionIn(response) : null;
         });
         for (TestNode node : cluster.alive()) {
             Await.that(
@@ -70,7 +70,7 @@ public final class TokenAdministrator {
         }
     }
 
-    private static long revisionIn(TestResponse answer) {
-        return answer.json().path("revision").asLong();
+    private static long revisionIn(TestResponse response) {
+        return response.json().path("revision").asLong();
     }
 }

@@ -20,7 +20,7 @@ public final class UnresponsiveAgents {
     /** Beside the agent's log: the stack of each of its threads, and the locks that it holds. */
     private static final String DUMP = "threads.txt";
 
-    private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(5);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
     /** A process that was stopped by a signal never gives its threads. */
     private static final Duration THREADS_WITHIN = Duration.ofSeconds(5);
     /** With all above less than the 30 seconds that a test process has to end. */
@@ -76,7 +76,7 @@ public final class UnresponsiveAgents {
             return false;
         }
         try {
-            int status = Http.send(ANSWERS_WITHIN, "GET", "http://" + address.group(1) + "/keys/silent", null)
+            int status = Http.send(RESPONSE_TIMEOUT, "GET", "http://" + address.group(1) + "/keys/silent", null)
                     .status();
             return status == 200 || status == 404;
         } catch (IOException silent) {

@@ -23,7 +23,7 @@ import javax.net.SocketFactory;
 
 /** One stream of {@code GET /watch} on a socket of its own. It reads only when asked to, and needs no thread. */
 public final class WatchClient implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int CONNECT_MILLIS = 2000;
     /** Small, so that a client that does not read is soon felt. */
     private static final int RECEIVE_BYTES = 32 << 10;
@@ -41,11 +41,11 @@ public final class WatchClient implements AutoCloseable {
 
     /** Returns when the head of the answer has come. @param headers whole lines, without line ends */
     public static WatchClient open(String url, String... headers) throws IOException {
-        return open(SocketFactory.getDefault(), PATIENCE, url, headers);
+        return open(SocketFactory.getDefault(), TIMEOUT, url, headers);
     }
 
-    /** @param patience for each read */
-    public static WatchClient open(SocketFactory sockets, Duration patience, String url, String... headers)
+    /** @param timeout for each read */
+    public static WatchClient open(SocketFactory sockets, Duration timeout, String url, String... headers)
             throws IOException {
         URI uri = URI.create(url);
         Socket socket = sockets.createSocket();
@@ -53,7 +53,7 @@ public final class WatchClient implements AutoCloseable {
             socket.setReceiveBufferSize(RECEIVE_BYTES);
             socket.setTcpNoDelay(true);
             socket.connect(new InetSocketAddress(uri.getHost(), uri.getPort()), CONNECT_MILLIS);
-            socket.setSoTimeout((int) patience.toMillis());
+            socket.setSoTimeout((int) timeout.toMillis());
             StringBuilder head = new StringBuilder("GET " + url.substring(url.indexOf("/watch")) + " HTTP/1.1\r\n");
             Stream.concat(Stream.of("Host: localhost"), Stream.of(headers))
                     .forEach(header -> head.append(header).append("\r\n"));

@@ -87,29 +87,30 @@ public final class Writer implements AutoCloseable {
                     .as("%s on %s", entry.getKey(), node.id())
                     .isEqualTo(entry.getValue());
             if (number++ % READ_ONE_OF == 0) {
-                TestResponse answer = node.getServed("/keys/" + entry.getKey());
-                assertThat(answer.status())
-                        .as("%s on %s: %s", entry.getKey(), node.id(), answer)
+                TestResponse response = node.getServed("/keys/" + entry.getKey());
+                assertThat(response.status())
+                        .as("%s on %s: %s", entry.getKey(), node.id(), response)
                         .isEqualTo(200);
-                assertThat(new Acknowledged(answer.text(), answer.revision())).isEqualTo(entry.getValue());
+                assertThat(new Acknowledged(response.text(), response.revision()))
+                        .isEqualTo(entry.getValue());
             }
         }
     }
 
     private static void list(TestNode node, String prefix, Map<String, Acknowledged> listed) throws IOException {
         for (String more = ""; more != null; ) {
-            TestResponse answer = node.getServed("/keys?values=true&limit=" + PAGE + "&prefix=" + prefix + more);
-            assertThat(answer.status())
-                    .as("%s on %s: %s", prefix, node.id(), answer)
+            TestResponse response = node.getServed("/keys?values=true&limit=" + PAGE + "&prefix=" + prefix + more);
+            assertThat(response.status())
+                    .as("%s on %s: %s", prefix, node.id(), response)
                     .isEqualTo(200);
-            for (JsonNode item : answer.json().path("keys")) {
+            for (JsonNode item : response.json().path("keys")) {
                 listed.put(
                         item.path("key").asText(),
                         new Acknowledged(
                                 item.path("value").asText(),
                                 item.path("revision").asLong()));
             }
-            JsonNode cursor = answer.json().path("next_cursor");
+            JsonNode cursor = response.json().path("next_cursor");
             more = cursor.isMissingNode() ? null : "&cursor=" + cursor.asText();
         }
     }
@@ -127,9 +128,9 @@ public final class Writer implements AutoCloseable {
             }
             TestNode node = alive.get(ThreadLocalRandom.current().nextInt(alive.size()));
             try {
-                TestResponse answer = node.put(key, value);
-                if (answer.status() == 201) {
-                    acknowledged.put(key, new Acknowledged(value, answer.revision()));
+                TestResponse response = node.put(key, value);
+                if (response.status() == 201) {
+                    acknowledged.put(key, new Acknowledged(value, response.revision()));
                 }
             } catch (IOException unanswered) {
                 // It may have happened; the key is not written again.

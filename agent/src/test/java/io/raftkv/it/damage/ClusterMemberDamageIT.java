@@ -104,8 +104,8 @@ class ClusterMemberDamageIT {
         for (int i = 0; i < count; i++) {
             String key = "key" + acknowledged.size() % 40 + "/" + i % 7;
             long revision = Await.until("a write through " + node.id(), SOON, () -> {
-                TestResponse answer = node.put(key, key + "=" + "x".repeat(1200));
-                return answer.status() == 201 ? answer.revision() : null;
+                TestResponse response = node.put(key, key + "=" + "x".repeat(1200));
+                return response.status() == 201 ? response.revision() : null;
             });
             acknowledged.put(key, revision);
         }
@@ -121,8 +121,8 @@ class ClusterMemberDamageIT {
 
     private static Map<String, Long> revisions(TestNode node) throws IOException {
         Map<String, Long> revisions = new TreeMap<>();
-        TestResponse answer = node.get("/keys?values=true&limit=10000&consistency=stale");
-        answer.json().path("keys").forEach(entry -> {
+        TestResponse response = node.get("/keys?values=true&limit=10000&consistency=stale");
+        response.json().path("keys").forEach(entry -> {
             String key = entry.path("key").asText();
             assertThat(entry.path("value").asText()).startsWith(key + "=").hasSize(key.length() + 1201);
             revisions.put(key, entry.path("revision").asLong());

@@ -33,23 +33,23 @@ final class DamagedNodeStartup {
         return serves;
     }
 
-    private static void requireGoodLastWords(TestNode node, DiskDamage damage, String said) {
-        assertThat(node.awaitExit()).as("%s: %s", damage, said).isEqualTo(NOT_STARTED);
-        assertThat(said)
+    private static void requireGoodLastWords(TestNode node, DiskDamage damage, String output) {
+        assertThat(node.awaitExit()).as("%s: %s", damage, output).isEqualTo(NOT_STARTED);
+        assertThat(output)
                 .as("%s: no stack trace", damage)
                 .doesNotContain("\tat ")
                 .doesNotContain("Exception:");
-        List<String> lines = said.lines().toList();
+        List<String> lines = output.lines().toList();
         assertThat(lines.get(lines.size() - 1))
-                .as("%s: the last line of\n%s", damage, said)
+                .as("%s: the last line of\n%s", damage, output)
                 .startsWith("raftkv-agent: refused to start: ")
                 .contains("Remedy: ");
     }
 
     /** Every key with value and revision, as this node's own state has it. */
     static String content(TestNode node) throws IOException {
-        TestResponse answer = node.get("/keys?values=true&limit=10000&consistency=stale");
-        assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
-        return answer.json().path("keys").toString();
+        TestResponse response = node.get("/keys?values=true&limit=10000&consistency=stale");
+        assertThat(response.status()).as(response.toString()).isEqualTo(200);
+        return response.json().path("keys").toString();
     }
 }

@@ -78,8 +78,8 @@ class SingleNodeDamageIT {
     private void write(TestNode node, int count) throws IOException {
         for (int i = 0; i < count; i++) {
             String key = "key" + contents.size() % 25;
-            TestResponse answer = node.put(key, contents.size() + "-" + "x".repeat(1500));
-            assertThat(answer.status()).as(answer.toString()).isEqualTo(201);
+            TestResponse response = node.put(key, contents.size() + "-" + "x".repeat(1500));
+            assertThat(response.status()).as(response.toString()).isEqualTo(201);
             contents.add(DamagedNodeStartup.content(node));
         }
     }

@@ -61,9 +61,9 @@ class FsyncBeforeAckIT {
             String key = DiskProbe.MARK + number;
             TestNode node = cluster.nodes().get(number % cluster.nodes().size());
             long sent = System.nanoTime();
-            TestResponse answer = node.put(key, "value of " + key);
+            TestResponse response = node.put(key, "value of " + key);
             long received = System.nanoTime();
-            if (answer.status() == 201) {
+            if (response.status() == 201) {
                 answered.add(new Answered(key, sent, received));
             }
         }

@@ -38,14 +38,14 @@ class FsyncFailureIT {
         "snapshot, false, */snapshots/*",
         "snapshot, false, */snapshots/*.sst"
     })
-    void shouldExitSingleNodeWithoutAcknowledgingTheWrite(String what, boolean forGood, String pattern)
+    void shouldExitSingleNodeWithoutAcknowledgingTheWrite(String description, boolean forGood, String pattern)
             throws IOException {
         TestNode node = lone();
         DiskProbe probe = probes.get(node);
         try (Writer writer = Writer.start(cluster, 2)) {
             writer.awaitMore(50);
             order(probe, forGood, pattern);
-            if (what.equals("snapshot")) {
+            if (description.equals("snapshot")) {
                 assertNotDone(() -> node.post("/admin/snapshot", ""));
             }
             assertThat(node.awaitExit()).isEqualTo(EXIT_FATAL);

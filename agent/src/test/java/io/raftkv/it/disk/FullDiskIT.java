@@ -54,8 +54,8 @@ class FullDiskIT {
         disks.of(node).fillLeaving(8 * MEBIBYTE);
 
         TestResponse refused = Await.until("refusal", SOON, () -> {
-            TestResponse answer = node.put("too-much", "1");
-            return answer.status() == 201 ? null : answer;
+            TestResponse response = node.put("too-much", "1");
+            return response.status() == 201 ? null : response;
         });
         assertThat(refused.status()).isEqualTo(507);
         assertThat(refused.code()).isEqualTo("NO_SPACE");
@@ -234,10 +234,10 @@ class FullDiskIT {
 
     private void requireEverything() throws IOException {
         for (String key : acknowledged) {
-            TestResponse answer = node.get("/keys/" + key);
-            assertThat(answer.status()).as(key).isEqualTo(200);
+            TestResponse response = node.get("/keys/" + key);
+            assertThat(response.status()).as(key).isEqualTo(200);
             int bytes = key.equals("fits") ? 1 : Integer.parseInt(key.substring(key.lastIndexOf('-') + 1));
-            assertThat(answer.text()).as(key).isEqualTo(key.equals("fits") ? "1" : value(key, bytes));
+            assertThat(response.text()).as(key).isEqualTo(key.equals("fits") ? "1" : value(key, bytes));
         }
     }
 

@@ -17,7 +17,7 @@ import java.util.Set;
  */
 final class ApiClient implements AutoCloseable {
     private static final Set<String> REPEATABLE = Set.of("NO_LEADER", "NOT_READY");
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final int port;
     private RawClient connection;
@@ -33,18 +33,18 @@ final class ApiClient implements AutoCloseable {
 
     /** @param headers whole lines */
     RawClient.Answer request(String method, String target, byte[] body, String... headers) throws IOException {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
-            RawClient.Answer answer = connection.request(method, target, body, headers);
-            if ("close".equals(answer.header("Connection"))) {
+            RawClient.Answer response = connection.request(method, target, body, headers);
+            if ("close".equals(response.header("Connection"))) {
                 connection.close();
                 connection = RawClient.connect(port);
             }
-            boolean again = answer.status() == 503
-                    && (answer.body().length == 0 || REPEATABLE.contains(answer.code()))
+            boolean again = response.status() == 503
+                    && (response.body().length == 0 || REPEATABLE.contains(response.code()))
                     && System.nanoTime() < end;
             if (!again) {
-                return answer;
+                return response;
             }
         }
     }
@@ -71,9 +71,9 @@ final class ApiClient implements AutoCloseable {
 
     /** Writes, and returns the revision. */
     long written(String key, String value) throws IOException {
-        RawClient.Answer answer = put(key, value);
-        assertThat(answer.status()).as(answer.text()).isEqualTo(201);
-        return revision(answer);
+        RawClient.Answer response = put(key, value);
+        assertThat(response.status()).as(response.text()).isEqualTo(201);
+        return revision(response);
     }
 
     /**
@@ -86,13 +86,13 @@ final class ApiClient implements AutoCloseable {
     }
 
     JsonNode json(String target) throws IOException {
-        RawClient.Answer answer = get(target);
-        assertThat(answer.status()).as(answer.text()).isEqualTo(200);
-        return answer.json();
+        RawClient.Answer response = get(target);
+        assertThat(response.status()).as(response.text()).isEqualTo(200);
+        return response.json();
     }
 
-    static long revision(RawClient.Answer answer) {
-        return Long.parseLong(answer.header("ETag").replace("\"", ""));
+    static long revision(RawClient.Answer response) {
+        return Long.parseLong(response.header("ETag").replace("\"", ""));
     }
 
     @Override

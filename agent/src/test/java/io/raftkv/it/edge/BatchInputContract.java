@@ -107,10 +107,10 @@ abstract class BatchInputContract {
         try (ApiClient client = AGENTS.client(targetRole)) {
             long before = client.stateRevision();
             for (Map.Entry<String, String> body : malformed().entrySet()) {
-                RawClient.Answer answer = client.batch(body.getKey());
-                assertThat(answer.status()).as("%.150s", body.getKey()).isEqualTo(400);
-                assertThat(answer.code()).isEqualTo("BAD_REQUEST");
-                assertThat(answer.json().path("error").asText())
+                RawClient.Answer response = client.batch(body.getKey());
+                assertThat(response.status()).as("%.150s", body.getKey()).isEqualTo(400);
+                assertThat(response.code()).isEqualTo("BAD_REQUEST");
+                assertThat(response.json().path("error").asText())
                         .as("%.150s", body.getKey())
                         .contains(body.getValue())
                         .hasSizeLessThan(400);
@@ -162,10 +162,10 @@ abstract class BatchInputContract {
             while (many.length() + operation.length() + 4 < max) {
                 many.append(count == 0 ? "" : ",").append(String.format(operation, count++));
             }
-            RawClient.Answer answer = client.batch(many + "]}");
-            assertThat(answer.status()).as("%.200s", answer.text()).isEqualTo(200);
-            assertThat(answer.json().path("results")).hasSize(count);
-            assertThat(answer.json().path("revision").asLong()).isEqualTo(before + count);
+            RawClient.Answer response = client.batch(many + "]}");
+            assertThat(response.status()).as("%.200s", response.text()).isEqualTo(200);
+            assertThat(response.json().path("results")).hasSize(count);
+            assertThat(response.json().path("revision").asLong()).isEqualTo(before + count);
             assertThat(client.json("/keys?limit=1&reverse=true&prefix=m" + targetRole + "/")
                             .path("keys")
                             .get(0)
@@ -186,9 +186,9 @@ abstract class BatchInputContract {
                 String.format(batch, longest + "a"),
                 "{\"operations\":[" + PUT + "],\"conditions\":[{\"revision\":0,\"key\":\"" + longest + "a\"}]}"
             }) {
-                RawClient.Answer answer = client.batch(body);
-                assertThat(answer.status()).isEqualTo(413);
-                assertThat(answer.text()).contains("max_key_size");
+                RawClient.Answer response = client.batch(body);
+                assertThat(response.status()).isEqualTo(413);
+                assertThat(response.text()).contains("max_key_size");
             }
             assertThat(client.stateRevision()).isEqualTo(before);
         }

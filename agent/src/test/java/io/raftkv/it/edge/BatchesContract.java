@@ -81,28 +81,28 @@ abstract class BatchesContract {
                 results.add(new long[] {revision, existed ? 1 : 0});
             }
         }
-        RawClient.Answer answer = client.batch(batch.toString());
+        RawClient.Answer response = client.batch(batch.toString());
         if (failing >= 0) {
-            assertThat(answer.status()).as("%s: %s", batch, answer.text()).isEqualTo(412);
-            assertThat(answer.json().path("error").asText()).contains("conditions[" + failing + "]");
+            assertThat(response.status()).as("%s: %s", batch, response.text()).isEqualTo(412);
+            assertThat(response.json().path("error").asText()).contains("conditions[" + failing + "]");
             Bytes key = keys.stream()
                     .filter(candidate ->
                             named(batch.path("conditions").get(failing)).equals(candidate))
                     .findFirst()
                     .orElseThrow();
             long actual = model.containsKey(key) ? model.get(key).revision() : 0;
-            assertThat(answer.json().path("revision").asLong(-1)).isEqualTo(actual);
+            assertThat(response.json().path("revision").asLong(-1)).isEqualTo(actual);
             assertThat(client.stateRevision()).as("nothing changed").isEqualTo(before);
             return;
         }
-        assertThat(answer.status()).as("%s: %s", batch, answer.text()).isEqualTo(200);
-        assertThat(answer.json().path("revision").asLong()).isEqualTo(revision);
-        JsonNode said = answer.json().path("results");
-        assertThat(said).hasSize(results.size());
+        assertThat(response.status()).as("%s: %s", batch, response.text()).isEqualTo(200);
+        assertThat(response.json().path("revision").asLong()).isEqualTo(revision);
+        JsonNode output = response.json().path("results");
+        assertThat(output).hasSize(results.size());
         for (int i = 0; i < results.size(); i++) {
-            assertThat(said.get(i).path("revision").asLong()).as("%s", batch).isEqualTo(results.get(i)[0]);
-            assertThat(said.get(i).path("existed").asBoolean()).isEqualTo(results.get(i)[1] == 1);
-            assertThat(said.get(i).path("op")).isEqualTo(operations.get(i).path("op"));
+            assertThat(output.get(i).path("revision").asLong()).as("%s", batch).isEqualTo(results.get(i)[0]);
+            assertThat(output.get(i).path("existed").asBoolean()).isEqualTo(results.get(i)[1] == 1);
+            assertThat(output.get(i).path("op")).isEqualTo(operations.get(i).path("op"));
         }
         assertThat(client.stateRevision()).isEqualTo(revision);
         model.clear();
@@ -140,13 +140,13 @@ abstract class BatchesContract {
 
     private static void assertHolds(ApiClient reader, List<Bytes> keys, Map<Bytes, Value> model) throws IOException {
         for (Bytes key : keys) {
-            RawClient.Answer answer = reader.get("/keys/" + Keys.plain(key));
+            RawClient.Answer response = reader.get("/keys/" + Keys.plain(key));
             Value value = model.get(key);
             if (value == null) {
-                assertThat(answer.status()).isEqualTo(404);
+                assertThat(response.status()).isEqualTo(404);
             } else {
-                assertThat(Bytes.wrap(answer.body())).isEqualTo(value.bytes());
-                assertThat(ApiClient.revision(answer)).isEqualTo(value.revision());
+                assertThat(Bytes.wrap(response.body())).isEqualTo(value.bytes());
+                assertThat(ApiClient.revision(response)).isEqualTo(value.revision());
             }
         }
     }

@@ -98,13 +98,13 @@ abstract class ConditionsContract {
                     String line =
                             header + value.replace("R", Long.toString(revision)).replace("S", "1");
                     for (String method : List.of("GET", "PUT", "DELETE")) {
-                        RawClient.Answer answer = client.request(
+                        RawClient.Answer response = client.request(
                                 method,
                                 "/keys/malformed-" + targetRole,
                                 method.equals("PUT") ? new byte[1] : null,
                                 line);
-                        assertThat(answer.status()).as("%s %s", method, line).isEqualTo(400);
-                        assertThat(answer.text()).contains(header.substring(0, header.indexOf(':')));
+                        assertThat(response.status()).as("%s %s", method, line).isEqualTo(400);
+                        assertThat(response.text()).contains(header.substring(0, header.indexOf(':')));
                     }
                 }
             }
@@ -138,30 +138,34 @@ abstract class ConditionsContract {
         if (ifNoneMatch != null) {
             lines.add("If-None-Match: " + subject.spell(ifNoneMatch));
         }
-        String what = side(state, method, lines);
+        String description = side(state, method, lines);
         boolean write = method.equals("PUT") || method.equals("DELETE");
         long before = subject.client.stateRevision();
-        RawClient.Answer answer = subject.client.request(
+        RawClient.Answer response = subject.client.request(
                 method,
                 "/keys/" + subject.key,
                 method.equals("PUT") ? "new".getBytes() : null,
                 lines.toArray(String[]::new));
         long after = subject.client.stateRevision();
         int expected = expected(method, revision, ifMatch, ifNoneMatch, write);
-        assertThat(answer.status()).as("%s: %s", what, answer.text()).isEqualTo(expected);
+        assertThat(response.status()).as("%s: %s", description, response.text()).isEqualTo(expected);
         if (expected == 412) {
             if (!method.equals("HEAD")) {
-                assertThat(answer.code()).as(what).isEqualTo("CONDITION_FAILED");
-                assertThat(answer.json().path("revision").asLong(-1)).as(what).isEqualTo(revision);
+                assertThat(response.code()).as(description).isEqualTo("CONDITION_FAILED");
+                assertThat(response.json().path("revision").asLong(-1))
+                        .as(description)
+                        .isEqualTo(revision);
             }
-            assertThat(answer.header("ETag")).as(what).isEqualTo(revision == 0 ? null : "\"" + revision + "\"");
+            assertThat(response.header("ETag"))
+                    .as(description)
+                    .isEqualTo(revision == 0 ? null : "\"" + revision + "\"");
         }
         if (expected == 201) {
-            assertThat(ApiClient.revision(answer)).as(what).isEqualTo(before + 1);
+            assertThat(ApiClient.revision(response)).as(description).isEqualTo(before + 1);
         }
         boolean changed = expected == 201 || expected == 204 && revision != 0;
-        assertThat(after).as("changes after %s", what).isEqualTo(changed ? before + 1 : before);
-        subject.moved(changed, expected == 201 ? ApiClient.revision(answer) : 0);
+        assertThat(after).as("changes after %s", description).isEqualTo(changed ? before + 1 : before);
+        subject.moved(changed, expected == 201 ? ApiClient.revision(response) : 0);
     }
 
     private static String side(State state, String method, List<String> lines) {

@@ -291,12 +291,12 @@ final class CredentialKindsIT {
             try (Client client = new Client(InetAddress.getByName("127.0.1." + (i + 1)))) {
                 for (String route : closedTo(kind)) {
                     for (Way way : ways) {
-                        RawClient.Answer answer = client.ask(way, kind.authorization(), route);
-                        String what = route + " " + way.name() + " with: " + kind.name();
-                        assertRefused(what, answer, kind.refusal());
+                        RawClient.Answer response = client.ask(way, kind.authorization(), route);
+                        String description = route + " " + way.name() + " with: " + kind.name();
+                        assertRefused(description, response, kind.refusal());
                         if (kind.refusal() == Refusal.NOT_VALID) {
-                            String seen = visible(answer);
-                            assertThat(seen).as(what).isEqualTo(notValid.computeIfAbsent(route, first -> seen));
+                            String seen = visible(response);
+                            assertThat(seen).as(description).isEqualTo(notValid.computeIfAbsent(route, first -> seen));
                         }
                     }
                 }
@@ -317,23 +317,23 @@ final class CredentialKindsIT {
         return route.substring(route.indexOf(' ') + 1);
     }
 
-    private void assertRefused(String what, RawClient.Answer answer, Refusal refusal) {
+    private void assertRefused(String description, RawClient.Answer response, Refusal refusal) {
         boolean forbidden = refusal == Refusal.FORBIDDEN;
-        assertThat(answer.status()).as(what).isEqualTo(forbidden ? 403 : 401);
+        assertThat(response.status()).as(description).isEqualTo(forbidden ? 403 : 401);
         if (!forbidden) {
-            assertThat(answer.header("WWW-Authenticate")).as(what).startsWith("Bearer");
+            assertThat(response.header("WWW-Authenticate")).as(description).startsWith("Bearer");
         }
-        if (!what.startsWith("HEAD")) {
-            assertThat(answer.code()).as(what).isEqualTo(forbidden ? "FORBIDDEN" : "UNAUTHENTICATED");
-            assertNoSecret(what, answer.text());
+        if (!description.startsWith("HEAD")) {
+            assertThat(response.code()).as(description).isEqualTo(forbidden ? "FORBIDDEN" : "UNAUTHENTICATED");
+            assertNoSecret(description, response.text());
         }
     }
 
     /** All of an answer but what it says about time. */
-    private static String visible(RawClient.Answer answer) {
-        Map<String, String> headers = new TreeMap<>(answer.headers());
+    private static String visible(RawClient.Answer response) {
+        Map<String, String> headers = new TreeMap<>(response.headers());
         headers.keySet().removeAll(Set.of("date", "server-timing"));
-        return headers + answer.text();
+        return headers + response.text();
     }
 
     /** What requests could have changed, on each node. */
@@ -356,10 +356,10 @@ final class CredentialKindsIT {
         for (TestNode node : cluster.nodes()) {
             for (String route : routes.keySet()) {
                 if (route.startsWith("GET") && routes.get(route).contains("public")) {
-                    TestResponse answer = node.getServed(pathOf(route));
-                    assertThat(answer.status()).as(route).isEqualTo(200);
-                    assertThat(answer.headers() + answer.text()).as(route).doesNotContain(PRIVATE);
-                    assertNoSecret(route, answer.text());
+                    TestResponse response = node.getServed(pathOf(route));
+                    assertThat(response.status()).as(route).isEqualTo(200);
+                    assertThat(response.headers() + response.text()).as(route).doesNotContain(PRIVATE);
+                    assertNoSecret(route, response.text());
                 }
             }
         }
@@ -414,15 +414,15 @@ final class CredentialKindsIT {
     }
 
     private static TestResponse asAdministrator(TestNode node, String target) {
-        TestResponse answer = served(node, ADMIN, "GET " + target, null);
-        assertThat(answer.status()).as(target).isEqualTo(200);
-        return answer;
+        TestResponse response = served(node, ADMIN, "GET " + target, null);
+        assertThat(response.status()).as(target).isEqualTo(200);
+        return response;
     }
 
     private static TestResponse served(TestNode node, String token, String request, String body) {
         return Await.until(request, SOON, () -> {
-            TestResponse answer = send(node, token, request, body);
-            return answer.status() == 503 || answer.status() == 504 ? null : answer;
+            TestResponse response = send(node, token, request, body);
+            return response.status() == 503 || response.status() == 504 ? null : response;
         });
     }
 
@@ -447,13 +447,13 @@ final class CredentialKindsIT {
                 RawClient connection = connections.remove(way.node());
                 connection = connection == null ? connect(way.node()) : connection;
                 connection.send(request);
-                RawClient.Answer answer = connection.answer(route.startsWith("HEAD"));
-                if ("close".equals(answer.header("Connection"))) {
+                RawClient.Answer response = connection.answer(route.startsWith("HEAD"));
+                if ("close".equals(response.header("Connection"))) {
                     connection.close();
                 } else {
                     connections.put(way.node(), connection);
                 }
-                return answer.status() == 429 ? null : answer;
+                return response.status() == 429 ? null : response;
             });
         }
 

@@ -84,12 +84,12 @@ abstract class ErrorResponsesContract {
                     }
                     asked++;
                     String id = "route-" + asked;
-                    RawClient.Answer answer = client.request(method, path, null, "X-Request-ID: " + id);
-                    assertThat(answer.status()).as("%s %s", method, path).isEqualTo(405);
-                    assertThat(new TreeSet<>(List.of(answer.header("Allow").split(", "))))
+                    RawClient.Answer response = client.request(method, path, null, "X-Request-ID: " + id);
+                    assertThat(response.status()).as("%s %s", method, path).isEqualTo(405);
+                    assertThat(new TreeSet<>(List.of(response.header("Allow").split(", "))))
                             .as("%s %s", method, path)
                             .isEqualTo(new TreeSet<>(route.getValue()));
-                    assertError(answer, method, "METHOD_NOT_ALLOWED", id);
+                    assertError(response, method, "METHOD_NOT_ALLOWED", id);
                 }
             }
         }
@@ -102,10 +102,10 @@ abstract class ErrorResponsesContract {
         try (ApiClient client = AGENTS.client(targetRole)) {
             for (String path : UNKNOWN) {
                 for (String method : List.of("GET", "HEAD", "PUT", "POST", "DELETE")) {
-                    RawClient.Answer answer = client.request(
+                    RawClient.Answer response = client.request(
                             method, path, method.startsWith("P") ? new byte[3] : null, "X-Request-ID: u");
-                    assertThat(answer.status()).as("%s %s", method, path).isEqualTo(404);
-                    assertError(answer, method, "UNKNOWN_PATH", "u");
+                    assertThat(response.status()).as("%s %s", method, path).isEqualTo(404);
+                    assertError(response, method, "UNKNOWN_PATH", "u");
                 }
             }
             for (String path : List.of("/keys/", "/keys/?consistency=stale")) {
@@ -194,9 +194,9 @@ abstract class ErrorResponsesContract {
             }
             for (String write : List.of("PUT /keys/never-written", "DELETE /keys/never-written", "POST /batch")) {
                 String[] parts = write.split(" ");
-                RawClient.Answer answer = client.request(parts[0], parts[1] + "?consistency=stale", new byte[0]);
-                assertThat(answer.status()).as(write).isEqualTo(400);
-                assertThat(answer.text()).contains("'consistency'");
+                RawClient.Answer response = client.request(parts[0], parts[1] + "?consistency=stale", new byte[0]);
+                assertThat(response.status()).as(write).isEqualTo(400);
+                assertThat(response.text()).contains("'consistency'");
             }
         }
     }
@@ -226,9 +226,9 @@ abstract class ErrorResponsesContract {
 
     private static void assertId(ApiClient client, String sent, String expected) throws IOException {
         for (String target : List.of("/keys/absent-one", "/nowhere", "/keys?limit=x")) {
-            RawClient.Answer answer = client.get(target, "X-Request-ID: " + sent);
-            String id = answer.header("X-Request-ID");
-            assertThat(answer.json().path("request_id").asText()).isEqualTo(id);
+            RawClient.Answer response = client.get(target, "X-Request-ID: " + sent);
+            String id = response.header("X-Request-ID");
+            assertThat(response.json().path("request_id").asText()).isEqualTo(id);
             if (expected == null) {
                 assertThat(id).as(sent).matches("[0-9a-f]+-[0-9a-f]+").isNotEqualTo(sent);
             } else {
@@ -242,28 +242,28 @@ abstract class ErrorResponsesContract {
     }
 
     private static void assertNamed(ApiClient client, String method, String target, String name) throws IOException {
-        RawClient.Answer answer = client.request(method, target, null, "X-Request-ID: p");
-        assertThat(answer.status())
-                .as("%s %s: %s", method, target, answer.text())
+        RawClient.Answer response = client.request(method, target, null, "X-Request-ID: p");
+        assertThat(response.status())
+                .as("%s %s: %s", method, target, response.text())
                 .isEqualTo(400);
-        assertError(answer, method, "BAD_REQUEST", "p");
+        assertError(response, method, "BAD_REQUEST", "p");
         if (!method.equals("HEAD")) {
-            assertThat(answer.json().path("error").asText()).as(target).contains(name);
+            assertThat(response.json().path("error").asText()).as(target).contains(name);
         }
     }
 
-    private static void assertError(RawClient.Answer answer, String method, String code, String id) {
-        assertThat(answer.header("X-Request-ID")).isEqualTo(id);
-        assertThat(answer.header("X-Raftkv-Cluster")).isNotBlank();
-        assertThat(answer.header("Content-Type")).isEqualTo("application/json");
+    private static void assertError(RawClient.Answer response, String method, String code, String id) {
+        assertThat(response.header("X-Request-ID")).isEqualTo(id);
+        assertThat(response.header("X-Raftkv-Cluster")).isNotBlank();
+        assertThat(response.header("Content-Type")).isEqualTo("application/json");
         if (method.equals("HEAD")) {
-            assertThat(answer.body()).isEmpty();
-            assertThat(Integer.parseInt(answer.header("Content-Length"))).isPositive();
+            assertThat(response.body()).isEmpty();
+            assertThat(Integer.parseInt(response.header("Content-Length"))).isPositive();
             return;
         }
-        assertThat(answer.code()).isEqualTo(code);
-        assertThat(answer.json().path("error").asText()).isNotBlank();
-        assertThat(answer.json().path("request_id").asText()).isEqualTo(id);
-        assertThat(answer.text()).endsWith("}\n");
+        assertThat(response.code()).isEqualTo(code);
+        assertThat(response.json().path("error").asText()).isNotBlank();
+        assertThat(response.json().path("request_id").asText()).isEqualTo(id);
+        assertThat(response.text()).endsWith("}\n");
     }
 }

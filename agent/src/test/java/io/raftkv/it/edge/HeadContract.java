@@ -73,13 +73,13 @@ abstract class HeadContract {
         assertThat(client.get("/health").status()).isEqualTo(200);
     }
 
-    private static Map<String, String> compared(RawClient.Answer answer, String target) {
-        Map<String, String> headers = new TreeMap<>(answer.headers());
+    private static Map<String, String> compared(RawClient.Answer response, String target) {
+        Map<String, String> headers = new TreeMap<>(response.headers());
         headers.keySet().removeAll(VARY);
         if (REPORTS.contains(target)) {
             assertThat(headers.remove("content-length")).isNotNull();
         }
-        if (headers.getOrDefault("content-type", "").equals("application/json") && answer.status() >= 400) {
+        if (headers.getOrDefault("content-type", "").equals("application/json") && response.status() >= 400) {
             // The request id in the body is made anew and may have grown by a digit.
             headers.remove("content-length");
         }

@@ -191,8 +191,10 @@ abstract class KeyEncodingContract {
     }
 
     private static void put(ApiClient client, String target, String value) throws IOException {
-        RawClient.Answer answer = client.put(target, value);
-        assertThat(answer.status()).as("PUT %.60s: %s", target, answer.text()).isEqualTo(201);
+        RawClient.Answer response = client.put(target, value);
+        assertThat(response.status())
+                .as("PUT %.60s: %s", target, response.text())
+                .isEqualTo(201);
     }
 
     /** The key exists; afterwards it does not. */

@@ -46,7 +46,7 @@ abstract class LargeBodiesContract {
             }
             assertThat(refusals)
                     .hasSize(CLIENTS)
-                    .allMatch(answer -> answer.contains(" 413 ") && answer.contains("TOO_LARGE"));
+                    .allMatch(response -> response.contains(" 413 ") && response.contains("TOO_LARGE"));
             long grown = ProcessMemory.of(node).peakResidentBytes() - before.residentBytes();
             System.out.printf("64 MB bodies, %s: %d at once, grown by %d MiB%n", targetRole, CLIENTS, grown >> 20);
             assertThat(grown).isLessThan(GROWTH_BYTES_MAX);
@@ -72,9 +72,9 @@ abstract class LargeBodiesContract {
                     write(socket, "\r\n");
                 }
             }
-            byte[] answer = new byte[2_000];
-            int length = socket.getInputStream().read(answer);
-            return new String(answer, 0, Math.max(0, length), StandardCharsets.ISO_8859_1);
+            byte[] response = new byte[2_000];
+            int length = socket.getInputStream().read(response);
+            return new String(response, 0, Math.max(0, length), StandardCharsets.ISO_8859_1);
         } catch (SocketException e) {
             return "the connection was reset before the answer could be read";
         } catch (IOException e) {

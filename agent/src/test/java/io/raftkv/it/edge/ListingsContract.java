@@ -150,9 +150,9 @@ abstract class ListingsContract {
                         .encodeToString(Keys.random(random, 40).unsafeArray()));
             }
             for (String text : wrong) {
-                RawClient.Answer answer = client.get(query.target(text.replace(" ", "%20"), false));
-                assertThat(answer.status()).as(text).isEqualTo(400);
-                assertThat(answer.json().path("error").asText()).contains("'cursor'");
+                RawClient.Answer response = client.get(query.target(text.replace(" ", "%20"), false));
+                assertThat(response.status()).as(text).isEqualTo(400);
+                assertThat(response.json().path("error").asText()).contains("'cursor'");
             }
             assertThat(client.get("/keys?reverse=true&cursor=" + cursor).status())
                     .as("in the other direction")
@@ -210,9 +210,9 @@ abstract class ListingsContract {
             model.delete(key);
             return;
         }
-        RawClient.Answer answer = client.put(Keys.plain(key), value.unsafeArray());
-        assertThat(answer.status()).as(answer.text()).isEqualTo(201);
-        model.put(key, value, ApiClient.revision(answer));
+        RawClient.Answer response = client.put(Keys.plain(key), value.unsafeArray());
+        assertThat(response.status()).as(response.text()).isEqualTo(201);
+        model.put(key, value, ApiClient.revision(response));
     }
 
     private static void awaitStale(ApiClient reader, ApiClient writer) throws IOException {

@@ -87,7 +87,7 @@ final class OutcomesIT {
             byte[] value = key.getBytes(StandardCharsets.UTF_8);
             String outcome;
             try {
-                TestResponse answer = switch (random.nextInt(4)) {
+                TestResponse response = switch (random.nextInt(4)) {
                     case 0 -> Http.send("PUT", node.url("/keys/" + key), value, "If-None-Match", "*");
                     // A condition that is checked by reading first.
                     case 1 -> Http.send("PUT", node.url("/keys/" + key), value, "If-None-Match", "\"1\", W/\"2\"");
@@ -98,7 +98,7 @@ final class OutcomesIT {
                                         + "\"}],\"conditions\":[{\"key\":\"" + key + "\",\"revision\":0}]}");
                     default -> Http.send("PUT", node.url("/keys/" + key), value);
                 };
-                outcome = answer.status() < 300 ? "written" : answer.code();
+                outcome = response.status() < 300 ? "written" : response.code();
             } catch (IOException e) {
                 outcome = "no answer";
             }
@@ -150,12 +150,14 @@ final class OutcomesIT {
             if (UNKNOWN.contains(outcome)) {
                 continue;
             }
-            TestResponse answer = reader.get("/keys/" + entry.getKey());
+            TestResponse response = reader.get("/keys/" + entry.getKey());
             if (outcome.equals("written")) {
-                assertThat(answer.text()).as("acknowledged: %s", entry.getKey()).isEqualTo(entry.getKey());
+                assertThat(response.text())
+                        .as("acknowledged: %s", entry.getKey())
+                        .isEqualTo(entry.getKey());
             } else {
                 assertThat(NO_EFFECT).as("the code of %s", entry.getKey()).contains(outcome);
-                assertThat(answer.status())
+                assertThat(response.status())
                         .as("%s said that there is no effect: %s", outcome, entry.getKey())
                         .isEqualTo(404);
             }

@@ -46,7 +46,7 @@ final class OverloadIT {
         assertThat(leader.put("before", "x").status()).isEqualTo(201);
 
         Map<String, Integer> counts = new TreeMap<>();
-        Map<String, RawClient.Answer> answers = new HashMap<>();
+        Map<String, RawClient.Answer> responses = new HashMap<>();
         List<RawClient> clients = new ArrayList<>();
         try {
             for (int i = 0; i < CLIENTS; i++) {
@@ -57,9 +57,9 @@ final class OverloadIT {
                 clients.get(i).send("PUT /keys/load/" + i + " HTTP/1.1\r\nHost: x\r\nContent-Length: 1\r\n\r\nx");
             }
             for (int i = CLIENTS - 1; i >= 0; i--) {
-                RawClient.Answer answer = clients.get(i).answer(false);
-                answers.put("load/" + i, answer);
-                counts.merge(answer.status() == 201 ? "written" : answer.code(), 1, Integer::sum);
+                RawClient.Answer response = clients.get(i).answer(false);
+                responses.put("load/" + i, response);
+                counts.merge(response.status() == 201 ? "written" : response.code(), 1, Integer::sum);
             }
         } finally {
             Signals.resume(other);
@@ -77,17 +77,17 @@ final class OverloadIT {
         Set<String> stored = Set.copyOf(leader.json("/keys?values=true&prefix=load/&limit=" + CLIENTS)
                 .required("keys")
                 .findValuesAsText("key"));
-        for (Map.Entry<String, RawClient.Answer> entry : answers.entrySet()) {
-            RawClient.Answer answer = entry.getValue();
-            if (answer.status() == 503) {
-                assertThat(answer.header("Retry-After")).isEqualTo("1");
+        for (Map.Entry<String, RawClient.Answer> entry : responses.entrySet()) {
+            RawClient.Answer response = entry.getValue();
+            if (response.status() == 503) {
+                assertThat(response.header("Retry-After")).isEqualTo("1");
                 assertThat(stored.contains(entry.getKey()))
-                        .as("%s after %s", entry.getKey(), answer.code())
+                        .as("%s after %s", entry.getKey(), response.code())
                         .isFalse();
-            } else if (answer.status() == 201) {
+            } else if (response.status() == 201) {
                 assertThat(stored.contains(entry.getKey())).as(entry.getKey()).isTrue();
             } else {
-                assertThat(answer.code()).isEqualTo("OUTCOME_UNKNOWN");
+                assertThat(response.code()).isEqualTo("OUTCOME_UNKNOWN");
             }
         }
         assertThat(leader.json("/health").path("status").asText()).isEqualTo("healthy");
@@ -107,11 +107,11 @@ final class OverloadIT {
                 clients.add(RawClient.connect(node.httpPort()));
             }
             for (int i = 0; i < 200; i++) {
-                RawClient.Answer answer = clients.get(i % 20).put("/keys/limit/" + i, "x");
-                statuses.put("limit/" + i, answer.status());
-                if (answer.status() != 201) {
-                    assertThat(answer.status() + " " + answer.code()).isEqualTo("429 RATE_LIMITED");
-                    assertThat(answer.header("Retry-After")).isEqualTo("1");
+                RawClient.Answer response = clients.get(i % 20).put("/keys/limit/" + i, "x");
+                statuses.put("limit/" + i, response.status());
+                if (response.status() != 201) {
+                    assertThat(response.status() + " " + response.code()).isEqualTo("429 RATE_LIMITED");
+                    assertThat(response.header("Retry-After")).isEqualTo("1");
                 }
             }
             // Writes may be too slow for the rate limit, on a busy machine; reads of what is in memory are not.

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class SlowClientsIT {
     private static final int CONNECTIONS = 500;
     /** The promise is a second; a machine that runs other builds at the same time needs more for anything. */
-    private static final Duration ANSWERED_WITHIN = Duration.ofSeconds(5);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Duration GONE_WITHIN = Duration.ofSeconds(30);
     /** From the first to the last of them, and for this machine to notice. */
@@ -82,7 +82,7 @@ final class SlowClientsIT {
             System.out.printf(
                     "slow clients: all %d gone after %d s, the slowest GET took %d ms%n",
                     CONNECTIONS, (System.nanoTime() - begun) / 1_000_000_000, slowest.toMillis());
-            assertThat(slowest).isLessThan(ANSWERED_WITHIN);
+            assertThat(slowest).isLessThan(RESPONSE_TIMEOUT);
         } finally {
             for (Socket socket : slow) {
                 socket.close();

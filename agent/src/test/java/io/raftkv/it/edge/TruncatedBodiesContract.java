@@ -34,8 +34,8 @@ abstract class TruncatedBodiesContract {
                 int last = request.contains("chunked") ? whole.length - 2 : whole.length;
                 for (int end = 1; end < last; end++) {
                     byte[] part = Arrays.copyOf(whole, end);
-                    RawResponses answers = RawResponses.to(node.httpPort(), part);
-                    assertThat(answers.statuses())
+                    RawResponses responses = RawResponses.to(node.httpPort(), part);
+                    assertThat(responses.statuses())
                             .as("cut at %d of %s", end, request)
                             .allMatch(status -> status == 400);
                     if (end % 3 == 0) {

@@ -46,7 +46,7 @@ final class UnreadResponsesIT {
     private static final Duration MARGIN = Duration.ofSeconds(15);
 
     /** Of {@code limits.request_timeout}; sixty pages at once keep two busy cores from other work for a while. */
-    private static final Duration ANSWERED_WITHIN = Duration.ofSeconds(10);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
 
     @RegisterExtension
     final TestCluster cluster = new TestCluster();
@@ -106,12 +106,12 @@ final class UnreadResponsesIT {
             assertThat(node.get("/keys/meanwhile").text()).isEqualTo("round " + round);
             Duration took = Duration.ofNanos(System.nanoTime() - asked);
             slowest = took.compareTo(slowest) > 0 ? took : slowest;
-            Await.that("a moment", ANSWERED_WITHIN, () -> System.nanoTime() - asked > 100_000_000L);
+            Await.that("a moment", RESPONSE_TIMEOUT, () -> System.nanoTime() - asked > 100_000_000L);
         }
         System.out.printf(
                 "untaken answers: all %d gone after %d s, the slowest write and read took %d ms%n",
                 clients.size(), (System.nanoTime() - begun) / 1_000_000_000, slowest.toMillis());
-        assertThat(slowest).isLessThan(ANSWERED_WITHIN);
+        assertThat(slowest).isLessThan(RESPONSE_TIMEOUT);
     }
 
     private static Duration limit(SlowReadingClient client) {

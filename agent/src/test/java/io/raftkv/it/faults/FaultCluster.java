@@ -36,9 +36,9 @@ final class FaultCluster {
             Set<Long> indexes = new HashSet<>();
             Set<String> hashes = new HashSet<>();
             for (TestNode node : cluster.nodes()) {
-                var answer = hash(node);
-                indexes.add(answer.path("index").asLong());
-                hashes.add(answer.path("state_hash").asText() + " of " + answer.path("key_count"));
+                var response = hash(node);
+                indexes.add(response.path("index").asLong());
+                hashes.add(response.path("state_hash").asText() + " of " + response.path("key_count"));
             }
             return indexes.size() == 1 ? hashes : null;
         });

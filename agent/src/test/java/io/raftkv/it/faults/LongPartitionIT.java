@@ -19,8 +19,8 @@ class LongPartitionIT {
     /** After the seventh of TCP's attempts, 25 to 33 s after the cut, and long before the eighth, at 51 to 66 s. */
     private static final Duration CUT_FOR = Duration.ofMillis(34_500);
 
-    private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(15);
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     @RegisterExtension
     final TestCluster cluster = new TestCluster();
@@ -41,7 +41,7 @@ class LongPartitionIT {
             network.heal();
             long healed = System.nanoTime();
             while (!answers(cutOff)) {
-                assertThat(Duration.ofNanos(System.nanoTime() - healed)).isLessThan(ANSWERS_WITHIN);
+                assertThat(Duration.ofNanos(System.nanoTime() - healed)).isLessThan(RESPONSE_TIMEOUT);
             }
             System.out.printf(
                     "cut off for %d ms, answers %d ms later%n",
@@ -53,11 +53,9 @@ class LongPartitionIT {
 
     private static boolean answers(TestNode node) {
         try {
-            TestResponse read = Http.send(PATIENCE, "GET", node.url("/keys/key"), null);
+            TestResponse read = Http.send(TIMEOUT, "GET", node.url("/keys/key"), null);
             return read.status() == 404
-                    && Http.send(PATIENCE, "DELETE", node.url("/keys/key"), null)
-                                    .status()
-                            == 204;
+                    && Http.send(TIMEOUT, "DELETE", node.url("/keys/key"), null).status() == 204;
         } catch (IOException unanswered) {
             return false;
         }

@@ -157,8 +157,8 @@ final class MembershipChurn {
      * @return false if that was refused, because too few voters would answer then
      */
     private boolean remove(TestNode node, Set<String> well, Set<String> living) throws IOException {
-        TestResponse answer = ask(well, "/cluster/remove", "{\"node_id\":\"" + node.id() + "\"}");
-        if (answer.code().equals("QUORUM_AT_RISK")) {
+        TestResponse response = ask(well, "/cluster/remove", "{\"node_id\":\"" + node.id() + "\"}");
+        if (response.code().equals("QUORUM_AT_RISK")) {
             done.count("refused for the quorum");
             return false;
         }
@@ -196,17 +196,17 @@ final class MembershipChurn {
         int[] turn = {random.nextInt(well.size())};
         return Await.until(path + " " + json + " at " + well, DONE_WITHIN, () -> {
             TestNode contact = cluster.node(List.copyOf(well).get(turn[0]++ % well.size()));
-            TestResponse answer = Http.send(
+            TestResponse response = Http.send(
                     REQUEST_WITHIN,
                     "POST",
                     contact.url(path),
                     json.getBytes(StandardCharsets.UTF_8),
                     "Content-Type",
                     "application/json");
-            if (answer.status() != 200 && !answer.code().equals("QUORUM_AT_RISK")) {
-                throw new IOException(answer.toString());
+            if (response.status() != 200 && !response.code().equals("QUORUM_AT_RISK")) {
+                throw new IOException(response.toString());
             }
-            return answer;
+            return response;
         });
     }
 
@@ -214,9 +214,9 @@ final class MembershipChurn {
     private void requireLivingMajority(Set<String> living) throws IOException {
         Set<String> voters = Await.until("a node tells the voters", DONE_WITHIN, () -> {
             for (String id : living) {
-                Set<String> told = voters(cluster.node(id));
-                if (told.equals(members)) {
-                    return told;
+                Set<String> reported = voters(cluster.node(id));
+                if (reported.equals(members)) {
+                    return reported;
                 }
             }
             return null;

@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** Clients that ask nodes of a minority for reads and writes all the time, and must not be given any. */
 final class MinorityClients implements AutoCloseable {
     private static final List<String> METHODS = List.of("GET", "GET", "PUT", "DELETE");
-    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(8);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(8);
 
     private final List<Thread> threads = new ArrayList<>();
     private final AtomicInteger refused = new AtomicInteger();
@@ -72,9 +72,9 @@ final class MinorityClients implements AutoCloseable {
         byte[] body = method.equals("PUT") ? "late".getBytes(StandardCharsets.UTF_8) : null;
         while (!stopping && served == null) {
             try {
-                TestResponse answer = Http.send(ANSWER_WITHIN, method, node.url("/keys/" + key), body);
-                assertThat(answer.code())
-                        .as("%s at %s: %s", method, node.id(), answer)
+                TestResponse response = Http.send(RESPONSE_TIMEOUT, method, node.url("/keys/" + key), body);
+                assertThat(response.code())
+                        .as("%s at %s: %s", method, node.id(), response)
                         .isIn(ErrorCode.NO_LEADER.name(), ErrorCode.OUTCOME_UNKNOWN.name(), ErrorCode.TIMEOUT.name());
             } catch (IOException unanswered) {
                 // No answer is no result either.

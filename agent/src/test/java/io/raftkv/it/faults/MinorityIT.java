@@ -68,7 +68,7 @@ class MinorityIT {
         for (TestNode node : minority) {
             Await.that(
                     node.id() + " is back",
-                    Operator.ANSWERS_WITHIN,
+                    Operator.RESPONSE_TIMEOUT,
                     () -> node.get("/keys/key").text().equals("after"));
         }
     }

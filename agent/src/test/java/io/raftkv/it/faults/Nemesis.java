@@ -67,7 +67,8 @@ final class Nemesis {
             say("fault " + i + ": " + fault);
             inflict(fault);
             done.merge(fault, 1, Integer::sum);
-            Duration heal = heal(fault.endsProcesses() ? Operator.STARTED_AND_ANSWERS_WITHIN : Operator.ANSWERS_WITHIN);
+            Duration heal =
+                    heal(fault.endsProcesses() ? Operator.STARTED_AND_ANSWERS_WITHIN : Operator.RESPONSE_TIMEOUT);
             slowestHeal = heal.compareTo(slowestHeal) > 0 ? heal : slowestHeal;
             say("every node answers again after " + heal.toMillis() + " ms");
         }
@@ -233,7 +234,7 @@ final class Nemesis {
         return nodes.stream().map(TestNode::id).toList();
     }
 
-    private void say(String what) {
-        System.out.printf(Locale.ROOT, "  [%6.1f s] %s%n", (System.nanoTime() - started) / 1e9, what);
+    private void say(String description) {
+        System.out.printf(Locale.ROOT, "  [%6.1f s] %s%n", (System.nanoTime() - started) / 1e9, description);
     }
 }

@@ -15,13 +15,13 @@ import java.util.Random;
 /** Somebody who works on the cluster while it is in trouble. */
 final class Operator {
     /** The promise is 15 s on a machine of its own; this one runs five agents and their clients on what it has. */
-    static final Duration ANSWERS_WITHIN = Duration.ofSeconds(30);
+    static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(30);
 
     /** The same where agents had to start first: five at once, on two cores that others use too. */
     static final Duration STARTED_AND_ANSWERS_WITHIN = Duration.ofSeconds(75);
 
     private static final Duration DONE_WITHIN = Duration.ofSeconds(90);
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final TestCluster cluster;
     private final Random random;
@@ -48,7 +48,7 @@ final class Operator {
     private void attempt(String name, TestNode node, String path) {
         try {
             procedures.count(name + " "
-                    + Http.send(PATIENCE, "POST", node.url(path), new byte[0]).status());
+                    + Http.send(TIMEOUT, "POST", node.url(path), new byte[0]).status());
         } catch (IOException e) {
             procedures.count(name + " unanswered");
         }
@@ -80,7 +80,7 @@ final class Operator {
             }
             String url = leader.url("/cluster/transfer");
             procedures.count("transfer "
-                    + Http.send(PATIENCE, "POST", url, json, "Content-Type", "application/json")
+                    + Http.send(TIMEOUT, "POST", url, json, "Content-Type", "application/json")
                             .status());
             return false;
         });
@@ -95,10 +95,10 @@ final class Operator {
                 if (!node.isAlive()) {
                     throw new AssertionError(node.id() + " ended: " + node.logTail());
                 }
-                return Http.send(PATIENCE, "PUT", node.url("/keys/answers"), new byte[0])
+                return Http.send(TIMEOUT, "PUT", node.url("/keys/answers"), new byte[0])
                                         .status()
                                 == 201
-                        && Http.send(PATIENCE, "GET", node.url("/keys/answers"), null)
+                        && Http.send(TIMEOUT, "GET", node.url("/keys/answers"), null)
                                         .status()
                                 == 200;
             });
@@ -107,15 +107,15 @@ final class Operator {
 
     private static void post(TestNode node, String path, String json) {
         Await.that(path + " at " + node.id() + ": " + json, DONE_WITHIN, () -> {
-            TestResponse answer = Http.send(
+            TestResponse response = Http.send(
                     DONE_WITHIN,
                     "POST",
                     node.url(path),
                     json.getBytes(StandardCharsets.UTF_8),
                     "Content-Type",
                     "application/json");
-            if (answer.status() != 200) {
-                throw new IOException(answer.toString());
+            if (response.status() != 200) {
+                throw new IOException(response.toString());
             }
             return true;
         });

@@ -40,7 +40,7 @@ class IdentityPowerCutTest {
         private final Random random;
         private final SimulatedDisk disk;
         private final StartingNode node;
-        private Optional<StoredIdentity> told = Optional.empty();
+        private Optional<StoredIdentity> reported = Optional.empty();
         private Optional<FenceRecord> fence = Optional.empty();
         private long entriesKept;
 
@@ -84,7 +84,7 @@ class IdentityPowerCutTest {
 
         private void requireRemembered(PreparedNode prepared) {
             StoredIdentity now = prepared.identity();
-            told.ifPresent(before -> {
+            reported.ifPresent(before -> {
                 assertThat(now.clusterId()).isEqualTo(before.clusterId());
                 assertThat(now.instanceId()).isEqualTo(before.instanceId());
                 assertThat(now.bootCounter()).isGreaterThan(before.bootCounter());
@@ -96,7 +96,7 @@ class IdentityPowerCutTest {
             assertThat(lastIndex).isGreaterThanOrEqualTo(entriesKept);
             // What this start found it acts on, whether an earlier life was told of it or not.
             entriesKept = lastIndex;
-            told = Optional.of(now);
+            reported = Optional.of(now);
             fence = Optional.ofNullable(now.fence());
         }
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RaftPortWatchTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
     private Path directory;
@@ -30,7 +30,7 @@ class RaftPortWatchTest {
         assertThatThrownBy(node::start)
                 .isInstanceOf(StartRefusedException.class)
                 .hasMessageContaining("a Raft request for node1:7000 came from 127.0.0.1");
-        caller.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        caller.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     @ParameterizedTest
@@ -51,7 +51,7 @@ class RaftPortWatchTest {
                 .with("raft.tls.plain", "used");
         CompletableFuture<Void> caller = call(node, byTls ? new byte[] {0x16, 3, 3} : raftRequest());
         assertThatThrownBy(node::start).hasMessageContaining("a Raft request for node1:7000 came from 127.0.0.1");
-        caller.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        caller.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     @Test
@@ -59,7 +59,7 @@ class RaftPortWatchTest {
         StartingNode node = founderWithSomebodyToAsk();
         CompletableFuture<Void> caller = call(node, "GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
         node.start().close();
-        caller.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        caller.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private StartingNode founderWithSomebodyToAsk() throws Exception {
@@ -71,7 +71,7 @@ class RaftPortWatchTest {
     private static CompletableFuture<Void> call(StartingNode node, byte[] content) {
         int port = node.config().raft().raftAddr().port();
         return CompletableFuture.runAsync(() -> {
-            long end = System.nanoTime() + PATIENCE.toNanos();
+            long end = System.nanoTime() + TIMEOUT.toNanos();
             while (System.nanoTime() < end) {
                 try (Socket socket = new Socket("127.0.0.1", port)) {
                     socket.getOutputStream().write(content);

@@ -337,7 +337,7 @@ class StartRulesTest {
             for (WalFilesStatus wal : WalFilesStatus.values()) {
                 for (SnapshotDirStatus snapshots : SnapshotDirStatus.values()) {
                     for (IdentityChange identityChange : IdentityChange.values()) {
-                        for (Finding heard : Finding.values()) {
+                        for (Finding received : Finding.values()) {
                             for (int bits = 0; bits < 16; bits++) {
                                 all.add(new Combination(
                                         raft,
@@ -347,7 +347,7 @@ class StartRulesTest {
                                         (bits & 1) > 0,
                                         (bits & 2) > 0,
                                         (bits & 4) > 0,
-                                        heard,
+                                        received,
                                         (bits & 8) > 0));
                             }
                         }

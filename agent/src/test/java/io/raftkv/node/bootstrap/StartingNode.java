@@ -162,10 +162,10 @@ public final class StartingNode {
         @Override
         public synchronized CompletableFuture<PeerHello> hello(String baseUrl, PeerHello mine) {
             asked.add(mine);
-            PeerHello answer = hellos.get(baseUrl);
-            return answer == null
+            PeerHello response = hellos.get(baseUrl);
+            return response == null
                     ? CompletableFuture.failedFuture(new IOException("nobody at " + baseUrl))
-                    : CompletableFuture.completedFuture(answer);
+                    : CompletableFuture.completedFuture(response);
         }
 
         @Override

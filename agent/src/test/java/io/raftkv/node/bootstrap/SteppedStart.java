@@ -97,12 +97,12 @@ public final class SteppedStart {
         @Override
         public BootstrapCheckResult checkBeforeBootstrap(
                 AgentConfig config, PeerClient contacts, String version, DataDirectoryScan found) {
-            List<PeerHello> answers = new ArrayList<>();
+            List<PeerHello> responses = new ArrayList<>();
             PeerHello mine = BootstrapCheck.hello(config, version, found);
             for (String url : BootstrapCheck.targets(config, found)) {
-                contacts.hello(url, mine).handle((answer, failure) -> answer != null && answers.add(answer));
+                contacts.hello(url, mine).handle((response, failure) -> response != null && responses.add(response));
             }
-            return BootstrapCheck.evaluate(config, answers, world.caller(config));
+            return BootstrapCheck.evaluate(config, responses, world.caller(config));
         }
 
         @Override

@@ -247,10 +247,10 @@ public final class HelloFixture {
         @Override
         public CompletableFuture<PeerHello> hello(String baseUrl, PeerHello mine) {
             asked.add(baseUrl);
-            PeerHello answer = world.get(baseUrl);
-            return answer == null
+            PeerHello response = world.get(baseUrl);
+            return response == null
                     ? CompletableFuture.failedFuture(new IOException("nobody at " + baseUrl))
-                    : CompletableFuture.completedFuture(answer);
+                    : CompletableFuture.completedFuture(response);
         }
 
         @Override

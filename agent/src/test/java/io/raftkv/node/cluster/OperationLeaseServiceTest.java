@@ -88,7 +88,7 @@ class OperationLeaseServiceTest {
                 .mapToObj(i -> leases.acquire(new LeaseRequest("operator" + i, "upgrade", null, null)))
                 .toList();
         List<LeaseResponse> given = asked.stream()
-                .map(answer -> answer.handle((lease, failure) -> {
+                .map(response -> response.handle((lease, failure) -> {
                             refusals.addAndGet(failure == null ? 0 : 1);
                             return lease;
                         })

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 /** When keys and sessions end, in simulated time. */
 final class ExpirySchedulerTest {
     private static final Caller ANYBODY = Caller.TOLERATED;
-    private static final Duration LOOK = Duration.ofNanos(ExpiryScheduler.CHECK_INTERVAL_NANOS);
+    private static final Duration POLL_INTERVAL = Duration.ofNanos(ExpiryScheduler.CHECK_INTERVAL_NANOS);
 
     private final SteppedExpiry node = new SteppedExpiry();
 
@@ -41,7 +41,7 @@ final class ExpirySchedulerTest {
 
         node.pass(ofMillis(29_999));
         assertThat(has("a")).isTrue();
-        node.pass(LOOK.multipliedBy(2));
+        node.pass(POLL_INTERVAL.multipliedBy(2));
 
         assertThat(has("a")).isFalse();
         assertThat(node.service.stats().expiredKeys()).isEqualTo(1);

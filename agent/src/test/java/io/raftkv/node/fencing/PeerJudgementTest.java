@@ -21,8 +21,8 @@ final class PeerJudgementTest {
     private static final EngineStatus LED =
             HelloFixture.status(EngineRole.FOLLOWER, Optional.of(new PeerAddress("node2", 7000)), 10);
 
-    private static void judged(EngineStatus own, Greeting answer, Verdict expected) {
-        assertThat(FencingPolicy.evaluate(SELF, own, true, answer.hello())).isEqualTo(expected);
+    private static void judged(EngineStatus own, Greeting response, Verdict expected) {
+        assertThat(FencingPolicy.evaluate(SELF, own, true, response.hello())).isEqualTo(expected);
     }
 
     @Test

@@ -88,16 +88,16 @@ final class ClusterViewTest {
     @CsvSource({"VOTER,true", "PROMOTING,true", "NONVOTER,false", ",true"})
     void shouldReportPendingPromotionUntilNodeIsVoter(MemberIntent intent, boolean awaits) {
         PeerAddress own = HelloFixture.SELF.address();
-        PeerAddress founder = new PeerAddress("host1", 7000);
+        PeerAddress bootstrapNode = new PeerAddress("host1", 7000);
         MemberDirectory directory = new MemberDirectory();
         if (intent != null) {
             record(directory, HelloFixture.SELF.nodeId(), own, intent);
         }
 
-        assertThat(view(new Membership(List.of(founder), List.of(own)), directory)
+        assertThat(view(new Membership(List.of(bootstrapNode), List.of(own)), directory)
                         .awaitsPromotion())
                 .isEqualTo(awaits);
-        assertThat(view(new Membership(List.of(founder, own), List.of()), directory)
+        assertThat(view(new Membership(List.of(bootstrapNode, own), List.of()), directory)
                         .awaitsPromotion())
                 .isFalse();
     }

@@ -57,23 +57,24 @@ final class HttpPeerClientTest {
 
     @ParameterizedTest
     @ValueSource(ints = {404, 408, 425, 429, 500, 502, 503, 504, 507})
-    void shouldRetryOnTransientError(int answer) {
-        status = answer;
+    void shouldRetryOnTransientError(int response) {
+        status = response;
         body = "{\"error\":\"later\",\"code\":\"X\"}";
-        assertThat(Await.failure(join())).hasMessageContaining(answer + ": later");
+        assertThat(Await.failure(join())).hasMessageContaining(response + ": later");
         body = "<html>a proxy</html>";
-        assertThat(Await.failure(join())).hasMessageContaining(answer + ": this is not a response from a RaftKV agent");
+        assertThat(Await.failure(join()))
+                .hasMessageContaining(response + ": this is not a response from a RaftKV agent");
     }
 
     @ParameterizedTest
     @ValueSource(ints = {400, 401, 403, 405, 409, 412, 413})
-    void shouldFailWithReasonOnPermanentError(int answer) {
-        status = answer;
+    void shouldFailWithReasonOnPermanentError(int response) {
+        status = response;
         body = "{\"error\":\"never, because\",\"code\":\"X\"}";
-        assertThat(Await.result(join())).isEqualTo(new JoinOutcome.Refused(answer + ": never, because"));
+        assertThat(Await.result(join())).isEqualTo(new JoinOutcome.Refused(response + ": never, because"));
         body = "<html>a proxy</html>";
         assertThat(Await.result(join()))
-                .isEqualTo(new JoinOutcome.Refused(answer + ": this is not a response from a RaftKV agent"));
+                .isEqualTo(new JoinOutcome.Refused(response + ": this is not a response from a RaftKV agent"));
     }
 
     private java.util.concurrent.CompletableFuture<JoinOutcome> join() {

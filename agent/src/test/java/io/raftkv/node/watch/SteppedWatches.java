@@ -139,10 +139,10 @@ final class SteppedWatches implements WatchBackend {
         return client;
     }
 
-    Client open(KeyRange range, Optional<Long> after, boolean initial, Optional<Duration> patience) {
+    Client open(KeyRange range, Optional<Long> after, boolean initial, Optional<Duration> timeout) {
         Client client = new Client();
-        WatchSpec watchSpec = new WatchSpec(range, true, patience.isPresent() ? object : lines);
-        client.subscription = watchHub.register(new WatchRequest(watchSpec, after, initial, patience), client);
+        WatchSpec watchSpec = new WatchSpec(range, true, timeout.isPresent() ? object : lines);
+        client.subscription = watchHub.register(new WatchRequest(watchSpec, after, initial, timeout), client);
         return client;
     }
 
@@ -164,7 +164,7 @@ final class SteppedWatches implements WatchBackend {
 
     void apply(Command... commands) {
         ApplyResult run = run(commands);
-        watchHub.onApplied(run.trail(), run.header());
+        watchHub.onApplied(run.appliedChanges(), run.header());
     }
 
     /** As if the state after these commands had come in a snapshot. */

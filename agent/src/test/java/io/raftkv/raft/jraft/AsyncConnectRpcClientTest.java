@@ -72,7 +72,7 @@ final class AsyncConnectRpcClientTest {
         CompletableFuture<Throwable> failure = new CompletableFuture<>();
 
         Future<?> sent = engine.submit(() -> {
-            client.invokeAsync(host, TimeoutNowRequest.getDefaultInstance(), null, told(failure), DAY_MILLIS);
+            client.invokeAsync(host, TimeoutNowRequest.getDefaultInstance(), null, reported(failure), DAY_MILLIS);
             return null;
         });
         sent.get(Await.DEADLINE.toMillis(), TimeUnit.MILLISECONDS);
@@ -100,7 +100,7 @@ final class AsyncConnectRpcClientTest {
                 .hasCauseInstanceOf(RemotingException.class);
     }
 
-    private static InvokeCallback told(CompletableFuture<Throwable> failure) {
+    private static InvokeCallback reported(CompletableFuture<Throwable> failure) {
         return new InvokeCallback() {
             @Override
             public void complete(Object result, Throwable reason) {

@@ -122,7 +122,7 @@ final class EngineMeasurement {
         private final int port;
         private Process process;
         private BufferedWriter commands;
-        private BufferedReader answers;
+        private BufferedReader responses;
 
         Member(Path data, int port) {
             this.data = data;
@@ -143,7 +143,7 @@ final class EngineMeasurement {
                     .redirectError(ProcessBuilder.Redirect.INHERIT)
                     .start();
             commands = new BufferedWriter(new OutputStreamWriter(process.getOutputStream(), StandardCharsets.UTF_8));
-            answers = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
+            responses = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
         }
 
         boolean isAlive() {
@@ -153,11 +153,11 @@ final class EngineMeasurement {
         String ask(String command) throws IOException {
             commands.write(command + "\n");
             commands.flush();
-            String answer = answers.readLine();
-            if (answer == null) {
+            String response = responses.readLine();
+            if (response == null) {
                 throw new IOException("member on port " + port + " died");
             }
-            return answer;
+            return response;
         }
 
         void kill() {

@@ -29,18 +29,18 @@ final class EpochBootstrapTest {
     @Test
     void shouldLoseNoAcknowledgedWriteAfterBootstrapFromOldTerm() throws Exception {
         try (TestCluster cluster = new TestCluster(directory)) {
-            TestMember founder = cluster.addMember();
-            founder.found(OLD_TERM - 1);
+            TestMember bootstrapNode = cluster.addMember();
+            bootstrapNode.found(OLD_TERM - 1);
             cluster.awaitLeader();
-            founder.putNow("old", "value");
-            Await.result(founder.engine().snapshot());
-            founder.stop();
-            deleteLog(founder.dataDirectory());
-            new LocalDisk().deleteTree(founder.dataDirectory().resolve("raft"));
+            bootstrapNode.putNow("old", "value");
+            Await.result(bootstrapNode.engine().snapshot());
+            bootstrapNode.stop();
+            deleteLog(bootstrapNode.dataDirectory());
+            new LocalDisk().deleteTree(bootstrapNode.dataDirectory().resolve("raft"));
 
-            founder.refound(2);
+            bootstrapNode.refound(2);
             cluster.awaitLeader();
-            assertThat(founder.leadingTerm()).isGreaterThan(OLD_TERM);
+            assertThat(bootstrapNode.leadingTerm()).isGreaterThan(OLD_TERM);
             join(cluster);
             TestMember third = cluster.addMember();
             Path asInstalled = directory.resolve("as-installed");
@@ -99,16 +99,16 @@ final class EpochBootstrapTest {
     @Test
     void shouldIgnoreMembersOfEarlierEpoch() throws Exception {
         try (TestCluster cluster = TestCluster.of(3, directory)) {
-            TestMember founder = cluster.awaitLeader();
-            founder.putNow("key", "old");
+            TestMember bootstrapNode = cluster.awaitLeader();
+            bootstrapNode.putNow("key", "old");
             List<TestMember> others = cluster.members().stream()
-                    .filter(member -> member != founder)
+                    .filter(member -> member != bootstrapNode)
                     .toList();
             cluster.members().forEach(TestMember::stop);
-            founder.refound(2);
+            bootstrapNode.refound(2);
             cluster.awaitLeader();
-            founder.putNow("key", "new");
-            long term = founder.leadingTerm();
+            bootstrapNode.putNow("key", "new");
+            long term = bootstrapNode.leadingTerm();
 
             for (TestMember other : others) {
                 other.restart(1);
@@ -119,9 +119,9 @@ final class EpochBootstrapTest {
                     others.stream().filter(TestMember::leads).findFirst().orElseThrow();
             oldLeader.putNow("key", "of the old epoch");
 
-            assertThat(founder.read("key")).isEqualTo("new");
-            assertThat(founder.engine().status().role()).isEqualTo(EngineRole.LEADER);
-            assertThat(founder.leadingTerm()).isEqualTo(term);
+            assertThat(bootstrapNode.read("key")).isEqualTo("new");
+            assertThat(bootstrapNode.engine().status().role()).isEqualTo(EngineRole.LEADER);
+            assertThat(bootstrapNode.leadingTerm()).isEqualTo(term);
         }
     }
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What a stranger on the Raft port can do: nothing. */
 final class RaftPortTest {
     private static final int ATTEMPTS = 100;
-    private static final int PATIENCE_MILLIS = 10_000;
+    private static final int TIMEOUT_MILLIS = 10_000;
 
     @TempDir
     Path directory;
@@ -101,7 +101,7 @@ final class RaftPortTest {
                         .setPeerId(cluster.follower().address().toString())
                         .build();
 
-                assertThatThrownBy(() -> stranger.invokeSync(leader.address().toString(), remove, PATIENCE_MILLIS))
+                assertThatThrownBy(() -> stranger.invokeSync(leader.address().toString(), remove, TIMEOUT_MILLIS))
                         .isInstanceOf(Exception.class);
             } finally {
                 stranger.shutdown();
@@ -140,9 +140,9 @@ final class RaftPortTest {
         Path authority = authority("authority");
         CertificateReloader tls = new CertificateReloader(certificate("node", authority));
         try (TestCluster cluster = new TestCluster(directory)) {
-            TestMember founder = cluster.addMember();
-            founder.tls(tls);
-            founder.found(0);
+            TestMember bootstrapNode = cluster.addMember();
+            bootstrapNode.tls(tls);
+            bootstrapNode.found(0);
             cluster.awaitLeader();
             TestMember joiner = cluster.addMember();
             joiner.tls(tls);
@@ -151,10 +151,10 @@ final class RaftPortTest {
             cluster.awaitLeader().putNow("key", "value");
 
             assertThat(joiner.read("key")).isEqualTo("value");
-            assertThat(closes(founder, "in plain text".getBytes(StandardCharsets.US_ASCII)))
+            assertThat(closes(bootstrapNode, "in plain text".getBytes(StandardCharsets.US_ASCII)))
                     .isTrue();
             // Whether the alert arrives before the end of the connection is a matter of time.
-            assertThatThrownBy(() -> readWithoutCertificate(founder))
+            assertThatThrownBy(() -> readWithoutCertificate(bootstrapNode))
                     .isInstanceOfAny(SSLException.class, SocketException.class);
         }
     }
@@ -193,7 +193,7 @@ final class RaftPortTest {
 
     private static boolean closes(TestMember member, byte[] bytes) throws IOException {
         try (Socket socket = new Socket("127.0.0.1", member.address().port())) {
-            socket.setSoTimeout(PATIENCE_MILLIS);
+            socket.setSoTimeout(TIMEOUT_MILLIS);
             socket.getOutputStream().write(bytes);
             socket.getOutputStream().flush();
             InputStream in = socket.getInputStream();
@@ -212,7 +212,7 @@ final class RaftPortTest {
         context.init(null, new TrustManager[] {new TrustingManager()}, null);
         try (Socket socket = context.getSocketFactory()
                 .createSocket("127.0.0.1", member.address().port())) {
-            socket.setSoTimeout(PATIENCE_MILLIS);
+            socket.setSoTimeout(TIMEOUT_MILLIS);
             socket.getOutputStream().write(new byte[64]);
             socket.getOutputStream().flush();
             return socket.getInputStream().read();

@@ -78,10 +78,10 @@ final class SnapshotTest {
                     .setUri("nowhere")
                     .build();
 
-            Message answer =
+            Message response =
                     new InstallSnapshotProcessor(Runnable::run).processRequest0((RaftServerService) engine, late, null);
 
-            assertThat(((InstallSnapshotResponse) answer).getSuccess()).isTrue();
+            assertThat(((InstallSnapshotResponse) response).getSuccess()).isTrue();
             assertThat(follower.read("b")).isEqualTo("2");
         }
     }

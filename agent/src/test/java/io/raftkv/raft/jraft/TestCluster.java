@@ -43,8 +43,8 @@ final class TestCluster implements AutoCloseable {
 
     static TestCluster of(int size, Path directory, Duration electionTimeout) throws IOException {
         TestCluster cluster = new TestCluster(directory, electionTimeout);
-        TestMember founder = cluster.addMember();
-        founder.found(0);
+        TestMember bootstrapNode = cluster.addMember();
+        bootstrapNode.found(0);
         cluster.awaitLeader();
         while (cluster.members.size() < size) {
             TestMember joiner = cluster.addMember();

@@ -150,7 +150,7 @@ final class TestMember implements EngineListener {
         return WalRecovery.open(disk, dataDirectory, new WalOptions(SEGMENT_BYTES, clusterId, epoch), WalListener.NONE);
     }
 
-    private void start(long epoch, long foundingIndex, Membership initial) throws IOException {
+    private void start(long epoch, long bootstrapIndex, Membership initial) throws IOException {
         snapshots = new SnapshotStore(disk, dataDirectory);
         Optional<PublishedSnapshot> newest = snapshots.newest();
         RocksOptions rocks = RocksOptions.ofBudget(16 << 20);
@@ -178,7 +178,7 @@ final class TestMember implements EngineListener {
                         raftDirectory(),
                         clusterId,
                         epoch,
-                        foundingIndex,
+                        bootstrapIndex,
                         address,
                         Optional.of(new BindAddress("127.0.0.1", address.port())),
                         initial,

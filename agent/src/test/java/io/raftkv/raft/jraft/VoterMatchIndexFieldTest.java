@@ -33,11 +33,11 @@ final class VoterMatchIndexFieldTest {
     void shouldWithholdVoteWhenVoterHasLostLogEntries() {
         VoteRequestProcessor voter = new VoteRequestProcessor(Runnable::run, () -> new LogId(11, 3), new AtomicLong());
 
-        RequestVoteResponse answer = (RequestVoteResponse)
+        RequestVoteResponse response = (RequestVoteResponse)
                 voter.processRequest0(null, VoterMatchIndexField.withMatchIndex(12, REQUEST), null);
 
-        assertThat(answer.getGranted()).isFalse();
-        assertThat(answer.getTerm()).isEqualTo(4);
+        assertThat(response.getGranted()).isFalse();
+        assertThat(response.getTerm()).isEqualTo(4);
         RequestVoteRequest before = REQUEST.toBuilder().setPreVote(true).build();
         assertThat(((RequestVoteResponse)
                                 voter.processRequest0(null, VoterMatchIndexField.withMatchIndex(12, before), null))

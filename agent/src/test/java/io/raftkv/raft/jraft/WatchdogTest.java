@@ -134,7 +134,7 @@ final class WatchdogTest {
         AtomicLong applied = new AtomicLong();
         Watchdog watch = new Watchdog(List.of(slow), applied::get, () -> false, fatal::add);
 
-        for (int answers = 0; answers < 3; answers++) {
+        for (int responses = 0; responses < 3; responses++) {
             for (int look = 0; look <= LivenessProbe.MISSED_CHECKS_MAX; look++) {
                 watch.check();
             }

@@ -19,7 +19,9 @@ record EnvWrapper(Path path) {
 
     /** Returns empty if {@code env} lacks the necessary options, as in BusyBox and in coreutils before 8.31. */
     static Optional<EnvWrapper> find() {
-        return ExecutableSearch.find("env", "/usr/bin:/bin").map(EnvWrapper::new).filter(EnvWrapper::isSupported);
+        return ExecutableSearch.find("env", "/usr/bin:/bin")
+                .map(EnvWrapper::new)
+                .filter(EnvWrapper::isSupported);
     }
 
     private boolean isSupported() {

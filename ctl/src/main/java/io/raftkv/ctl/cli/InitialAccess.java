@@ -33,8 +33,7 @@ public enum InitialAccess {
                 return access.isSecured() ? SECURED : UNSECURED;
             }
         }
-        throw new TypeConversionException(
-                "'" + text + "' is not one of " + String.join(", ", currentNames()));
+        throw new TypeConversionException("'" + text + "' is not one of " + String.join(", ", currentNames()));
     }
 
     /** Returns whether the agent supports tokens and the related settings. Versions 1.0 and 1.1 do not. */

@@ -308,7 +308,7 @@ public final class Invocation implements Closeable {
         return new ClusterCertificates(this::contextStore, hosts(), output, contextName);
     }
 
-    public ClusterProbe survey() {
+    public ClusterProbe clusterProbe() {
         return new ClusterProbe(client(), context(), timeout(), addresses);
     }
 

@@ -47,7 +47,7 @@ final class LiveCluster implements Cluster {
 
     @Override
     public ClusterStatus status() {
-        return invocation.survey().collect();
+        return invocation.clusterProbe().collect();
     }
 
     @Override
@@ -203,7 +203,7 @@ final class LiveCluster implements Cluster {
                 } catch (CtlException ignored) {
                     // Progress is best effort; only the drain response matters.
                 }
-                deadline.pause(timeouts().look());
+                deadline.pause(timeouts().pollInterval());
             }
             return response.isDone()
                     ? join(response)

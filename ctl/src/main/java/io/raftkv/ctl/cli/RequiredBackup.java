@@ -9,11 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A backup that must be created before an operation starts. */
-public record RequiredBackup(NamedRepository location, String why) {
+public record RequiredBackup(NamedRepository location, String reason) {
     /** Returns the plan with the backup as its first step. */
     public Plan prependTo(Plan plan) {
         List<String> steps = new ArrayList<>(plan.steps());
-        steps.add(0, "back up the cluster to " + location.name() + ": " + why);
+        steps.add(0, "back up the cluster to " + location.name() + ": " + reason);
         return new Plan(plan.title(), steps, plan.consequences());
     }
 

@@ -45,7 +45,7 @@ final class OperationLeaseGuardTest {
     @TempDir
     private Path home;
 
-    private final ByteArrayOutputStream said = new ByteArrayOutputStream();
+    private final ByteArrayOutputStream output = new ByteArrayOutputStream();
     private final TreeSet<String> marks = new TreeSet<>();
     private final List<Runnable> actions = new ArrayList<>();
     private Runnable ready = () -> {};
@@ -68,7 +68,7 @@ final class OperationLeaseGuardTest {
 
     /** Another raftkvctl, of the same user. */
     private void process() {
-        PrintStream err = new PrintStream(said, true, StandardCharsets.UTF_8);
+        PrintStream err = new PrintStream(output, true, StandardCharsets.UTF_8);
         Console console = new Console(new ByteArrayInputStream(new byte[0]), err, err, false, false, false);
         invocation = new Invocation(
                 ExtensionRegistry.EMPTY,
@@ -116,7 +116,7 @@ final class OperationLeaseGuardTest {
                 .asString()
                 .contains("raftkvctl lease show", "raftkvctl op resume 9f2c");
         assertThat(marks).containsExactly("step 1");
-        assertThat(said.toString(StandardCharsets.UTF_8)).contains("operation 9f2c is not finished");
+        assertThat(output.toString(StandardCharsets.UTF_8)).contains("operation 9f2c is not finished");
         assertThat(cluster.lease().holder().holder()).isEqualTo("bob@ops2 pid 3");
 
         assertThatThrownBy(this::resume).hasMessageContaining("bob@ops2 pid 3 holds lease");
@@ -196,7 +196,7 @@ final class OperationLeaseGuardTest {
 
         carryOut();
 
-        assertThat(said.toString(StandardCharsets.UTF_8)).containsOnlyOnce("continuing without a lease: ");
+        assertThat(output.toString(StandardCharsets.UTF_8)).containsOnlyOnce("continuing without a lease: ");
         assertThat(marks).hasSize(2);
     }
 
@@ -209,7 +209,7 @@ final class OperationLeaseGuardTest {
 
         carryOut();
 
-        assertThat(said.toString(StandardCharsets.UTF_8)).containsOnlyOnce("continuing without a lease: ");
+        assertThat(output.toString(StandardCharsets.UTF_8)).containsOnlyOnce("continuing without a lease: ");
         assertThat(marks).hasSize(2);
     }
 

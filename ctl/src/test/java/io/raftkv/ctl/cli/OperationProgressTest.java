@@ -34,7 +34,7 @@ final class OperationProgressTest {
         }
     }
 
-    private String said() {
+    private String output() {
         return err.toString(StandardCharsets.UTF_8);
     }
 
@@ -54,7 +54,7 @@ final class OperationProgressTest {
     void shouldPrintOnePlainLinePerStepWithoutTerminal() {
         tell(false, Verbosity.NORMAL, OperationProgressTest::story);
 
-        assertThat(said()).isEqualTo("""
+        assertThat(output()).isEqualTo("""
                         ✓ stop node2
                         ✓ move data  (already done)
                         ✗ start node2
@@ -68,19 +68,19 @@ final class OperationProgressTest {
     @Test
     void shouldBeSilentWhenQuiet() {
         tell(true, Verbosity.QUIET, OperationProgressTest::story);
-        assertThat(said()).isEmpty();
+        assertThat(output()).isEmpty();
     }
 
     @Test
     void shouldAnimateAndClearProgressLineOnTerminal() {
         tell(true, Verbosity.NORMAL, progress -> {
             progress.started(1, "stop node2").note("waiting for systemd");
-            Await.until(() -> said().contains("stop node2  ") && said().contains("waiting for systemd"));
+            Await.until(() -> output().contains("stop node2  ") && output().contains("waiting for systemd"));
             progress.done(1, "stop node2");
         });
 
-        assertThat(said()).contains("\r").doesNotContain("\033").endsWith("\r✓ stop node2\n");
-        String last = said().substring(0, said().lastIndexOf("\r✓"));
+        assertThat(output()).contains("\r").doesNotContain("\033").endsWith("\r✓ stop node2\n");
+        String last = output().substring(0, output().lastIndexOf("\r✓"));
         assertThat(last.substring(last.lastIndexOf('\r') + 1))
                 .as("what stood there")
                 .isBlank();
@@ -93,19 +93,19 @@ final class OperationProgressTest {
             listener.bytes(0, 1000);
             Await.until(() -> {
                 listener.bytes(500, 1000);
-                return said().contains("50%");
+                return output().contains("50%");
             });
             listener.bytes(100, 1000);
             Await.until(() -> {
                 listener.bytes(100, 1000);
-                return said().contains("10%");
+                return output().contains("10%");
             });
             progress.done(1, "copy");
             listener.bytes(900, 1000);
             listener.note("too late");
         });
 
-        assertThat(said()).doesNotContain("90%").doesNotContain("too late").endsWith("✓ copy\n");
+        assertThat(output()).doesNotContain("90%").doesNotContain("too late").endsWith("✓ copy\n");
     }
 
     /** A proof may have to read a large data directory on a host. */
@@ -113,12 +113,12 @@ final class OperationProgressTest {
     void shouldAnimateWhileCheckingStepStatus() {
         tell(true, Verbosity.NORMAL, progress -> {
             progress.checking(1, "stop node2");
-            Await.until(() ->
-                    said().contains("stop node2  ") && said().contains("checking the step's status and preconditions"));
+            Await.until(() -> output().contains("stop node2  ")
+                    && output().contains("checking the step's status and preconditions"));
             progress.alreadyDone(1, "stop node2");
         });
 
-        assertThat(said()).endsWith("\r✓ stop node2  (already done)\n");
+        assertThat(output()).endsWith("\r✓ stop node2  (already done)\n");
     }
 
     /** Unpacking and hashing take minutes, and a full bar says that nothing happens. */
@@ -128,7 +128,7 @@ final class OperationProgressTest {
             ProgressListener listener = progress.started(1, "copy");
             listener.bytes(1000, 1000);
             listener.note("hashing every key");
-            Await.until(() -> said().contains("copy  ") && said().contains("s  hashing every key"));
+            Await.until(() -> output().contains("copy  ") && output().contains("s  hashing every key"));
         });
     }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What happens to the data directories of real hosts: deleted, full, or somewhere else. Each remedy is followed. */
 final class LabDisksIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final String PROCESS = "systemctl show --property=MainPID --value raftkv";
 
     @TempDir
@@ -37,7 +37,7 @@ final class LabDisksIT {
 
         void awaitMore() throws Exception {
             int before = keys().size();
-            Await.that("more writes", PATIENCE, () -> keys().size() >= before + 20);
+            Await.that("more writes", TIMEOUT, () -> keys().size() >= before + 20);
         }
 
         List<String> keys() throws Exception {
@@ -62,11 +62,11 @@ final class LabDisksIT {
     }
 
     /** How long it took is printed, and judged by nobody: the machine may be busy. */
-    private static void timed(String what, Callable<Boolean> done) throws Exception {
+    private static void timed(String description, Callable<Boolean> done) throws Exception {
         long begun = System.nanoTime();
-        Await.that(what, PATIENCE, done);
-        System.out.println(
-                what + " after " + Duration.ofNanos(System.nanoTime() - begun).toMillis() + " ms");
+        Await.that(description, TIMEOUT, done);
+        System.out.println(description + " after "
+                + Duration.ofNanos(System.nanoTime() - begun).toMillis() + " ms");
     }
 
     @Test
@@ -162,7 +162,7 @@ final class LabDisksIT {
                     "node1",
                     "install -d -o raftkv /srv/audit && printf 'audit:\\n  dir: /srv/audit\\n'"
                             + " >>/etc/raftkv/config.yaml && systemctl restart raftkv");
-            Await.that("node1 names the drop-in", PATIENCE, () -> {
+            Await.that("node1 names the drop-in", TIMEOUT, () -> {
                 lab.run("exec", "node1", "curl -s -X POST localhost:8080/admin/undrain");
                 return says(lab, "node1", "ReadWritePaths=/srv/audit");
             });

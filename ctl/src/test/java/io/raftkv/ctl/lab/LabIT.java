@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** As the ordinary user {@code deploy} with sudo, over real OpenSSH. */
 final class LabIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     /** A machine with much else to do; without limits, each of these would wait for ever. */
     private static final Duration BOUND = Duration.ofSeconds(40);
 
@@ -95,18 +95,18 @@ final class LabIT {
         HostService service = service("node3");
         assertThat(service.status().state()).isEqualTo(ServiceState.RUNNING);
 
-        service.stop(PATIENCE);
+        service.stop(TIMEOUT);
         assertThat(service.status().isDown()).isTrue();
         assertThat(service.status().pid()).isEmpty();
-        service.stop(PATIENCE);
-        service.start(PATIENCE);
-        service.start(PATIENCE);
+        service.stop(TIMEOUT);
+        service.start(TIMEOUT);
+        service.start(TIMEOUT);
 
         assertThat(service.status().state()).isEqualTo(ServiceState.RUNNING);
         List<String> lines = new ArrayList<>();
         service.log(new LogQuery(Optional.of(Duration.ofHours(1)), 200, false), lines::add);
         assertThat(lines).isNotEmpty().anyMatch(line -> line.contains("Started") && line.contains("raftkv.service"));
-        assertProblem(HostProblem.SERVICE_UNKNOWN, () -> new SystemdService(host("node3"), "nosuch").start(PATIENCE));
+        assertProblem(HostProblem.SERVICE_UNKNOWN, () -> new SystemdService(host("node3"), "nosuch").start(TIMEOUT));
     }
 
     @Test
@@ -117,7 +117,7 @@ final class LabIT {
         Path changed = Files.writeString(directory.resolve("config"), configuration + "# changed\n");
 
         host("node1")
-                .copy(changed, new HostFile("/etc/raftkv/config.yaml", "0640", Optional.of("root:raftkv")), PATIENCE);
+                .copy(changed, new HostFile("/etc/raftkv/config.yaml", "0640", Optional.of("root:raftkv")), TIMEOUT);
 
         assertThat(host("node1")
                         .run(HostCommand.of("stat", "--format=%U:%G %a", "/etc/raftkv/config.yaml")
@@ -135,7 +135,7 @@ final class LabIT {
         try {
             assertProblem(
                     HostProblem.HOST_DISK_FULL,
-                    () -> host("node2").copy(big, HostFile.of("/var/lib/raftkv/big", "0600"), PATIENCE));
+                    () -> host("node2").copy(big, HostFile.of("/var/lib/raftkv/big", "0600"), TIMEOUT));
             assertThat(lab.require("exec", "node2", "ls", "/var/lib/raftkv")).doesNotContain("big");
         } finally {
             lab.require("disk", "node2", "free");
@@ -148,7 +148,7 @@ final class LabIT {
         try (Hosts asGuest = hosts(guest)) {
             assertProblem(
                     HostProblem.SUDO_REFUSED,
-                    () -> asGuest.service(node("node1", true)).stop(PATIENCE));
+                    () -> asGuest.service(node("node1", true)).stop(TIMEOUT));
             assertProblem(
                     HostProblem.SUDO_REFUSED,
                     () -> asGuest.host(node("node1", true)).read("/etc/raftkv/config.yaml", 1 << 16));
@@ -156,7 +156,7 @@ final class LabIT {
         try (Hosts asGuest = hosts(guest)) {
             assertProblem(
                     HostProblem.HOST_ACCESS_DENIED,
-                    () -> asGuest.service(node("node1", false)).stop(PATIENCE));
+                    () -> asGuest.service(node("node1", false)).stop(TIMEOUT));
             assertProblem(
                     HostProblem.HOST_ACCESS_DENIED,
                     () -> asGuest.service(node("node1", false)).log(LogQuery.last(1), line -> {}));
@@ -182,7 +182,7 @@ final class LabIT {
         host("node3").run(HostCommand.of("true"));
         lab.require("crash", "node3");
         try {
-            assertProblem(HostProblem.HOST_UNREACHABLE, () -> service("node3").start(PATIENCE));
+            assertProblem(HostProblem.HOST_UNREACHABLE, () -> service("node3").start(TIMEOUT));
             assertProblem(HostProblem.HOST_UNREACHABLE, () -> service("node3").status());
         } finally {
             lab.require("boot", "node3");

@@ -20,7 +20,7 @@ import java.util.List;
 record LabOperator(Lab lab, Path directory, Path sshConfiguration) {
     static final List<String> NODES = List.of("node1", "node2", "node3");
     /** A machine with much else to do; as an argument for {@code --timeout}. */
-    static final String PATIENCE = "5m";
+    static final String TIMEOUT = "5m";
 
     private static final Duration SAYS_MAX = Duration.ofMinutes(5);
 
@@ -46,7 +46,7 @@ record LabOperator(Lab lab, Path directory, Path sshConfiguration) {
     }
 
     void awaitHealthy() throws Exception {
-        succeed("wait", "--for=healthy", "--timeout", PATIENCE);
+        succeed("wait", "--for=healthy", "--timeout", TIMEOUT);
     }
 
     Lab.Ended ctl(String... arguments) throws Exception {

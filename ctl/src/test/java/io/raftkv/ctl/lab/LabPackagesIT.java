@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * it, as the ordinary user {@code deploy} with sudo. Each test leaves a cluster that serves.
  */
 final class LabPackagesIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final String INSTALL = "sudo apt-get install --yes --allow-downgrades /root/";
     /** Another one after each start of the agent. */
     private static final String BOOT = "curl -sf http://localhost:8080/stats | jq --exit-status .node.boot_id";
@@ -93,7 +93,7 @@ final class LabPackagesIT {
         Lab.Ended word = new Lab.Ended(0, "kept");
         Await.that(
                 host + " serves what was written",
-                PATIENCE,
+                TIMEOUT,
                 () -> run(host, "curl -sf http://localhost:8080/keys/word").equals(word));
     }
 
@@ -111,7 +111,7 @@ final class LabPackagesIT {
 
         run("node2", "sudo systemctl reboot");
 
-        Await.that("node2 has started again", PATIENCE, () -> {
+        Await.that("node2 has started again", TIMEOUT, () -> {
             Lab.Ended now = run("node2", BOOT);
             return now.status() == 0 && !now.output().equals(boot);
         });
@@ -129,7 +129,7 @@ final class LabPackagesIT {
             connection.getOutputStream().write("GET /ready HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
             connection.getOutputStream().flush();
 
-            assertThat(connection.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+            assertThat(connection.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
             assertThat(directory.resolve("answer")).content().startsWith("HTTP/1.");
         } finally {

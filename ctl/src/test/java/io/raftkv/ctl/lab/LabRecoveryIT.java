@@ -44,7 +44,7 @@ final class LabRecoveryIT {
                 "for i in $(seq " + WRITES
                         + "); do curl -sSf -o /dev/null -X PUT http://node1:8080/keys/acknowledged-$i"
                         + " -d $i || exit 1; done");
-        operator.succeed("wait", "--for=caught-up", "--max-lag", "0", "--timeout", LabOperator.PATIENCE);
+        operator.succeed("wait", "--for=caught-up", "--max-lag", "0", "--timeout", LabOperator.TIMEOUT);
         lab.require("crash", "node1");
         lab.require("crash", "node2");
         Await.that(

@@ -137,7 +137,7 @@ final class LabRestoreIT {
 
     private String[] restore(String... more) {
         List<String> command = new ArrayList<>(
-                List.of("restore", "run", archive.toString(), "--yes", "--timeout", LabOperator.PATIENCE));
+                List.of("restore", "run", archive.toString(), "--yes", "--timeout", LabOperator.TIMEOUT));
         command.addAll(List.of(more));
         return command.toArray(String[]::new);
     }

@@ -147,11 +147,11 @@ final class LabUpgradeIT {
     }
 
     private static String onEach(String line) throws Exception {
-        StringBuilder said = new StringBuilder();
+        StringBuilder output = new StringBuilder();
         for (String node : LabOperator.NODES) {
-            said.append(lab.require("exec", node, line).strip()).append(' ');
+            output.append(lab.require("exec", node, line).strip()).append(' ');
         }
-        return said.toString().strip();
+        return output.toString().strip();
     }
 
     private static String built(String pattern) throws IOException {

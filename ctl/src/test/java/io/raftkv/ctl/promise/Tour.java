@@ -43,7 +43,7 @@ import java.util.stream.Stream;
  */
 final class Tour {
     private static final Pattern NAME = Pattern.compile("\\{([a-z_]+)}");
-    private static final long PATIENCE_NANOS = 60_000_000_000L;
+    private static final long TIMEOUT_NANOS = 60_000_000_000L;
 
     private final Map<String, String> environment;
     private final Map<String, String> seen = new HashMap<>();
@@ -106,7 +106,7 @@ final class Tour {
             if (answer.stream().anyMatch(line -> (line + " ").contains(" " + word + " "))) {
                 return answer;
             }
-        } while (System.nanoTime() - begun < PATIENCE_NANOS);
+        } while (System.nanoTime() - begun < TIMEOUT_NANOS);
         throw new AssertionError("no " + word + " in the answer to " + station + ":\n" + String.join("\n", answer));
     }
 

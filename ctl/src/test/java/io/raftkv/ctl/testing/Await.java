@@ -31,17 +31,17 @@ public final class Await {
     }
 
     /** An exception of {@code look} means "not yet". */
-    public static void that(String what, Duration limit, Callable<Boolean> look) throws InterruptedException {
-        poll(() -> what, limit, look, PAUSE_MILLIS_MAX);
+    public static void that(String description, Duration limit, Callable<Boolean> look) throws InterruptedException {
+        poll(() -> description, limit, look, PAUSE_MILLIS_MAX);
     }
 
     /** The same for a moment that is soon over: looks every millisecond, so {@code look} must be cheap. */
-    public static void closely(Callable<String> what, Duration limit, Callable<Boolean> look)
+    public static void closely(Callable<String> description, Duration limit, Callable<Boolean> look)
             throws InterruptedException {
-        poll(what, limit, look, CLOSE_PAUSE_MILLIS);
+        poll(description, limit, look, CLOSE_PAUSE_MILLIS);
     }
 
-    private static void poll(Callable<String> what, Duration limit, Callable<Boolean> look, long pauseMillisMax)
+    private static void poll(Callable<String> description, Duration limit, Callable<Boolean> look, long pauseMillisMax)
             throws InterruptedException {
         long start = System.nanoTime();
         long waited;
@@ -58,12 +58,12 @@ public final class Await {
             long part = TimeUnit.NANOSECONDS.toMillis(waited) / PART_OF_THE_WAIT;
             Thread.sleep(Math.min(Math.max(part, PAUSE_MILLIS_MIN), pauseMillisMax));
         } while (waited < limit.toNanos());
-        throw new AssertionError("not within " + limit.toSeconds() + " s: " + told(what), last);
+        throw new AssertionError("not within " + limit.toSeconds() + " s: " + reported(description), last);
     }
 
-    private static String told(Callable<String> what) {
+    private static String reported(Callable<String> description) {
         try {
-            return what.call();
+            return description.call();
         } catch (Exception e) {
             return e.toString();
         }

@@ -19,7 +19,7 @@ import java.util.concurrent.locks.LockSupport;
  * need the processor more.
  */
 public final class ContinuousWriter implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int PAUSE_MILLIS = 150;
 
     private final AgentClient client;
@@ -31,7 +31,7 @@ public final class ContinuousWriter implements AutoCloseable {
     private volatile int failures;
 
     private ContinuousWriter(Context cluster, Optional<String> token, String prefix) {
-        this.client = AgentClient.of(cluster, token, PATIENCE);
+        this.client = AgentClient.of(cluster, token, TIMEOUT);
         this.prefix = prefix;
         thread.start();
     }

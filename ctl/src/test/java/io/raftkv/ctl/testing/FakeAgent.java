@@ -74,7 +74,7 @@ public final class FakeAgent {
     private volatile int inFlight;
     private volatile String bootId = "1048577";
     private volatile String lastAuthorization;
-    private final Queue<String> figures = new ConcurrentLinkedQueue<>();
+    private final Queue<String> stats = new ConcurrentLinkedQueue<>();
     private final FakeBackups backups = new FakeBackups();
     private final FakeVote vote = new FakeVote();
 
@@ -147,7 +147,7 @@ public final class FakeAgent {
 
     /** What it answers to the next requests for its metrics, one after another. */
     public void measure(String... texts) {
-        figures.addAll(List.of(texts));
+        stats.addAll(List.of(texts));
     }
 
     /** It shows its figures only to those who log in, and this token has expired. */
@@ -218,8 +218,8 @@ public final class FakeAgent {
                 fail(exchange, failure, "made to fail with " + failure, null);
             } else if (path.startsWith("/keys") || path.equals("/batch")) {
                 new FakeKeys(cluster).handle(exchange, path, body);
-            } else if (path.equals("/metrics") && !figures.isEmpty()) {
-                send(exchange, 200, figures.remove().getBytes(StandardCharsets.UTF_8));
+            } else if (path.equals("/metrics") && !stats.isEmpty()) {
+                send(exchange, 200, stats.remove().getBytes(StandardCharsets.UTF_8));
             } else if (path.equals("/admin/backup")) {
                 backups.send(exchange, applied);
             } else {
@@ -337,7 +337,7 @@ public final class FakeAgent {
                         member.suffrage,
                         member.advertised == null ? member.url() : member.advertised,
                         member.id.equals(cluster.leader) ? "leader" : "follower",
-                        member.vote.heard ? "up" : "down",
+                        member.vote.received ? "up" : "down",
                         null,
                         null,
                         "1.0.0"))

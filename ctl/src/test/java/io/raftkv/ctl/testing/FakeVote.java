@@ -3,8 +3,8 @@ package io.raftkv.ctl.testing;
 /** Whether a {@link FakeAgent} votes, what it says of that, and what its leader notices. */
 public final class FakeVote {
     private volatile boolean given = true;
-    private volatile boolean told = true;
-    volatile boolean heard = true;
+    private volatile boolean reported = true;
+    volatile boolean received = true;
 
     /** It votes for nobody, which the leader has not noticed yet. */
     public void refuse() {
@@ -13,16 +13,16 @@ public final class FakeVote {
 
     /** As an agent of version 1.0.0. */
     public void leaveUntold() {
-        told = false;
+        reported = false;
     }
 
     /** The leader does not hear it any more, whoever else does. */
     public void loseLeader() {
-        heard = false;
+        received = false;
     }
 
     /** In its own words. */
     Boolean of(String suffrage) {
-        return told ? (Boolean) (given && suffrage.equals("Voter")) : null;
+        return reported ? (Boolean) (given && suffrage.equals("Voter")) : null;
     }
 }

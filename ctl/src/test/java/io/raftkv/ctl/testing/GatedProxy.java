@@ -77,12 +77,13 @@ public final class GatedProxy implements Closeable {
                     request.header(name, value);
                 }
             }
-            HttpResponse<byte[]> answer = client.send(request.build(), BodyHandlers.ofByteArray());
-            answer.headers()
+            HttpResponse<byte[]> response = client.send(request.build(), BodyHandlers.ofByteArray());
+            response.headers()
                     .firstValue("X-Raftkv-Cluster")
                     .ifPresent(tag -> exchange.getResponseHeaders().set("X-Raftkv-Cluster", tag));
-            exchange.sendResponseHeaders(answer.statusCode(), answer.body().length == 0 ? -1 : answer.body().length);
-            exchange.getResponseBody().write(answer.body());
+            exchange.sendResponseHeaders(
+                    response.statusCode(), response.body().length == 0 ? -1 : response.body().length);
+            exchange.getResponseBody().write(response.body());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {

@@ -31,7 +31,7 @@ public final class KillableCtl {
 
     private static final String PROGRAM =
             Path.of("target/dist/bin/raftkvctl").toAbsolutePath().toString();
-    private static final String PATIENCE = "3m";
+    private static final String TIMEOUT = "3m";
     private static final int INSIDE_MILLIS = 1_500;
 
     private final Path home;
@@ -70,7 +70,7 @@ public final class KillableCtl {
 
     public boolean awaitRecords(Process process, String id, int count) throws Exception {
         long[] looked = {-1};
-        Await.closely(() -> "record " + count + "; " + said(), STEP_MAX, () -> {
+        Await.closely(() -> "record " + count + "; " + output(), STEP_MAX, () -> {
             long size = Files.size(journal(id));
             if (size == looked[0]) {
                 return !process.isAlive();
@@ -85,7 +85,7 @@ public final class KillableCtl {
     public String awaitOperation(Process process) throws Exception {
         Set<String> ended = new HashSet<>();
         String[] begun = {null};
-        Await.closely(() -> "an operation begins; " + said(), STEP_MAX, () -> {
+        Await.closely(() -> "an operation begins; " + output(), STEP_MAX, () -> {
             boolean over = !process.isAlive();
             for (String id : operations()) {
                 List<String> types = ended.contains(id) ? List.of() : recordTypes(id);
@@ -97,7 +97,7 @@ public final class KillableCtl {
             }
             return begun[0] != null || over;
         });
-        assertThat(begun[0]).as("an operation; " + said()).isNotNull();
+        assertThat(begun[0]).as("an operation; " + output()).isNotNull();
         return begun[0];
     }
 
@@ -152,7 +152,7 @@ public final class KillableCtl {
         builder.environment().put("HOME", home.toString());
         builder.environment().put("XDG_CONFIG_HOME", home.resolve("config").toString());
         builder.environment().put("RAFTKV_AGENT", agent);
-        builder.environment().put("RAFTKVCTL_TIMEOUT", PATIENCE);
+        builder.environment().put("RAFTKVCTL_TIMEOUT", TIMEOUT);
         builder.environment().put("AWS_EC2_METADATA_DISABLED", "true");
         return builder.start();
     }
@@ -184,7 +184,7 @@ public final class KillableCtl {
     }
 
     /** What all processes wrote to stderr. */
-    public String said() throws IOException {
+    public String output() throws IOException {
         return Files.readString(home.resolve("err"), StandardCharsets.UTF_8);
     }
 
@@ -197,7 +197,7 @@ public final class KillableCtl {
     public CtlRun ctl(String... arguments) {
         return CtlRun.with(home)
                 .environment("RAFTKV_AGENT", agent)
-                .environment("RAFTKVCTL_TIMEOUT", PATIENCE)
+                .environment("RAFTKVCTL_TIMEOUT", TIMEOUT)
                 .run(arguments);
     }
 }

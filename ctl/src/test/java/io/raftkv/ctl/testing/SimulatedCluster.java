@@ -98,9 +98,9 @@ public final class SimulatedCluster implements Cluster {
     }
 
     boolean ask(BooleanSupplier question) {
-        boolean[] answer = new boolean[1];
-        call(() -> answer[0] = question.getAsBoolean());
-        return answer[0];
+        boolean[] response = new boolean[1];
+        call(() -> response[0] = question.getAsBoolean());
+        return response[0];
     }
 
     private void live() {

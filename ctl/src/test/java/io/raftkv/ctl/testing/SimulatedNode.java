@@ -249,10 +249,10 @@ public final class SimulatedNode implements ManagedNode, HostService, AgentInsta
             cluster.call(() -> {});
         }
         requireUp();
-        DrainResponse[] answer = new DrainResponse[1];
-        cluster.call(() -> answer[0] = new DrainResponse(
+        DrainResponse[] response = new DrainResponse[1];
+        cluster.call(() -> response[0] = new DrainResponse(
                 id, draining ? DrainResponse.DRAINED : DrainResponse.SERVING, cluster.leader(), 0, 1));
-        return answer[0];
+        return response[0];
     }
 
     private void requireUp() {
@@ -344,9 +344,9 @@ public final class SimulatedNode implements ManagedNode, HostService, AgentInsta
         });
     }
 
-    void requireDown(String what) {
+    void requireDown(String description) {
         if (state == ServiceState.RUNNING) {
-            cluster.violations.add(id + " runs while " + what);
+            cluster.violations.add(id + " runs while " + description);
         }
     }
 

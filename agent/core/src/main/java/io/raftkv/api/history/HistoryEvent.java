@@ -34,9 +34,9 @@ public record HistoryEvent(long timeMillis, String code, Map<String, String> det
     /** A {@code member} that this process found unresponsive is responding again. */
     public static final String MEMBER_BACK = "MEMBER_BACK";
     /** Free space is below {@code storage.reserve}. Details: {@code free_bytes}, {@code reserve_bytes}. */
-    public static final String ROOM_LOW = "ROOM_LOW";
+    public static final String DISK_SPACE_LOW = "ROOM_LOW";
     /** There is enough disk space again. Details: {@code free_bytes}. */
-    public static final String ROOM_BACK = "ROOM_BACK";
+    public static final String DISK_SPACE_RECOVERED = "ROOM_BACK";
     /** A snapshot failed. Not recorded again until a snapshot has succeeded. */
     public static final String SNAPSHOT_FAILED = "SNAPSHOT_FAILED";
     /** The newest snapshot failed verification. */

@@ -15,10 +15,10 @@ import java.util.Optional;
  *
  * @param restarts whether undoing this step starts the service
  */
-public record SetAsideStep(String name, Cluster cluster, ManagedNode node, DataLocation place, boolean restarts)
+public record SetAsideStep(String name, Cluster cluster, ManagedNode node, DataLocation location, boolean restarts)
         implements Step {
     private MovableDataDirectory data() {
-        return node.data(place);
+        return node.data(location);
     }
 
     @Override

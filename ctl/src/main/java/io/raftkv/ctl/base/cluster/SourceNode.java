@@ -69,8 +69,8 @@ public record SourceNode(NodeStatus node, String why) {
 
     private static String reason(NodeStatus node, String address) {
         if (node.refusal() != null) {
-            String why = node.refusal().getMessage();
-            return why.contains(address) ? why : address + ": " + why;
+            String reason = node.refusal().getMessage();
+            return reason.contains(address) ? reason : address + ": " + reason;
         }
         if (!node.isUp()) {
             return address + ": " + (node.reasons().isEmpty() ? "no response" : String.join(", ", node.reasons()));

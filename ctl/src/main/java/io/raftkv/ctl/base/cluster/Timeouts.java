@@ -16,11 +16,11 @@ import java.util.function.Supplier;
  * @param stop the timeout for transferring leadership and completing requests, and for a service to stop
  * @param progress the timeout for a node that makes no progress
  * @param agreement the timeout for an election, for other nodes to catch up, and for a change to reach all members
- * @param look the polling interval
+ * @param pollInterval the polling interval
  * @param isTotal whether the operator specified an overall timeout, which progress does not extend
  */
 public record Timeouts(
-        Duration start, Duration stop, Duration progress, Duration agreement, Duration look, boolean isTotal) {
+        Duration start, Duration stop, Duration progress, Duration agreement, Duration pollInterval, boolean isTotal) {
     /** @param override the operator's override for all timeouts */
     public static Timeouts of(Optional<Duration> override) {
         return new Timeouts(
@@ -34,7 +34,7 @@ public record Timeouts(
 
     /** Returns a copy in which progress extends the deadline, even if the operator specified a timeout. */
     public Timeouts extendedOnProgress() {
-        return new Timeouts(start, stop, progress, agreement, look, false);
+        return new Timeouts(start, stop, progress, agreement, pollInterval, false);
     }
 
     /**
@@ -52,7 +52,7 @@ public record Timeouts(
             if (deadline.isExpired()) {
                 throw onTimeout.get();
             }
-            deadline.pause(look);
+            deadline.pause(pollInterval);
         }
     }
 
@@ -79,11 +79,11 @@ public record Timeouts(
                 deadline = isTotal && reached > Long.MIN_VALUE ? deadline : Deadline.in(timeout);
                 reached = unmet.get().reached();
             }
-            listener.accept(unmet.get().words());
+            listener.accept(unmet.get().description());
             if (deadline.isExpired()) {
-                throw onTimeout.apply(unmet.get().words());
+                throw onTimeout.apply(unmet.get().description());
             }
-            deadline.pause(look);
+            deadline.pause(pollInterval);
         }
     }
 }

@@ -5,7 +5,7 @@ package io.raftkv.ctl.base.cluster;
  *
  * @param reached a value that increases as progress is made
  */
-public record UnmetCondition(String words, long reached) {
+public record UnmetCondition(String description, long reached) {
     public UnmetCondition(String words) {
         this(words, 0);
     }

@@ -40,8 +40,7 @@ class AccessDisableCommand extends CtlCommand {
                 .filter(rolloutPhase -> !halfway || rolloutPhase.stage() == SecurityStage.CHANGING)
                 .toList();
         RestartPlan.requireEditable(invocation, cluster, phases, HostCredentials.NONE);
-        if (!phases.isEmpty()
-                && !RestartPlan.confirm(invocation, change, cluster, plan(invocation, cluster, phases))) {
+        if (!phases.isEmpty() && !RestartPlan.confirm(invocation, change, cluster, plan(invocation, cluster, phases))) {
             return ExitCode.OK;
         }
         for (RolloutPhase rolloutPhase : phases) {

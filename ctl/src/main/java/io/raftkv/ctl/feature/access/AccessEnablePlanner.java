@@ -52,15 +52,16 @@ final class AccessEnablePlanner {
     /** Returns whether clients must migrate. They are unaffected if only the Raft port changes. */
     private boolean affectsClients(ClusterSecurity cluster) {
         return cluster.securityModes().stream()
-                .anyMatch(
-                        node -> node.tightenedTo(SecurityStage.CHANGING, !withoutTls).isLenient());
+                .anyMatch(node ->
+                        node.tightenedTo(SecurityStage.CHANGING, !withoutTls).isLenient());
     }
 
     /** Returns the plan that the operator confirms. The migration must have at least one round. */
     Plan describe(AccessMigration migration) {
         List<RolloutPhase> rounds = migration.rounds();
-        List<String> steps = new ArrayList<>(
-                migration.credentials().steps(invocation).stream().map(Step::name).toList());
+        List<String> steps = new ArrayList<>(migration.credentials().steps(invocation).stream()
+                .map(Step::name)
+                .toList());
         rounds.forEach(
                 rolloutPhase -> steps.add(RestartPlan.describeStep(migration.before(), rolloutPhase.description())));
         String name = invocation.context().name();

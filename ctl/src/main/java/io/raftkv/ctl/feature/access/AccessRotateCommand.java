@@ -61,8 +61,7 @@ final class AccessRotateCommand extends CtlCommand {
                 .filter(secretRotationPhase ->
                         !files.stream().allMatch(text -> secretRotationPhase.isAppliedIn(text, number)))
                 .toList();
-        if (!phases.isEmpty()
-                && !RestartPlan.confirm(invocation, change, cluster, plan(invocation, cluster, phases))) {
+        if (!phases.isEmpty() && !RestartPlan.confirm(invocation, change, cluster, plan(invocation, cluster, phases))) {
             return ExitCode.OK;
         }
         for (SecretRotationPhase secretRotationPhase : phases) {

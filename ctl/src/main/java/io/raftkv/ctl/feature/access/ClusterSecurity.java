@@ -26,7 +26,7 @@ record ClusterSecurity(ClusterStatus status, List<MemberSecurity> members, List<
 
     static ClusterSecurity fetch(Invocation invocation) {
         invocation.client().nodes(); // throws with the cause if no node responds
-        ClusterStatus status = invocation.survey().collectWithRetry();
+        ClusterStatus status = invocation.clusterProbe().collectWithRetry();
         List<MemberSecurity> members =
                 Parallel.map(status.members().stream().filter(NodeStatus::isUp).toList(), node -> {
                     AgentClient agent = invocation

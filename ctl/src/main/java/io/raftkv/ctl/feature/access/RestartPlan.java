@@ -5,7 +5,6 @@ import io.raftkv.ctl.base.host.RemoteFile;
 import io.raftkv.ctl.base.journal.OperationKind;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.journal.Procedure;
-import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.Invocation;

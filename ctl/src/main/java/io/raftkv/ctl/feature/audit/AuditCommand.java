@@ -130,7 +130,7 @@ public final class AuditCommand extends GroupCommand {
         }
 
         private List<AuditEntry> agents(Invocation invocation, TimeRange timeRange, List<String> missing) {
-            ClusterStatus status = invocation.survey().collect();
+            ClusterStatus status = invocation.clusterProbe().collect();
             if (nodes != null) {
                 nodes.forEach(status::require);
             }

@@ -194,7 +194,7 @@ public final class BackupCreateCommand extends CtlCommand {
 
     /** Waits for a usable source node and returns the cluster status. On timeout, returns the latest status. */
     private ClusterStatus awaitSource(Invocation invocation) {
-        ClusterProbe survey = invocation.survey();
+        ClusterProbe survey = invocation.clusterProbe();
         Deadline deadline = Deadline.in(SOURCE_TIMEOUT);
         ClusterStatus status = survey.collect();
         while (node == null && !stale && !SourceNode.existsIn(status) && !deadline.isExpired()) {
@@ -211,7 +211,7 @@ public final class BackupCreateCommand extends CtlCommand {
                     "--stale, --rate and --incremental require a running node and cannot be used with --offline");
         }
         OfflineBackupOrigin origin = stopped.origin(invocation, node);
-        sourceName = stopped.words(node);
+        sourceName = stopped.sourceName(node);
         String words = origin.preview().words();
         invocation.info("Source " + sourceName + " (stopped), " + words);
         Plan plan = stopped.plan(sourceName, words, destination);
@@ -340,7 +340,7 @@ public final class BackupCreateCommand extends CtlCommand {
 
     private void reportSource(Invocation invocation, BackupSourceAgent source) {
         sourceName = source.nodeId();
-        invocation.info("Source " + sourceName + " (" + source.why() + ")");
+        invocation.info("Source " + sourceName + " (" + source.reason() + ")");
     }
 
     /** Returns the incremental backup request, if any. If the cluster ID is unknown, no parent backup will match. */
@@ -417,7 +417,7 @@ public final class BackupCreateCommand extends CtlCommand {
         }
 
         /** Returns the node ID, or else the data directory, for messages and the report. */
-        String words(String node) {
+        String sourceName(String node) {
             return node != null ? node : offline;
         }
 

@@ -5,6 +5,6 @@ import io.raftkv.ctl.base.client.AgentClient;
 /**
  * An agent from which a backup can be streamed.
  *
- * @param why a human-readable reason for selecting the agent
+ * @param reason a human-readable reason for selecting the agent
  */
-record BackupSourceAgent(String nodeId, String why, AgentClient agent) {}
+record BackupSourceAgent(String nodeId, String reason, AgentClient agent) {}

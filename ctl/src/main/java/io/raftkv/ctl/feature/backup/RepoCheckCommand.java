@@ -99,7 +99,7 @@ final class RepoCheckCommand extends CtlCommand {
                     until == null ? null : until.toString());
         }
 
-        String words() {
+        String describe() {
             return "each backup is locked for " + HumanDuration.format(Duration.ofMillis(lockForMillis))
                     + (latestUntil == null ? "" : "; " + latest + " until " + latestUntil);
         }
@@ -219,7 +219,7 @@ final class RepoCheckCommand extends CtlCommand {
                     each.words());
         }
         if (objectLockStatus != null) {
-            report.line(objectLockStatus.words());
+            report.line(objectLockStatus.describe());
         }
         long unresolved = findings.stream()
                 .filter(each -> each.problem() && !each.repaired())

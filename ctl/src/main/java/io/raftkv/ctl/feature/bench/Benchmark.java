@@ -61,7 +61,7 @@ final class Benchmark {
      * @throws CtlException on failure or interruption, because partial results are not meaningful
      */
     BenchResult run() throws IOException {
-        ClusterStatus status = invocation.survey().collect();
+        ClusterStatus status = invocation.clusterProbe().collect();
         NodeStatus leader = status.node(status.leader())
                 .filter(NodeStatus::isUp)
                 .orElseThrow(() -> new CtlException(

@@ -71,7 +71,7 @@ final class ConfigApplyCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
-        ClusterStatus status = invocation.survey().collect();
+        ClusterStatus status = invocation.clusterProbe().collect();
         List<String> ids = RollingUpdate.selectNodes(invocation.context().name(), invocation.output(), status, nodes);
         requireUp(status, ids);
         List<ConfigEdit> edits = edits(invocation, status, ids);

@@ -110,7 +110,7 @@ public final class ConfigDiffCommand extends CtlCommand {
     }
 
     private List<NodeStatus> nodes(Invocation invocation) {
-        ClusterStatus status = invocation.survey().collect();
+        ClusterStatus status = invocation.clusterProbe().collect();
         return only == null ? status.nodes() : List.of(status.require(only));
     }
 

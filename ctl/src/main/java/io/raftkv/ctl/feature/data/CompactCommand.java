@@ -51,7 +51,7 @@ public final class CompactCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
-        ClusterStatus status = invocation.survey().collect();
+        ClusterStatus status = invocation.clusterProbe().collect();
         if (!status.hasLeader()) {
             throw new CtlException(
                     ExitCode.REFUSED, "compaction needs a leader, and no leader is reachable", "raftkvctl doctor");

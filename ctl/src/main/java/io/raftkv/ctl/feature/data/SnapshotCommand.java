@@ -84,7 +84,7 @@ public final class SnapshotCommand extends GroupCommand {
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
-            ClusterStatus status = invocation.survey().collect();
+            ClusterStatus status = invocation.clusterProbe().collect();
             SourceNode source = source(status);
             String id = source.node().id();
             Plan plan = new Plan(

@@ -48,10 +48,10 @@ final class AgentChecks {
         node.recent().ifPresent(checks::checkPerformance);
         node.recent().ifPresent(checks::checkNetwork);
         node.config().ifPresent(checks::checkSettings);
-        node.figures().ifPresent(checks::checkFsyncLatency);
-        node.figures().ifPresent(checks::checkWal);
-        node.figures().ifPresent(checks::checkFaults);
-        node.figures().ifPresent(checks::checkConnections);
+        node.metrics().ifPresent(checks::checkFsyncLatency);
+        node.metrics().ifPresent(checks::checkWal);
+        node.metrics().ifPresent(checks::checkFaults);
+        node.metrics().ifPresent(checks::checkConnections);
         return checks.findings;
     }
 
@@ -69,7 +69,7 @@ final class AgentChecks {
                         "HighWriteLatency")));
         double reads = recent.sum("kvstore_storage_operations_total", "operation=\"get\"");
         double hits = recent.sum("kvstore_storage_operations_total", "operation=\"get\"", "status=\"cache_hit\"");
-        boolean cached = node.figures()
+        boolean cached = node.metrics()
                 .flatMap(metrics -> metrics.min("kvstore_cache_max_entries"))
                 .filter(entries -> entries > 0)
                 .isPresent();

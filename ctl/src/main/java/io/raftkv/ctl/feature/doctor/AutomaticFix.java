@@ -1,4 +1,4 @@
 package io.raftkv.ctl.feature.doctor;
 
 /** A nondestructive, idempotent change that resolves a finding. */
-record AutomaticFix(String words, Runnable action) {}
+record AutomaticFix(String description, Runnable action) {}

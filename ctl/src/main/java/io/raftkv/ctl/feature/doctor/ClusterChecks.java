@@ -120,7 +120,7 @@ final class ClusterChecks {
                 ? doctorFinding.withFix(
                         "undrain " + finding.node(),
                         () -> invocation
-                                .survey()
+                                .clusterProbe()
                                 .collect()
                                 .node(finding.node())
                                 .ifPresent(node ->
@@ -199,7 +199,7 @@ final class ClusterChecks {
      */
     private static List<DoctorFinding> checkElections(List<NodeFacts> nodes) {
         long changes = nodes.stream()
-                .flatMap(node -> node.figures().stream())
+                .flatMap(node -> node.metrics().stream())
                 .mapToLong(metrics -> Math.round(metrics.sum("raftkv_raft_recent_leader_changes")))
                 .max()
                 .orElse(0);

@@ -55,7 +55,7 @@ record ClusterFacts(ClusterStatus status, List<NodeFacts> nodes, Optional<LeaseR
      * @param hosts whether to check the hosts too
      */
     static ClusterFacts of(Invocation invocation, Optional<String> only, Duration interval, boolean hosts) {
-        ClusterStatus clusterStatus = invocation.survey().collectWithRetry();
+        ClusterStatus clusterStatus = invocation.clusterProbe().collectWithRetry();
         List<NodeStatus> nodes = clusterStatus.nodes().stream()
                 .filter(node -> only.isEmpty() || only.get().equals(node.id()))
                 .toList();

@@ -105,7 +105,7 @@ public final class DoctorCommand extends CtlCommand {
             }
             HistoryCheckResult history =
                     HistoryChecks.of(facts, NodeHistories.of(invocation, facts), findings, ZoneId.systemDefault());
-            findings = history.complaints();
+            findings = history.findings();
             remarks = Stream.concat(facts.remarks().stream(), history.remarks().stream())
                     .toList();
         }
@@ -231,7 +231,7 @@ public final class DoctorCommand extends CtlCommand {
                         || findings.stream()
                                 .noneMatch(other -> other.severity() == FindingSeverity.FAILURE
                                         && Objects.equals(other.node(), finding.node())))
-                .flatMap(finding -> finding.cure().stream())
+                .flatMap(finding -> finding.automaticFix().stream())
                 .toList();
     }
 
@@ -242,14 +242,15 @@ public final class DoctorCommand extends CtlCommand {
             return;
         }
         requireLeaseFree(invocation);
-        List<String> steps = fixes.stream().map(AutomaticFix::words).distinct().toList();
+        List<String> steps =
+                fixes.stream().map(AutomaticFix::description).distinct().toList();
         Plan plan = new Plan("Repair " + invocation.context().name(), steps, List.of());
         if (!new Confirmation(invocation, change).confirm(plan)) {
             return;
         }
         for (String step : steps) {
             AutomaticFix repair = fixes.stream()
-                    .filter(each -> each.words().equals(step))
+                    .filter(each -> each.description().equals(step))
                     .findFirst()
                     .orElseThrow();
             try {

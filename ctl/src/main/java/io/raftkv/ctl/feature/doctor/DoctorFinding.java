@@ -14,13 +14,13 @@ import java.util.Optional;
  * @param finding the evidence, with measured values, and the remedy, which is a pasteable command or an instruction
  * @param meaning the impact, or {@code null} if the evidence makes it clear
  * @param page the runbook's name, for {@code raftkvctl runbook show}
- * @param cure the fix that {@code --fix} may apply
+ * @param automaticFix the fix that {@code --fix} may apply
  */
 record DoctorFinding(
         @JsonUnwrapped ClusterFinding finding,
         String meaning,
         String page,
-        @JsonIgnore Optional<AutomaticFix> cure) {
+        @JsonIgnore Optional<AutomaticFix> automaticFix) {
 
     static DoctorFinding failure(
             String code, String node, String evidence, String meaning, String remedy, String page) {
@@ -49,13 +49,13 @@ record DoctorFinding(
     }
 
     DoctorFinding since(Instant time) {
-        return new DoctorFinding(finding.since(time), meaning, page, cure);
+        return new DoctorFinding(finding.since(time), meaning, page, automaticFix);
     }
 
     DoctorFinding withEvidence(String moreEvidence) {
         HealthProblem problem = new HealthProblem(code(), evidence() + "; " + moreEvidence, remedy());
         return new DoctorFinding(
-                new ClusterFinding(severity(), node(), problem, finding.sinceMillis()), meaning, page, cure);
+                new ClusterFinding(severity(), node(), problem, finding.sinceMillis()), meaning, page, automaticFix);
     }
 
     FindingSeverity severity() {

@@ -5,6 +5,6 @@ import java.util.List;
 /**
  * The findings and remarks that the history checks produce.
  *
- * @param complaints the input findings with their start times added, followed by the new findings
+ * @param findings the input findings with their start times added, followed by the new findings
  */
-record HistoryCheckResult(List<DoctorFinding> complaints, List<String> remarks) {}
+record HistoryCheckResult(List<DoctorFinding> findings, List<String> remarks) {}

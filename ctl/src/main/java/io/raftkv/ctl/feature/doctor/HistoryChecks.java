@@ -48,9 +48,9 @@ final class HistoryChecks {
      *
      * @param node {@code null} for the whole cluster
      */
-    private record Degradation(String node, Anomaly spell, AnomalyClassification standing) {
-        Indicator vital() {
-            return spell.vital();
+    private record Degradation(String node, Anomaly anomaly, AnomalyClassification classification) {
+        Indicator indicator() {
+            return anomaly.indicator();
         }
     }
 
@@ -104,7 +104,7 @@ final class HistoryChecks {
                     .filter(degradation -> isAbout(finding, degradation))
                     .findFirst()
                     .map(degradation -> finding.withEvidence(describe(degradation))
-                            .since(degradation.spell().since()))
+                            .since(degradation.anomaly().since()))
                     .or(() -> problemStartTimes.of(finding.finding()).map(finding::since))
                     .orElse(finding));
         }
@@ -112,7 +112,7 @@ final class HistoryChecks {
 
     /** Returns whether the threshold-based finding covers the same problem as the anomaly. */
     private static boolean isAbout(DoctorFinding finding, Degradation degradation) {
-        return switch (degradation.vital()) {
+        return switch (degradation.indicator()) {
             case PUTS -> finding.code().equals("WRITE_LATENCY");
             case GETS -> false;
             case DISK ->
@@ -125,25 +125,25 @@ final class HistoryChecks {
     private void report(Degradation degradation) {
         boolean alreadyReported = findings.stream()
                         .anyMatch(finding -> isAbout(finding, degradation)
-                                || degradation.vital() == Indicator.FAILURES
+                                || degradation.indicator() == Indicator.FAILURES
                                         && REJECTION_CODES.contains(finding.code()))
                 || degradations.stream()
-                        .anyMatch(effect -> effect.standing() == degradation.standing()
+                        .anyMatch(effect -> effect.classification() == degradation.classification()
                                 && causes(effect).contains(degradation)
                                 && !hasFinding("WRITE_LATENCY", null));
-        if (alreadyReported || degradation.standing() == AnomalyClassification.USUAL) {
+        if (alreadyReported || degradation.classification() == AnomalyClassification.USUAL) {
             return;
         }
-        if (degradation.standing() == AnomalyClassification.NEW) {
+        if (degradation.classification() == AnomalyClassification.NEW) {
             remarks.add((degradation.node() == null ? "" : degradation.node() + ": ") + describe(degradation)
                     + "; there is not enough history to determine whether this is normal");
         } else {
-            findings.add(finding(degradation).since(degradation.spell().since()));
+            findings.add(finding(degradation).since(degradation.anomaly().since()));
         }
     }
 
     private DoctorFinding finding(Degradation degradation) {
-        return switch (degradation.vital()) {
+        return switch (degradation.indicator()) {
             case PUTS ->
                 anomalyFinding("PUTS_SLOWER", degradation, "latency is much higher than usual for this time of day");
             case GETS ->
@@ -175,7 +175,7 @@ final class HistoryChecks {
             // A leadership transfer can avoid one slow disk, but not several.
             return causes.size() == 1 ? remedy(causes.get(0)) : timeline(degradation);
         }
-        return switch (degradation.vital()) {
+        return switch (degradation.indicator()) {
             case DISK ->
                 degradation.node().equals(status.leader()) && status.voters() > 1
                         ? "raftkvctl leader transfer"
@@ -190,7 +190,7 @@ final class HistoryChecks {
     }
 
     private String timeline(Degradation degradation) {
-        long minutes = Duration.between(degradation.spell().since(), now)
+        long minutes = Duration.between(degradation.anomaly().since(), now)
                         .plus(CORRELATION_WINDOW)
                         .toMinutes()
                 + 1;
@@ -201,38 +201,38 @@ final class HistoryChecks {
     /** Returns the disk and network anomalies that began at the same time as a put latency anomaly. */
     private List<Degradation> causes(Degradation effect) {
         return degradations.stream()
-                .filter(degradation -> effect.vital() == Indicator.PUTS
-                        && (degradation.vital() == Indicator.DISK || degradation.vital() == Indicator.NETWORK)
+                .filter(degradation -> effect.indicator() == Indicator.PUTS
+                        && (degradation.indicator() == Indicator.DISK || degradation.indicator() == Indicator.NETWORK)
                         && startGap(degradation, effect).compareTo(CORRELATION_WINDOW) <= 0)
                 .toList();
     }
 
     private static Duration startGap(Degradation one, Degradation other) {
-        return Duration.between(one.spell().since(), other.spell().since()).abs();
+        return Duration.between(one.anomaly().since(), other.anomaly().since()).abs();
     }
 
     private String describe(Degradation degradation) {
-        Anomaly anomaly = degradation.spell();
-        String level = anomaly.vital().format(anomaly.level());
-        String present = switch (anomaly.vital()) {
+        Anomaly anomaly = degradation.anomaly();
+        String level = anomaly.indicator().format(anomaly.level());
+        String present = switch (anomaly.indicator()) {
             case PUTS -> "p99 put latency is " + level;
             case GETS -> "p99 get latency is " + level;
             case DISK -> "p99 fsync latency is " + level;
             case NETWORK -> "the round-trip time from the leader to the slowest member is " + level;
             case FAILURES -> level + " of requests are rejected or fail";
         };
-        return present + ", up from " + anomaly.vital().format(anomaly.before()) + " before " + formatStart(anomaly)
+        return present + ", up from " + anomaly.indicator().format(anomaly.before()) + " before " + formatStart(anomaly)
                 + causes(degradation).stream()
                         .map(cause -> "; " + describeCause(cause, degradation))
                         .collect(Collectors.joining());
     }
 
     private String describeCause(Degradation cause, Degradation effect) {
-        Anomaly anomaly = cause.spell();
+        Anomaly anomaly = cause.anomaly();
         return (cause.node() == null ? "the network" : cause.node() + "'s disk") + " has been slow since "
                 + (startGap(cause, effect).isZero() ? "the same minute" : formatStart(anomaly)) + " ("
-                + anomaly.vital().format(anomaly.level()) + ", was "
-                + anomaly.vital().format(anomaly.before()) + ")";
+                + anomaly.indicator().format(anomaly.level()) + ", was "
+                + anomaly.indicator().format(anomaly.before()) + ")";
     }
 
     private String formatStart(Anomaly anomaly) {

@@ -82,10 +82,10 @@ final class HostChecks {
         }
         String evidence =
                 (node.isCrashLooping() ? "the service is in a crash loop" : "the service is down: " + status.detail())
-                        + node.lastWords()
+                        + node.exitMessage()
                                 .map(exitReason -> "; the agent's last error: " + exitReason.cause())
                                 .orElse("");
-        Optional<String> remedy = node.lastWords().flatMap(ExitReason::remedy);
+        Optional<String> remedy = node.exitMessage().flatMap(ExitReason::remedy);
         String replacement = "raftkvctl replace " + id;
         if (remedy.filter(text -> text.contains(replacement)).isPresent() && !isSingleNode()) {
             findings.add(DoctorFinding.failure(
@@ -113,7 +113,7 @@ final class HostChecks {
                         "SERVICE_DOWN",
                         id,
                         evidence,
-                        node.lastWords().isPresent() ? null : "the end of the agent's log may show why it exited",
+                        node.exitMessage().isPresent() ? null : "the end of the agent's log may show why it exited",
                         remedy.orElse("raftkvctl node logs " + id) + "; then: raftkvctl node start " + id,
                         "ServiceDown")
                 .withFix(
@@ -126,7 +126,7 @@ final class HostChecks {
         return node.host()
                 .filter(host -> host.fact("LoadState").filter("masked"::equals).isPresent())
                 .map(host -> "unmask the service: " + host.byHand().apply("systemctl unmask " + entry.serviceName()))
-                .or(() -> node.lastWords()
+                .or(() -> node.exitMessage()
                         .filter(exitReason -> exitReason.remedy().isEmpty())
                         .map(exitReason -> CONFIG_ERROR.matcher(exitReason.cause()))
                         .filter(Matcher::matches)
@@ -258,7 +258,7 @@ final class HostChecks {
     /** Checks that the heap leaves enough of systemd's memory limit for caches, memtables and the JVM itself. */
     private void checkMemory(HostFacts host) {
         Optional<Long> limit = host.number("MemoryMax");
-        Optional<Long> heap = node.figures()
+        Optional<Long> heap = node.metrics()
                 .map(metrics -> Math.round(metrics.sum("jvm_memory_max_bytes", "area=\"heap\"")))
                 .filter(bytes -> bytes > 0);
         if (limit.isPresent() && heap.isPresent() && heap.get() * 4 > limit.get() * 3) {

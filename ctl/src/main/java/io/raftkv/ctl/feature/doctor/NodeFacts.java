@@ -12,17 +12,17 @@ import java.util.Optional;
  * The data collected from one node. Any part may be missing if the node is down, its host is not in the inventory, or
  * the user lacks permission.
  *
- * @param figures the current metrics
+ * @param metrics the current metrics
  * @param recent the difference between two metrics samples
- * @param lastWords the exit reason of an agent that is not running
+ * @param exitMessage the exit reason of an agent that is not running
  */
 record NodeFacts(
         NodeStatus status,
-        Optional<MetricsSample> figures,
+        Optional<MetricsSample> metrics,
         Optional<MetricsSample> recent,
         Optional<ConfigResponse> config,
         Optional<ServiceStatus> service,
-        Optional<ExitReason> lastWords,
+        Optional<ExitReason> exitMessage,
         Optional<HostFacts> host) {
     String id() {
         return status.id();
@@ -50,7 +50,7 @@ record NodeFacts(
 
     /** Returns whether systemd keeps restarting the service, which is either starting or waiting for its next start. */
     boolean isCrashLooping() {
-        boolean failedBefore = lastWords.isPresent()
+        boolean failedBefore = exitMessage.isPresent()
                 && host.flatMap(hostFacts -> hostFacts.number("NRestarts"))
                         .filter(restarts -> restarts > 0)
                         .isPresent();

@@ -17,9 +17,9 @@ import java.util.TreeSet;
  * node's log continues from the end of an archive, it replaces all later backups, because it has no gaps.
  *
  * @param entries one cluster's catalog entries whose archives are readable
- * @param living the log that a live node still retains
+ * @param liveWal the log that a live node still retains
  */
-record KeyHistoryPlan(List<CatalogEntry> entries, Optional<LiveWalRange> living, Instant since, Instant until) {
+record KeyHistoryPlan(List<CatalogEntry> entries, Optional<LiveWalRange> liveWal, Instant since, Instant until) {
     private static final long TO_THE_END = Long.MAX_VALUE;
 
     /** Returns the next segment to read, or empty if no more history is available. */
@@ -42,12 +42,12 @@ record KeyHistoryPlan(List<CatalogEntry> entries, Optional<LiveWalRange> living,
     KeyHistoryPlan without(CatalogEntry corrupt) {
         List<CatalogEntry> others =
                 entries.stream().filter(entry -> !entry.equals(corrupt)).toList();
-        return new KeyHistoryPlan(others, living, since, until);
+        return new KeyHistoryPlan(others, liveWal, since, until);
     }
 
     /** Returns a plan for a node that can provide only its current state, so that its log must follow a backup. */
     KeyHistoryPlan withoutOlderStates() {
-        Optional<LiveWalRange> log = living.map(
+        Optional<LiveWalRange> log = liveWal.map(
                 whole -> new LiveWalRange(whole.epoch(), Math.max(whole.firstIndex(), 2), whole.sizeBytes()));
         return new KeyHistoryPlan(entries, log, since, until);
     }
@@ -67,7 +67,7 @@ record KeyHistoryPlan(List<CatalogEntry> entries, Optional<LiveWalRange> living,
     private NavigableSet<Long> epochs() {
         NavigableSet<Long> epochs = new TreeSet<>();
         entries.forEach(entry -> epochs.add(entry.epoch()));
-        living.ifPresent(log -> epochs.add(log.epoch()));
+        liveWal.ifPresent(log -> epochs.add(log.epoch()));
         return epochs;
     }
 
@@ -77,7 +77,7 @@ record KeyHistoryPlan(List<CatalogEntry> entries, Optional<LiveWalRange> living,
     }
 
     private Optional<KeyHistorySegment> planEpoch(long epoch, Optional<KeyHistoryPosition> position) {
-        Optional<LiveWalRange> log = living.filter(each -> each.epoch() == epoch);
+        Optional<LiveWalRange> log = liveWal.filter(each -> each.epoch() == epoch);
         List<BackupChain> candidates = chains(epoch).stream()
                 .filter(chain -> position.isEmpty()
                         || chain.end().last().index() > position.get().index())

@@ -70,10 +70,10 @@ final class KeyHistoryReader {
         this.sources = sources;
         this.query = query;
         this.changes = changes;
-        this.nodeFailure = sources.nobody();
+        this.nodeFailure = sources.unavailableReason();
         this.plan = new KeyHistoryPlan(
                 sources.archives().map(ClusterArchives::present).orElse(List.of()),
-                sources.living().map(LiveWalSource::log),
+                sources.liveSource().map(LiveWalSource::log),
                 query.since(),
                 query.until());
     }
@@ -128,8 +128,8 @@ final class KeyHistoryReader {
                 replay(agent, keyHistorySegment, workspace);
                 new LocalDisk().deleteTree(workspace.data());
                 reachedEnd = keyHistorySegment.last();
-                if (keyHistorySegment.living()) {
-                    nodeFailure = sources.living().flatMap(LiveWalSource::stalenessWarning);
+                if (keyHistorySegment.fromLiveWal()) {
+                    nodeFailure = sources.liveSource().flatMap(LiveWalSource::stalenessWarning);
                     reachedEnd &= nodeFailure.isEmpty();
                     plan = plan.withoutLiveLog();
                 }
@@ -161,7 +161,7 @@ final class KeyHistoryReader {
             KeyHistorySegment keyHistorySegment, TemporaryRestoreDirectory workspace, StepProgress progress)
             throws IOException {
         Path log = workspace.path().resolve("log.tar.gz");
-        if (keyHistorySegment.living() && !fetch(keyHistorySegment, log, workspace, progress)) {
+        if (keyHistorySegment.fromLiveWal() && !fetch(keyHistorySegment, log, workspace, progress)) {
             return false;
         }
         Map<Path, CatalogEntry> entries = new HashMap<>();
@@ -175,7 +175,7 @@ final class KeyHistoryReader {
             entries.put(file, entry);
             files.add(file);
         }
-        if (keyHistorySegment.living()) {
+        if (keyHistorySegment.fromLiveWal()) {
             files.add(log);
         }
         try {
@@ -215,7 +215,7 @@ final class KeyHistoryReader {
     private boolean fetch(
             KeyHistorySegment keyHistorySegment, Path log, TemporaryRestoreDirectory workspace, StepProgress progress)
             throws IOException {
-        LiveWalSource node = sources.living().orElseThrow();
+        LiveWalSource node = sources.liveSource().orElseThrow();
         List<CatalogEntry> archives = keyHistorySegment.archives();
         try {
             node.fetch(

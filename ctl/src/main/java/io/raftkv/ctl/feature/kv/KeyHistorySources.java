@@ -14,56 +14,56 @@ import java.util.Optional;
 /**
  * The sources of a cluster's key history: a repository's backups and a node's log. Either may be missing.
  *
- * @param nobody the reason that no node provides its log
+ * @param unavailableReason the reason that no node provides its log
  * @param unreachable the reason that the repository cannot be read, such as an unmounted disk
  */
 record KeyHistorySources(
         Optional<ClusterArchives> archives,
-        Optional<LiveWalSource> living,
-        Optional<CtlException> nobody,
+        Optional<LiveWalSource> liveSource,
+        Optional<CtlException> unavailableReason,
         Optional<CtlException> unreachable) {
 
     static KeyHistorySources find(Invocation invocation, RepositoryOption repository, KeyFileOption keyFile)
             throws IOException {
         Optional<ClusterStatus> status = status(invocation);
-        Optional<LiveWalSource> living = Optional.empty();
-        Optional<CtlException> nobody = Optional.empty();
+        Optional<LiveWalSource> liveSource = Optional.empty();
+        Optional<CtlException> unavailableReason = Optional.empty();
         try {
             if (status.isPresent()) {
-                living = Optional.of(LiveWalSource.choose(invocation, status.get()));
+                liveSource = Optional.of(LiveWalSource.choose(invocation, status.get()));
             }
         } catch (CtlException e) {
-            nobody = Optional.of(e);
+            unavailableReason = Optional.of(e);
         }
         Optional<String> cluster = invocation.pinnedCluster().or(() -> status.map(ClusterStatus::clusterId));
         try {
             Optional<ClusterArchives> archives = ClusterArchives.find(invocation, repository, keyFile, cluster);
-            return new KeyHistorySources(archives, living, nobody, Optional.empty());
+            return new KeyHistorySources(archives, liveSource, unavailableReason, Optional.empty());
         } catch (CtlException e) {
-            return withoutArchives(living, nobody, repository, e);
+            return withoutArchives(liveSource, unavailableReason, repository, e);
         } catch (RemoteStorageException e) {
             CtlException unavailable =
                     new CtlException(e.exitCode(), e.getMessage(), e.remedy().orElse(null), e);
-            return withoutArchives(living, nobody, repository, unavailable);
+            return withoutArchives(liveSource, unavailableReason, repository, unavailable);
         }
     }
 
     /** Falls back to a responding node's log alone, because there is no option to exclude the repository. */
     private static KeyHistorySources withoutArchives(
-            Optional<LiveWalSource> living,
-            Optional<CtlException> nobody,
+            Optional<LiveWalSource> liveSource,
+            Optional<CtlException> unavailableReason,
             RepositoryOption repository,
             CtlException cause) {
-        if (living.isEmpty() || repository.isGiven() || cause.exitCode() == ExitCode.USAGE) {
+        if (liveSource.isEmpty() || repository.isGiven() || cause.exitCode() == ExitCode.USAGE) {
             throw cause;
         }
-        return new KeyHistorySources(Optional.empty(), living, nobody, Optional.of(cause));
+        return new KeyHistorySources(Optional.empty(), liveSource, unavailableReason, Optional.of(cause));
     }
 
     /** Returns the cluster's status, if any. A machine that only stores backups need not have a context selected. */
     private static Optional<ClusterStatus> status(Invocation invocation) {
         try {
-            return Optional.of(invocation.survey().collect());
+            return Optional.of(invocation.clusterProbe().collect());
         } catch (NoContextSelectedException backupsOnly) {
             return Optional.empty();
         }

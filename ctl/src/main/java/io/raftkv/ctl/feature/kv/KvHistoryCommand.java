@@ -286,7 +286,7 @@ final class KvHistoryCommand extends CtlCommand {
         } catch (PointNotCoveredException e) {
             boolean coveredByNextBackup = e.after().isEmpty()
                     && e.before().isPresent()
-                    && sources.living().isPresent();
+                    && sources.liveSource().isPresent();
             return coveredByNextBackup ? Optional.empty() : Optional.of("no backup covers that time");
         }
     }

@@ -66,7 +66,7 @@ final class HedgedLockClient {
             for (; attempt != null; attempt = completed.poll()) {
                 if (attempt.problem() == null) {
                     preferred = attempt.node();
-                    return attempt.answer();
+                    return attempt.response();
                 }
                 NodeFailure nodeFailure = NodeFailure.ofIdempotent(attempt.problem());
                 if (nodeFailure == NodeFailure.FINAL) {
@@ -105,5 +105,5 @@ final class HedgedLockClient {
      *
      * @param problem the failure, or {@code null} on success
      */
-    private record Attempt<T>(int node, T answer, CtlException problem) {}
+    private record Attempt<T>(int node, T response, CtlException problem) {}
 }

@@ -51,7 +51,7 @@ final class ClusterDestroyCommand extends CtlCommand {
         }
         MemberChange requested = new MemberChange(
                 context.name(),
-                invocation.survey().collect().clusterId(),
+                invocation.clusterProbe().collect().clusterId(),
                 List.of(),
                 leavingNodes,
                 List.of(

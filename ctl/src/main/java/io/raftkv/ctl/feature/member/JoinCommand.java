@@ -86,7 +86,7 @@ public class JoinCommand extends CtlCommand {
     }
 
     private ExitCode join(Invocation invocation, String address) throws IOException {
-        ClusterStatus status = invocation.survey().collect();
+        ClusterStatus status = invocation.clusterProbe().collect();
         if (install) {
             return install(invocation, status, address);
         }

@@ -39,7 +39,7 @@ public final class LeaderCommand extends GroupCommand {
 
         @Override
         protected ExitCode run(Invocation invocation) {
-            ClusterStatus status = invocation.survey().collect();
+            ClusterStatus status = invocation.clusterProbe().collect();
             if (!status.hasLeader()) {
                 throw new CtlException(
                         ExitCode.NO_LEADER,
@@ -78,7 +78,7 @@ public final class LeaderCommand extends GroupCommand {
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
-            ClusterStatus status = invocation.survey().collect();
+            ClusterStatus status = invocation.clusterProbe().collect();
             if (to != null) {
                 checkTarget(status);
                 if (to.equals(status.leader())) {

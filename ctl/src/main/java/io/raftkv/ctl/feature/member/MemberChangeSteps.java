@@ -64,12 +64,13 @@ record MemberChangeSteps(
             String id = joiningNode.id();
             boolean bootstrap = joiningNode.instance() == null;
             ManagedNode node = cluster.node(joiningNode.place().entry());
-            DataLocation place = place(node, joiningNode.aside());
+            DataLocation location = location(node, joiningNode.aside());
             steps.add(install(node, joiningNode.outfit()));
             (credentials.isEmpty() ? steps : later)
-                    .add(new ConfigureStep(id + ": configure it", node, place, setups.apply(joiningNode), !bootstrap));
+                    .add(new ConfigureStep(
+                            id + ": configure it", node, location, setups.apply(joiningNode), !bootstrap));
             starts.add(new StartStep(
-                    "start " + id + (bootstrap ? ": it founds the cluster" : ": it joins"), cluster, node, place));
+                    "start " + id + (bootstrap ? ": it founds the cluster" : ": it joins"), cluster, node, location));
         }
         steps.addAll(later);
         steps.addAll(starts);
@@ -89,7 +90,7 @@ record MemberChangeSteps(
         String id = joiningNode.id();
         AgentInstallSpec installation = joiningNode.outfit();
         ManagedNode node = cluster.node(joiningNode.place().entry());
-        DataLocation place = place(node, joiningNode.aside());
+        DataLocation location = location(node, joiningNode.aside());
         NodeSetup setup = setups.apply(joiningNode);
         if (installation != null) {
             steps.add(install(node, installation));
@@ -99,18 +100,19 @@ record MemberChangeSteps(
                     id + ": set its old data aside as " + joiningNode.aside(),
                     cluster,
                     node,
-                    place,
+                    location,
                     joiningNode.ran()));
         }
         if (installation != null) {
-            steps.add(new ConfigureStep(id + ": configure it like " + installation.source(), node, place, setup, true));
+            steps.add(new ConfigureStep(
+                    id + ": configure it like " + installation.source(), node, location, setup, true));
         }
         if (joiningNode.comesBack()) {
             steps.add(new RemoveForRejoinStep(
                     "take " + id + " out of the cluster: its old data is fenced from here on",
                     cluster,
                     node,
-                    place,
+                    location,
                     setup));
         }
         JoinRequest request = new JoinRequest(
@@ -124,7 +126,7 @@ record MemberChangeSteps(
                 joiningNode.nonvoter() ? Boolean.TRUE : null,
                 null);
         String stepName = "let " + id + " (" + joiningNode.address() + ") in without a vote, and start it";
-        steps.add(new AddNonvoterStep(stepName, cluster, request, new StartStep(stepName, cluster, node, place)));
+        steps.add(new AddNonvoterStep(stepName, cluster, request, new StartStep(stepName, cluster, node, location)));
         steps.add(new CatchUpStep(
                 "let " + id + " receive the data" + (joiningNode.nonvoter() ? "" : ", and give it a vote"),
                 cluster,
@@ -159,15 +161,15 @@ record MemberChangeSteps(
     /** @return the step, or empty if the node has no data */
     private Optional<Step> wipe(LeavingNode leavingNode) {
         ManagedNode node = cluster.node(leavingNode.place().entry());
-        DataLocation place = place(node, leavingNode.aside());
+        DataLocation location = location(node, leavingNode.aside());
         return Optional.ofNullable(leavingNode.aside())
                 .map(aside -> leavingNode.deletes()
-                        ? new DeleteStep(node.id() + ": delete its data", cluster, node, place)
+                        ? new DeleteStep(node.id() + ": delete its data", cluster, node, location)
                         : new SetAsideStep(
-                                node.id() + ": set its data aside as " + aside, cluster, node, place, false));
+                                node.id() + ": set its data aside as " + aside, cluster, node, location, false));
     }
 
-    private DataLocation place(ManagedNode node, String aside) {
+    private DataLocation location(ManagedNode node, String aside) {
         return new DataLocation(node.dataDirectory(), Optional.ofNullable(aside).map(Path::of), operation);
     }
 
@@ -214,8 +216,8 @@ record MemberChangeSteps(
     }
 
     /** Marks the data directory as join-only. */
-    private static void makeReadyToJoin(ManagedNode node, DataLocation place, NodeSetup setup) throws IOException {
-        node.data(place).move(DataMove.PROVIDE);
+    private static void makeReadyToJoin(ManagedNode node, DataLocation location, NodeSetup setup) throws IOException {
+        node.data(location).move(DataMove.PROVIDE);
         setup.writeJoinMarker();
     }
 
@@ -228,7 +230,7 @@ record MemberChangeSteps(
      *
      * @param joins whether to mark the data directory as join-only
      */
-    record ConfigureStep(String name, ManagedNode node, DataLocation place, NodeSetup setup, boolean joins)
+    record ConfigureStep(String name, ManagedNode node, DataLocation location, NodeSetup setup, boolean joins)
             implements Step {
         @Override
         public boolean isComplete() throws IOException {
@@ -238,7 +240,7 @@ record MemberChangeSteps(
         @Override
         public void execute(ProgressListener listener) throws IOException {
             if (joins) {
-                makeReadyToJoin(node, place, setup);
+                makeReadyToJoin(node, location, setup);
             }
             setup.configure();
         }
@@ -285,7 +287,7 @@ record MemberChangeSteps(
      * Removes a node that will rejoin with the same ID. Completion is verified from the data directory, because the
      * node later becomes a member again.
      */
-    record RemoveForRejoinStep(String name, Cluster cluster, ManagedNode node, DataLocation place, NodeSetup setup)
+    record RemoveForRejoinStep(String name, Cluster cluster, ManagedNode node, DataLocation location, NodeSetup setup)
             implements MemberRemovalStep {
         @Override
         public boolean isComplete() throws IOException {
@@ -309,7 +311,7 @@ record MemberChangeSteps(
             if (isMember(cluster, node.id())) {
                 cluster.remove(node.id());
             }
-            makeReadyToJoin(node, place, setup);
+            makeReadyToJoin(node, location, setup);
         }
     }
 
@@ -347,7 +349,7 @@ record MemberChangeSteps(
     }
 
     /** Starts a node with a new data directory and waits until it has joined. */
-    record StartStep(String name, Cluster cluster, ManagedNode node, DataLocation place) implements Step {
+    record StartStep(String name, Cluster cluster, ManagedNode node, DataLocation location) implements Step {
         @Override
         public boolean isComplete() throws IOException {
             return hasJoined(node) && !node.service().status().isDown();
@@ -392,7 +394,7 @@ record MemberChangeSteps(
         public UndoResult undo(ProgressListener listener) throws IOException {
             node.service().setStartsAtBoot(false);
             node.service().stop(cluster.timeouts().stop());
-            return NodeSteps.undone(node.data(place).move(DataMove.KEEP));
+            return NodeSteps.undone(node.data(location).move(DataMove.KEEP));
         }
     }
 
@@ -546,17 +548,17 @@ record MemberChangeSteps(
     }
 
     /** Deletes a removed node's data. */
-    record DeleteStep(String name, Cluster cluster, ManagedNode node, DataLocation place) implements Step {
+    record DeleteStep(String name, Cluster cluster, ManagedNode node, DataLocation location) implements Step {
         @Override
         public boolean isComplete() throws IOException {
-            return !node.data(place).isOccupied()
-                    && !node.files().view().exists(place.aside().orElseThrow());
+            return !node.data(location).isOccupied()
+                    && !node.files().view().exists(location.aside().orElseThrow());
         }
 
         @Override
         public void execute(ProgressListener listener) throws IOException {
             node.service().stop(cluster.timeouts().stop());
-            node.data(place).move(DataMove.DELETE);
+            node.data(location).move(DataMove.DELETE);
         }
 
         @Override

@@ -58,7 +58,7 @@ public class RemoveCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         validateOptions();
-        ClusterStatus status = invocation.survey().collect();
+        ClusterStatus status = invocation.clusterProbe().collect();
         if (wipe) {
             return wipe(invocation, status);
         }

@@ -69,7 +69,7 @@ public final class ReplaceCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         validateOptions();
-        ClusterStatus status = invocation.survey().collect();
+        ClusterStatus status = invocation.clusterProbe().collect();
         MemberChangePlanner planner = new MemberChangePlanner(invocation, status);
         List<String> remarks = new ArrayList<>();
         MemberChange requested =

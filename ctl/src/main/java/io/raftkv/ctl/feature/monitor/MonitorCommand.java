@@ -118,7 +118,7 @@ public final class MonitorCommand extends GroupCommand {
             PrometheusEndpoint server = PrometheusOptions.server(
                             invocation, isGiven("--prometheus") ? prometheus : null, loginFile)
                     .orElseGet(() -> new PrometheusEndpoint(prometheus, Optional.ofNullable(loginFile)));
-            ClusterStatus status = invocation.survey().collect();
+            ClusterStatus status = invocation.clusterProbe().collect();
             List<String> problems = new ArrayList<>();
             List<String> alerts = MonitoringFiles.alertNames();
             String url;

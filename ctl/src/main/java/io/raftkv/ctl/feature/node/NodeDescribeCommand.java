@@ -37,7 +37,8 @@ final class NodeDescribeCommand extends CtlCommand {
     protected ExitCode run(Invocation invocation) {
         NodeEntry entry = node.entry(invocation);
         // Every inventory node is listed.
-        NodeStatus nodeStatus = invocation.survey().collect().node(node.id()).orElseThrow();
+        NodeStatus nodeStatus =
+                invocation.clusterProbe().collect().node(node.id()).orElseThrow();
         Optional<ServiceStatus> status = Optional.empty();
         String problem = null;
         try {

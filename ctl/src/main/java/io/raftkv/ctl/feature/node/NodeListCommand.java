@@ -36,7 +36,7 @@ final class NodeListCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) {
         Context context = invocation.context();
-        List<Row> rows = invocation.survey().collect().nodes().stream()
+        List<Row> rows = invocation.clusterProbe().collect().nodes().stream()
                 .map(node -> row(node, context.node(node.id())))
                 .toList();
         Table table = Table.of(

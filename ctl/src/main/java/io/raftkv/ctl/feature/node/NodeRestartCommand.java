@@ -46,7 +46,7 @@ final class NodeRestartCommand extends CtlCommand {
         if (all == (id != null)) {
             throw new CtlException(ExitCode.USAGE, "specify a node ID or --all");
         }
-        ClusterStatus status = invocation.survey().collect();
+        ClusterStatus status = invocation.clusterProbe().collect();
         List<String> ids = RollingUpdate.selectNodes(
                 invocation.context().name(), invocation.output(), status, all ? List.of() : List.of(id));
         RollingUpdate rolling = RollingUpdate.plan(

@@ -71,7 +71,7 @@ final class NodeStartCommand extends CtlCommand {
      */
     private String unresponsiveHint(Invocation invocation) {
         boolean responding = invocation
-                .survey()
+                .clusterProbe()
                 .collect()
                 .node(node.id())
                 .filter(NodeStatus::isUp)

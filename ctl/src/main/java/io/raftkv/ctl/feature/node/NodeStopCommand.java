@@ -97,7 +97,7 @@ final class NodeStopCommand extends CtlCommand {
     private ClusterStatus awaitSettledStatus(Invocation invocation) {
         Deadline deadline = Deadline.in(SETTLE_TIMEOUT);
         while (true) {
-            ClusterStatus clusterStatus = invocation.survey().collect();
+            ClusterStatus clusterStatus = invocation.clusterProbe().collect();
             if (acceptOutage || !QuorumSafetyCheck.isTransient(clusterStatus, node.id()) || deadline.isExpired()) {
                 return clusterStatus;
             }

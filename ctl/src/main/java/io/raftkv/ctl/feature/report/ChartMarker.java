@@ -3,4 +3,4 @@ package io.raftkv.ctl.feature.report;
 import java.time.Instant;
 
 /** An event marker that is drawn above a chart's lines. */
-record ChartMarker(Instant time, boolean trouble, String words) {}
+record ChartMarker(Instant time, boolean trouble, String label) {}

@@ -42,8 +42,8 @@ enum ChecklistItem {
         return Stream.of(values())
                 .filter(checklistItem -> checklistItem.name().equalsIgnoreCase(id.strip()))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("there is no item '" + id + "'; choose from "
-                        + String.join(", ", ids())));
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "there is no item '" + id + "'; choose from " + String.join(", ", ids())));
     }
 
     static List<String> ids() {

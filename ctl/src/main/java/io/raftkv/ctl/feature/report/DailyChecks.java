@@ -74,7 +74,7 @@ final class DailyChecks extends MaintenanceChecks {
         ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.ERRORS);
         reportEvent(item, ReportEventKind.FAULT);
         // A node records a crash only when it restarts.
-        item.unchecked(reportData.pasts().found().stream()
+        item.unchecked(reportData.histories().found().stream()
                 .filter(nodeHistory ->
                         !reportData.status().require(nodeHistory.id()).isUp())
                 .map(nodeHistory -> nodeHistory.id() + ": the node is down")

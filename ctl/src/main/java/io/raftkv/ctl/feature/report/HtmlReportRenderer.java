@@ -124,7 +124,7 @@ final class HtmlReportRenderer {
 
     private void plots(List<ReportEvent> events) {
         add("<h2 id=\"history\">Metrics</h2>");
-        reportData.pasts().gaps().forEach(gap -> add("<p class=\"reason unknown\">Missing data: %s</p>", gap));
+        reportData.histories().gaps().forEach(gap -> add("<p class=\"reason unknown\">Missing data: %s</p>", gap));
         if (reportData.current().isEmpty()) {
             add("<p class=\"faint\">No metrics were recorded in this period.</p>");
             return;

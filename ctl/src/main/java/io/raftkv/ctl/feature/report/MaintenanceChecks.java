@@ -70,8 +70,8 @@ abstract class MaintenanceChecks {
 
     /** Records any gaps in the node history, and returns whether the period has any history. */
     boolean hasHistory(ChecklistResultBuilder item) {
-        item.unchecked(reportData.pasts().gaps());
-        if (reportData.current().isEmpty() && reportData.pasts().gaps().isEmpty()) {
+        item.unchecked(reportData.histories().gaps());
+        if (reportData.current().isEmpty() && reportData.histories().gaps().isEmpty()) {
             item.unchecked(List.of("the nodes have no history for this period"));
         }
         return !reportData.current().isEmpty();
@@ -134,7 +134,7 @@ abstract class MaintenanceChecks {
             return;
         }
         item.summary(MaintenanceReportFormat.count(open.size(), noun) + since + ": "
-                + MaintenanceReportFormat.byFrequency(open.stream().map(TaskTrigger::words)));
+                + MaintenanceReportFormat.byFrequency(open.stream().map(TaskTrigger::description)));
         item.later();
         scheduleAfter(
                 item,

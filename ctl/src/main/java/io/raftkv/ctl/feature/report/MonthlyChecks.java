@@ -169,7 +169,7 @@ final class MonthlyChecks extends MaintenanceChecks {
 
     private ChecklistResult docs() {
         ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.DOCS);
-        item.unchecked(reportData.pasts().gaps());
+        item.unchecked(reportData.histories().gaps());
         item.unchecked(reportData.requests().gaps());
         item.unchecked(reportData.commands().gaps());
         List<TaskTrigger> changes = new ArrayList<>();
@@ -190,11 +190,11 @@ final class MonthlyChecks extends MaintenanceChecks {
 
     private ChecklistResult restore() {
         ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.RESTORE);
-        Optional<ClusterBackupSummary> first = reportData.shelves().found().stream()
+        Optional<ClusterBackupSummary> first = reportData.repositories().found().stream()
                 .filter(clusterBackupSummary -> !clusterBackupSummary.copy())
                 .findFirst();
         if (first.isEmpty()) {
-            item.unchecked(reportData.shelves().gaps());
+            item.unchecked(reportData.repositories().gaps());
             return item.build();
         }
         ClusterBackupSummary clusterBackupSummary = first.get();
@@ -243,7 +243,7 @@ final class MonthlyChecks extends MaintenanceChecks {
         });
         SortedMap<String, CapacityForecast> memory = new TreeMap<>();
         reportData
-                .pasts()
+                .histories()
                 .found()
                 .forEach(nodeHistory -> memory.put(nodeHistory.id(), CapacityForecast.ofMemory(nodeHistory.samples())));
         forecast(item, "disk", reportData.diskForecasts());

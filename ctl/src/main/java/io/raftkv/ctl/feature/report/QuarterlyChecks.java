@@ -25,7 +25,7 @@ final class QuarterlyChecks extends MaintenanceChecks {
 
     private ChecklistResult security() {
         ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.SECURITY);
-        item.unchecked(reportData.guards().gaps());
+        item.unchecked(reportData.security().gaps());
         item.unchecked(reportData.tokens().gaps());
         List<String> unauthenticated = nodes(securityMode -> securityMode.tokens() != SecurityStage.CLOSED);
         List<String> plaintext = nodes(securityMode -> securityMode.http() != SecurityStage.CLOSED
@@ -42,7 +42,7 @@ final class QuarterlyChecks extends MaintenanceChecks {
         }
         if (unauthenticated.isEmpty()
                 && plaintext.isEmpty()
-                && !reportData.guards().isBlind()) {
+                && !reportData.security().isBlind()) {
             item.summary("TLS and authentication are required");
         }
         List<String> admins = reportData.tokens().found().stream()
@@ -53,7 +53,7 @@ final class QuarterlyChecks extends MaintenanceChecks {
         if (!admins.isEmpty()) {
             item.summary("administrators: " + MaintenanceReportFormat.truncatedList(admins));
         }
-        reportData.guards().found().stream()
+        reportData.security().found().stream()
                 .flatMap(nodeSecuritySummary -> nodeSecuritySummary.certificates().stream()
                         .map(expiry -> Map.entry(nodeSecuritySummary.node(), expiry)))
                 .min(Map.Entry.comparingByValue(mostUrgentFirst()))
@@ -67,7 +67,7 @@ final class QuarterlyChecks extends MaintenanceChecks {
     }
 
     private List<String> nodes(Predicate<SecurityMode> filter) {
-        return reportData.guards().found().stream()
+        return reportData.security().found().stream()
                 .filter(nodeSecuritySummary -> filter.test(nodeSecuritySummary.protection()))
                 .map(NodeSecuritySummary::node)
                 .toList();
@@ -151,7 +151,7 @@ final class QuarterlyChecks extends MaintenanceChecks {
 
     private ChecklistResult runbooks() {
         ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.RUNBOOKS);
-        item.unchecked(reportData.pasts().gaps());
+        item.unchecked(reportData.histories().gaps());
         List<TaskTrigger> incidents = reportData.events(Instant.EPOCH).stream()
                 .filter(ReportEvent::isTrouble)
                 .map(each -> new TaskTrigger(each.time(), each.words()))

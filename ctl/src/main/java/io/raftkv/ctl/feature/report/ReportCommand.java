@@ -111,7 +111,7 @@ public final class ReportCommand extends CtlCommand {
         try (ProgressBar progress =
                 invocation.output().waiting("checking " + invocation.context().name())) {
             progress.tick();
-            ClusterStatus status = invocation.survey().collectWithRetry();
+            ClusterStatus status = invocation.clusterProbe().collectWithRetry();
             Optional<String> id = clusterId(invocation, status);
             if (id.isEmpty()) {
                 invocation.warn("no node reported the cluster ID, so this report does not include your sign-offs");
@@ -180,7 +180,7 @@ public final class ReportCommand extends CtlCommand {
         List<ChecklistItem> items = OptionValues.parse(
                 "--done",
                 () -> done.stream().map(ChecklistItem::fromId).distinct().toList());
-        String id = clusterId(invocation, invocation.survey().collect())
+        String id = clusterId(invocation, invocation.clusterProbe().collect())
                 .orElseThrow(() -> new CtlException(
                         ExitCode.FAILURE,
                         "no node reported the cluster ID, so nothing was recorded",

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * them.
  *
  * @param period the report period, which ends at the current time
- * @param pasts the hourly node histories, long enough for every comparison
+ * @param histories the hourly node histories, long enough for every comparison
  * @param detail the samples for this period and the previous one, per minute if the period is short
  * @param requests the entries of the nodes' audit logs
  * @param commands the commands that this user ran on this machine
@@ -34,15 +34,15 @@ record ReportData(
         TimeRange period,
         ZoneId zone,
         ClusterStatus status,
-        PartialResult<NodeHistory> pasts,
+        PartialResult<NodeHistory> histories,
         ClusterMetricsHistory detail,
         PartialResult<FiredAlert> alerts,
         PartialResult<AuditLogRequest> requests,
         PartialResult<CompletedCommand> commands,
         PartialResult<NodeSnapshotSummary> snapshots,
-        PartialResult<NodeSecuritySummary> guards,
+        PartialResult<NodeSecuritySummary> security,
         PartialResult<TokenUsageSummary> tokens,
-        PartialResult<ClusterBackupSummary> shelves,
+        PartialResult<ClusterBackupSummary> repositories,
         Map<ChecklistItem, SignOff> signOffs) {
 
     Instant now() {
@@ -55,7 +55,7 @@ record ReportData(
     }
 
     ClusterMetricsHistory hours() {
-        return ClusterMetricsHistory.of(HistoryResolution.HOUR, pasts.found());
+        return ClusterMetricsHistory.of(HistoryResolution.HOUR, histories.found());
     }
 
     ClusterMetricsHistory current() {
@@ -71,7 +71,7 @@ record ReportData(
     }
 
     private Optional<Instant> oldest() {
-        return pasts.found().stream()
+        return histories.found().stream()
                 .flatMap(nodeHistory -> nodeHistory.oldest().stream())
                 .min(Comparator.naturalOrder());
     }
@@ -99,7 +99,7 @@ record ReportData(
 
     /** Returns the events of all nodes, oldest first. */
     List<ReportEvent> events(Instant since) {
-        return pasts.found().stream()
+        return histories.found().stream()
                 .flatMap(nodeHistory -> ReportEvent.of(nodeHistory).stream())
                 .filter(each -> !each.time().isBefore(since))
                 .sorted(Comparator.comparing(ReportEvent::time))
@@ -109,7 +109,8 @@ record ReportData(
     /** Returns a forecast for each node that has any history. */
     SortedMap<String, CapacityForecast> diskForecasts() {
         SortedMap<String, CapacityForecast> forecasts = new TreeMap<>();
-        pasts.found()
+        histories
+                .found()
                 .forEach(nodeHistory -> forecasts.put(
                         nodeHistory.id(),
                         CapacityForecast.ofDisk(nodeHistory.samples(), reserveBytes(nodeHistory.id()))));
@@ -128,7 +129,7 @@ record ReportData(
 
     /** Returns whether a source that should have responded failed. */
     boolean isIncomplete() {
-        return Stream.of(pasts, alerts, requests, commands, snapshots, guards, tokens, shelves)
+        return Stream.of(histories, alerts, requests, commands, snapshots, security, tokens, repositories)
                 .anyMatch(PartialResult::failed);
     }
 

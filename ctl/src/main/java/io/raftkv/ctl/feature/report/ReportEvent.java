@@ -37,7 +37,7 @@ record ReportEvent(Instant time, String node, ReportEventKind kind, String words
                 case HistoryEvent.FILES_GONE -> add.accept(ReportEventKind.FAULT, " lost data files while running");
                 case HistoryEvent.DATA_DIFFERS -> add.accept(ReportEventKind.FAULT, " detected replica divergence");
                 case HistoryEvent.FENCED -> add.accept(ReportEventKind.FAULT, " was fenced");
-                case HistoryEvent.ROOM_LOW -> add.accept(ReportEventKind.ROOM, " ran out of disk space");
+                case HistoryEvent.DISK_SPACE_LOW -> add.accept(ReportEventKind.ROOM, " ran out of disk space");
                 case HistoryEvent.SNAPSHOT_FAILED -> add.accept(ReportEventKind.SNAPSHOT, " could not take a snapshot");
                 case HistoryEvent.SNAPSHOT_DAMAGED ->
                     add.accept(ReportEventKind.SNAPSHOT, " detected a corrupt snapshot");

@@ -85,7 +85,7 @@ record SvgChart(String title, String about, ChartScale scale, List<ChartSeries> 
                                 + "<circle cx=\"%2$.1f%%\" cy=\"-9\" r=\"3\"/></g>\n",
                         mark.trouble() ? "trouble" : "change",
                         100 * axis.position(mark.time()),
-                        HtmlFormat.text(MaintenanceReportFormat.minute(mark.time(), axis.zone()) + " " + mark.words()),
+                        HtmlFormat.text(MaintenanceReportFormat.minute(mark.time(), axis.zone()) + " " + mark.label()),
                         HEIGHT))
                 .collect(Collectors.joining());
     }

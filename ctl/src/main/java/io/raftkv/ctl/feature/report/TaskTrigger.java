@@ -3,4 +3,4 @@ package io.raftkv.ctl.feature.report;
 import java.time.Instant;
 
 /** An event that makes a manual maintenance task necessary. */
-record TaskTrigger(Instant time, String words) {}
+record TaskTrigger(Instant time, String description) {}

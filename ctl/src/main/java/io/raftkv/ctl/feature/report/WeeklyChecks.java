@@ -81,8 +81,8 @@ final class WeeklyChecks extends MaintenanceChecks {
 
     private ChecklistResult backups() {
         ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.BACKUPS);
-        item.unchecked(reportData.shelves().gaps());
-        reportData.shelves().found().forEach(clusterBackupSummary -> backups(item, clusterBackupSummary));
+        item.unchecked(reportData.repositories().gaps());
+        reportData.repositories().found().forEach(clusterBackupSummary -> backups(item, clusterBackupSummary));
         return item.build();
     }
 

@@ -19,14 +19,14 @@ import java.util.Optional;
 /**
  * Starts a cluster's nodes in a new epoch: one node bootstraps the cluster, and the others join as new members.
  *
- * @param places the data locations, in node order
+ * @param destinations the data locations, in node order
  */
-record NewEpochStarter(NodeGroup nodes, List<DataLocation> places) {
+record NewEpochStarter(NodeGroup nodes, List<DataLocation> destinations) {
     /** The bootstrap node's index. The joining nodes follow it. */
     static final int BOOTSTRAP_INDEX = 0;
 
     NewEpochStarter {
-        places = List.copyOf(places);
+        destinations = List.copyOf(destinations);
     }
 
     ManagedNode node(int index) {
@@ -34,7 +34,7 @@ record NewEpochStarter(NodeGroup nodes, List<DataLocation> places) {
     }
 
     MovableDataDirectory data(int index) {
-        return node(index).data(places.get(index));
+        return node(index).data(destinations.get(index));
     }
 
     Timeouts timeouts() {
@@ -46,7 +46,7 @@ record NewEpochStarter(NodeGroup nodes, List<DataLocation> places) {
             bootstrap(listener);
             return;
         }
-        if (places.get(index).aside().isPresent()) { // an agent may not be allowed to create its own directory
+        if (destinations.get(index).aside().isPresent()) { // an agent may not be allowed to create its own directory
             data(index).move(DataMove.PROVIDE);
         }
         node(index).service().start(timeouts().start());
@@ -60,7 +60,7 @@ record NewEpochStarter(NodeGroup nodes, List<DataLocation> places) {
     private void bootstrap(ProgressListener listener) {
         ManagedNode bootstrapNode = nodes.bootstrapNode();
         List<String> ids = new ArrayList<>(List.of(bootstrapNode.id()));
-        for (int i = BOOTSTRAP_INDEX + 1; i < places.size(); i++) {
+        for (int i = BOOTSTRAP_INDEX + 1; i < destinations.size(); i++) {
             if (hasJoined(i, listener)) {
                 ids.add(node(i).id());
             }

@@ -64,7 +64,7 @@ record PreparedRestore(
         if (nodes == null) {
             requireNotRunning(invocation, options.dataDirectory());
         }
-        ClusterStatus status = invocation.survey().collect();
+        ClusterStatus status = invocation.clusterProbe().collect();
         RestoreSelection selection =
                 RestoreSelection.of(invocation, options.point(), Optional.ofNullable(status.clusterId()));
         Closeable lock = lock(invocation, selection);
@@ -94,7 +94,9 @@ record PreparedRestore(
                 subject.point(),
                 options.newClusterId().map(UUID::toString).orElse(null),
                 nodes == null ? null : invocation.context().name(),
-                nodes == null ? List.of(place(null, NodeFiles.LOCAL, options.dataDirectory(), false)) : places(nodes),
+                nodes == null
+                        ? List.of(destination(null, NodeFiles.LOCAL, options.dataDirectory(), false))
+                        : destinations(nodes),
                 subject.contentBytes(),
                 selection
                         .repository()
@@ -172,16 +174,16 @@ record PreparedRestore(
         lock.close();
     }
 
-    private static List<RestoreDestination> places(NodeGroup nodes) throws IOException {
-        List<RestoreDestination> places = new ArrayList<>();
+    private static List<RestoreDestination> destinations(NodeGroup nodes) throws IOException {
+        List<RestoreDestination> destinations = new ArrayList<>();
         for (ManagedNode node : nodes.all()) {
             boolean running = !node.service().status().isDown();
-            places.add(place(node.id(), node.files(), node.dataDirectory(), running));
+            destinations.add(destination(node.id(), node.files(), node.dataDirectory(), running));
         }
-        return places;
+        return destinations;
     }
 
-    private static RestoreDestination place(String node, NodeFiles files, Path data, boolean running)
+    private static RestoreDestination destination(String node, NodeFiles files, Path data, boolean running)
             throws IOException {
         Optional<Path> aside = files.setAsidePath(data);
         return new RestoreDestination(

@@ -40,9 +40,9 @@ record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOp
         List<String> remarks = new ArrayList<>(choice.remarks());
         newerBackupHint(chosen).ifPresent(remarks::add);
         List<RestoreDestination> places = new ArrayList<>();
-        places.add(place(chosen.node(), false, observed, previouslyRunning));
+        places.add(destination(chosen.node(), false, observed, previouslyRunning));
         for (String joiner : joiners(observed, chosen)) {
-            places.add(place(joiner, true, observed, previouslyRunning));
+            places.add(destination(joiner, true, observed, previouslyRunning));
         }
         SurvivorLogExtent extent = chosen.extent();
         SurvivorPosition survivorPosition = new SurvivorPosition(
@@ -74,7 +74,7 @@ record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOp
         return invocation.context().node(node).orElseThrow();
     }
 
-    private RestoreDestination place(
+    private RestoreDestination destination(
             String node, boolean joins, SurvivorProbeResult observed, List<String> previouslyRunning)
             throws IOException {
         ManagedNode member = invocation.cluster().node(entry(node));

@@ -91,7 +91,7 @@ final class RecoverySteps {
      * @param epochBefore the member's previous epoch; a higher epoch shows that the step is complete
      */
     record OpenEpochStep(
-            String name, String clusterId, long epochBefore, ManagedNode node, StoppedMember member, Timeouts patience)
+            String name, String clusterId, long epochBefore, ManagedNode node, StoppedMember member, Timeouts timeouts)
             implements Step {
         /**
          * Reads the epoch from the files if the node is stopped, and otherwise from its agent, which may still be
@@ -99,8 +99,8 @@ final class RecoverySteps {
          */
         @Override
         public boolean isComplete() {
-            long epoch = patience.poll(
-                    patience.start(),
+            long epoch = timeouts.poll(
+                    timeouts.start(),
                     () -> node.service().status().isDown()
                             ? Optional.of(member.epoch())
                             : node.progress().flatMap(NodeProgress::epoch),

@@ -123,7 +123,7 @@ final class RestoreKeysCommand extends CtlCommand {
         point.withBackups(backups);
         Path directory = workDirectory.choose(invocation);
         Optional<String> liveClusterId =
-                Optional.ofNullable(invocation.survey().collect().clusterId());
+                Optional.ofNullable(invocation.clusterProbe().collect().clusterId());
         try (PointInTimeView restored =
                 PointInTimeView.open(invocation, selection(invocation, liveClusterId), directory)) {
             KeyRestoreDiff changes = KeyRestoreDiff.compare(

@@ -40,15 +40,17 @@ record RestoreSteps(
 
     /** Returns the steps for one local data directory, whose agent the operator stops and starts. */
     public List<Step> ofDirectory() {
-        MovableDataDirectory data = NodeFiles.LOCAL.data(place(0));
+        MovableDataDirectory data = NodeFiles.LOCAL.data(destination(0));
         Precondition unused = () -> data.move(DataMove.REQUIRE_UNUSED);
-        String swap = place(0).aside()
-                .map(aside -> "set " + place(0).data() + " aside as "
-                        + place(0).data().getParent().relativize(aside)
+        String swap = destination(0)
+                .aside()
+                .map(aside -> "set " + destination(0).data() + " aside as "
+                        + destination(0).data().getParent().relativize(aside)
                         + ", put the archive's snapshot and log in its place")
-                .orElse("put the archive's snapshot and log into " + place(0).data());
+                .orElse("put the archive's snapshot and log into "
+                        + destination(0).data());
         return List.of(
-                new UnpackStep("unpack the archive beside " + place(0).data(), this, data, unused),
+                new UnpackStep("unpack the archive beside " + destination(0).data(), this, data, unused),
                 new SwapDataStep(swap, data, unused, () -> {}));
     }
 
@@ -84,19 +86,20 @@ record RestoreSteps(
                 ran,
                 false,
                 () -> isSwapped(epoch),
-                () -> beforeStop.accept(place(0).unpacked())));
+                () -> beforeStop.accept(destination(0).unpacked())));
         // Do this before the bootstrap node has its data: old nodes that learn of the new epoch are fenced permanently.
         for (int i = 1; i < places.size(); i++) {
-            if (place(i).aside().isPresent()) {
+            if (destination(i).aside().isPresent()) {
                 steps.add(new SetAsideStep(
                         all.get(i) + ": set its data aside",
                         cluster,
                         nodes.all().get(i),
-                        place(i),
+                        destination(i),
                         false));
             }
         }
-        String aside = place(0).aside().isPresent() ? ": set its data aside, put the archive" : ": put the archive";
+        String aside =
+                destination(0).aside().isPresent() ? ": set its data aside, put the archive" : ": put the archive";
         steps.add(new SwapDataStep(
                 bootstrapNode + aside + " in its place",
                 bootstrapData,
@@ -127,7 +130,7 @@ record RestoreSteps(
         for (int i = 1; i < parameters.places().size(); i++) {
             ManagedNode joiner = nodes.all().get(i);
             RestoreSpaceCheck.require(
-                    joiner.id(), joiner.files().view(), place(i).workDirectory(), parameters.contentBytes());
+                    joiner.id(), joiner.files().view(), destination(i).workDirectory(), parameters.contentBytes());
         }
     }
 
@@ -153,7 +156,7 @@ record RestoreSteps(
         }
     }
 
-    private DataLocation place(int index) {
+    private DataLocation destination(int index) {
         return parameters.places().get(index).forOperation(operation);
     }
 

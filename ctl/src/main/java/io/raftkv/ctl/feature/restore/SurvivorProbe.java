@@ -111,7 +111,7 @@ final class SurvivorProbe {
                             + " --replace --node id=node1,http=http://node1:8080,ssh=node1, with one --node"
                             + " for each node");
         }
-        ClusterStatus clusterStatus = invocation.survey().collect();
+        ClusterStatus clusterStatus = invocation.clusterProbe().collect();
         if (clusterStatus.hasLeader()) {
             throw new CtlException(
                     ExitCode.REFUSED,

@@ -31,7 +31,7 @@ public final class HealthCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) {
-        ClusterProbe survey = invocation.survey();
+        ClusterProbe survey = invocation.clusterProbe();
         Optional<Deadline> deadline = invocation.explicitTimeout().map(Deadline::in);
         boolean repeated = watching.watch() || exitWhenHealthy;
         while (true) {

@@ -33,7 +33,7 @@ public final class StatusCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) {
-        ClusterProbe survey = invocation.survey();
+        ClusterProbe survey = invocation.clusterProbe();
         Notices notices = null;
         while (watching.watch() && !Thread.currentThread().isInterrupted()) {
             ClusterStatus status = survey.collectWithRetry();

@@ -61,10 +61,10 @@ public final class TopCommand extends CtlCommand {
      *
      * @param nanos the sample time, from {@link System#nanoTime}
      */
-    private record Sample(MetricsSample figures, long nanos) {
+    private record Sample(MetricsSample metrics, long nanos) {
         /** Returns whether both samples come from the same process. Counters reset on a restart. */
         boolean isFromSameProcess(Sample other) {
-            return figures.sum(STARTED) == other.figures.sum(STARTED);
+            return metrics.sum(STARTED) == other.metrics.sum(STARTED);
         }
 
         double secondsSince(Sample earlier) {
@@ -163,7 +163,7 @@ public final class TopCommand extends CtlCommand {
     }
 
     private ClusterActivity sample(Invocation invocation) {
-        ClusterStatus status = invocation.survey().collect();
+        ClusterStatus status = invocation.clusterProbe().collect();
         List<NodeActivity> paces = status.nodes().stream()
                 .map(node -> activity(invocation, node, status.leader()))
                 .toList();
@@ -180,7 +180,7 @@ public final class TopCommand extends CtlCommand {
             return new NodeActivity(
                     node.id(), node.role(), node.state(), null, null, null, null, node.walBytes(), lag, Map.of());
         }
-        MetricsSample delta = now.get().figures().since(earlier.get().figures());
+        MetricsSample delta = now.get().metrics().since(earlier.get().metrics());
         double seconds = now.get().secondsSince(earlier.get());
         double reads = delta.sum(OPERATIONS, "operation=\"get\"");
         double hits = delta.sum(OPERATIONS, "operation=\"get\"", "status=\"cache_hit\"");
@@ -194,7 +194,7 @@ public final class TopCommand extends CtlCommand {
                 reads == 0 ? null : (int) Math.round(100 * hits / reads),
                 node.walBytes(),
                 lag,
-                details(now.get().figures(), delta, seconds));
+                details(now.get().metrics(), delta, seconds));
     }
 
     private static Optional<Sample> metrics(Invocation invocation, NodeStatus node) {

@@ -71,7 +71,7 @@ final class SupportBundleCommand extends CtlCommand {
                 InterruptHook.withMessage(invocation.output(), () -> "interrupted; nothing was written")) {
             invocation.info("collecting from " + invocation.context().name() + "; parts that take longer than "
                     + HumanDuration.format(deadline) + " are skipped");
-            ClusterStatus status = invocation.survey().collect();
+            ClusterStatus status = invocation.clusterProbe().collect();
             List<BundlePart> parts = new ArrayList<>(new LocalBundleParts(invocation, status, since).all(deadline));
             parts.addAll(NodeBundleParts.of(invocation, status, since));
             return CollectedPart.collectAll(parts, deadline);

@@ -58,12 +58,12 @@ record NodeEvent(Instant time, String node, String code, Map<String, String> det
                     HistoryEvent.STOPPED,
                     HistoryEvent.LEADER_WON,
                     HistoryEvent.MEMBER_BACK,
-                    HistoryEvent.ROOM_BACK,
+                    HistoryEvent.DISK_SPACE_RECOVERED,
                     HistoryEvent.SNAPSHOT_INSTALLED -> TimelineSeverity.NOTICE;
             case HistoryEvent.FAILED,
                     HistoryEvent.VANISHED,
                     HistoryEvent.NOT_STARTED,
-                    HistoryEvent.ROOM_LOW,
+                    HistoryEvent.DISK_SPACE_LOW,
                     HistoryEvent.FILES_GONE,
                     HistoryEvent.DATA_DIFFERS,
                     HistoryEvent.FENCED -> TimelineSeverity.FAILURE;
@@ -82,8 +82,8 @@ record NodeEvent(Instant time, String node, String code, Map<String, String> det
             case HistoryEvent.LEADER_LOST -> "lost leadership";
             case HistoryEvent.MEMBER_SILENT -> "got no response from " + member();
             case HistoryEvent.MEMBER_BACK -> "regained contact with " + member();
-            case HistoryEvent.ROOM_LOW -> "ran out of disk space";
-            case HistoryEvent.ROOM_BACK -> "had enough disk space again";
+            case HistoryEvent.DISK_SPACE_LOW -> "ran out of disk space";
+            case HistoryEvent.DISK_SPACE_RECOVERED -> "had enough disk space again";
             case HistoryEvent.SNAPSHOT_FAILED -> "could not take a snapshot";
             case HistoryEvent.SNAPSHOT_DAMAGED -> "detected that its latest snapshot is corrupt";
             case HistoryEvent.SNAPSHOT_INSTALLED -> "caught up with a snapshot from the leader";
@@ -106,7 +106,7 @@ record NodeEvent(Instant time, String node, String code, Map<String, String> det
                     HistoryEvent.MEMBER_BACK,
                     HistoryEvent.FILES_GONE,
                     HistoryEvent.DATA_DIFFERS -> "";
-            case HistoryEvent.ROOM_LOW, HistoryEvent.ROOM_BACK ->
+            case HistoryEvent.DISK_SPACE_LOW, HistoryEvent.DISK_SPACE_RECOVERED ->
                 formatSize(": %s free", "free_bytes") + formatSize(", below the reserve of %s", "reserve_bytes");
             case HistoryEvent.FENCED -> formatDetail(": %s", "problem");
             default -> details.isEmpty() ? "" : " " + new TreeMap<>(details);

@@ -138,9 +138,9 @@ final class Timeline {
         List<TimelineEntry> entries = new ArrayList<>();
         Map<String, TimelineEntry> fullDisks = new HashMap<>();
         for (NodeEvent event : events) {
-            if (event.is(HistoryEvent.ROOM_LOW)) {
+            if (event.is(HistoryEvent.DISK_SPACE_LOW)) {
                 fullDisks.putIfAbsent(event.node(), event.entry());
-            } else if (fullDisks.containsKey(event.node()) && event.is(HistoryEvent.ROOM_BACK)) {
+            } else if (fullDisks.containsKey(event.node()) && event.is(HistoryEvent.DISK_SPACE_RECOVERED)) {
                 entries.add(fullDisks
                         .remove(event.node())
                         .append("; disk space later recovered")

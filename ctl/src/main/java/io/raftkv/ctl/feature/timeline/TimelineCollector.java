@@ -65,7 +65,8 @@ final class TimelineCollector {
      *
      * @param failure the reason that the audit log could not be read, or {@code null}
      */
-    private record NodeData(NodeHistory hours, NodeHistory minutes, List<AuditEntry> trail, CtlException failure) {}
+    private record NodeData(
+            NodeHistory hours, NodeHistory minutes, List<AuditEntry> auditEntries, CtlException failure) {}
 
     TimelineCollector(Invocation invocation, ClusterStatus status, TimeRange timeRange, Instant now) {
         this.invocation = invocation;
@@ -153,7 +154,7 @@ final class TimelineCollector {
         if (nodeData.failure() != null) {
             gaps.add(new TimelineGap(
                     node, "audit trail", nodeData.failure().getMessage().replace(node + ": ", "")));
-        } else if (nodeData.trail().size() == REQUESTS_MAX) {
+        } else if (nodeData.auditEntries().size() == REQUESTS_MAX) {
             gaps.add(new TimelineGap(
                     node,
                     "audit trail",
@@ -166,8 +167,9 @@ final class TimelineCollector {
         Map<String, Duration> clockOffsets = nodeData.stream()
                 .map(NodeData::hours)
                 .collect(Collectors.toMap(NodeHistory::id, NodeHistory::clockAhead, (one, other) -> one));
-        return AuditRow.deduplicateRequests(
-                        nodeData.stream().flatMap(each -> each.trail().stream()).toList())
+        return AuditRow.deduplicateRequests(nodeData.stream()
+                        .flatMap(each -> each.auditEntries().stream())
+                        .toList())
                 .stream()
                 .map(entry -> new TimelineRequest(
                         Instant.parse(entry.time()).minus(clockOffsets.getOrDefault(entry.node(), Duration.ZERO)),

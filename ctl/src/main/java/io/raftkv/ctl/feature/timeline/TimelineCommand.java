@@ -54,7 +54,7 @@ public final class TimelineCommand extends CtlCommand {
         Instant now = Instant.now();
         ZoneId zone = ZoneId.systemDefault();
         TimeRange timeRange = TimeRange.parse(since, until, DEFAULT_PERIOD, now, zone);
-        ClusterStatus status = invocation.survey().collect();
+        ClusterStatus status = invocation.clusterProbe().collect();
         TimelineCollector timelineCollector = new TimelineCollector(invocation, status, timeRange, now);
         TimelineSources sources = timelineCollector.collect(prometheus.server(invocation));
         List<TimelineEntry> entries =

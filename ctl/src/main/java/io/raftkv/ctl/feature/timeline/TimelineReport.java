@@ -24,7 +24,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Formats a timeline as text and structured output, with notes on missing data and clock adjustments. */
-record TimelineReport(String cluster, TimeRange stretch, ZoneId zone, TimelineSources sources, List<TimelineGap> gaps) {
+record TimelineReport(
+        String cluster, TimeRange timeRange, ZoneId zone, TimelineSources sources, List<TimelineGap> gaps) {
     private static final Duration MIN_REPORTED_SKEW = Duration.ofSeconds(1);
 
     private record Document(
@@ -70,11 +71,12 @@ record TimelineReport(String cluster, TimeRange stretch, ZoneId zone, TimelineSo
         List<Item> items = entries.stream().map(Item::of).toList();
         CommandReport report = CommandReport.of(
                         "Timeline",
-                        new Document(cluster, iso(stretch.since()), iso(stretch.until()), items, clocks, gaps, notes))
+                        new Document(
+                                cluster, iso(timeRange.since()), iso(timeRange.until()), items, clocks, gaps, notes))
                 .heading(
                         1,
-                        "Timeline of " + cluster + ", " + minute(stretch.since()) + " to " + minute(stretch.until())
-                                + " " + format("zzz", stretch.until()))
+                        "Timeline of " + cluster + ", " + minute(timeRange.since()) + " to " + minute(timeRange.until())
+                                + " " + format("zzz", timeRange.until()))
                 .table(table(entries), "No events were recorded in this period.");
         if (!notes.isEmpty()) {
             report.line();
@@ -85,8 +87,8 @@ record TimelineReport(String cluster, TimeRange stretch, ZoneId zone, TimelineSo
 
     private Table table(List<TimelineEntry> entries) {
         Instant first =
-                entries.stream().map(TimelineEntry::time).reduce(stretch.since(), (a, b) -> a.isBefore(b) ? a : b);
-        Instant last = stretch.until().minusMillis(1);
+                entries.stream().map(TimelineEntry::time).reduce(timeRange.since(), (a, b) -> a.isBefore(b) ? a : b);
+        Instant last = timeRange.until().minusMillis(1);
         String day = LocalDate.ofInstant(first, zone).equals(LocalDate.ofInstant(last, zone)) ? "" : "MMM dd ";
         boolean offsetChanges =
                 !zone.getRules().getOffset(first).equals(zone.getRules().getOffset(last));
@@ -137,7 +139,7 @@ record TimelineReport(String cluster, TimeRange stretch, ZoneId zone, TimelineSo
         List<String> notes = new ArrayList<>();
         nodesByNote.forEach((note, nodes) -> notes.add(String.join(", ", nodes) + ": " + note));
         Instant boundary = TimelineSources.minutesSince(sources.now());
-        if (stretch.since().isBefore(boundary)
+        if (timeRange.since().isBefore(boundary)
                 && sources.hours().stream()
                         .anyMatch(history ->
                                 history.oldest().filter(boundary::isAfter).isPresent())) {
@@ -155,7 +157,7 @@ record TimelineReport(String cluster, TimeRange stretch, ZoneId zone, TimelineSo
         }
         history.oldest()
                 .map(hour -> historyStart(history, hour).minus(ahead))
-                .filter(stretch.since()::isBefore)
+                .filter(timeRange.since()::isBefore)
                 .ifPresent(time -> notes.add("history begins at " + minute(time)));
         return notes;
     }

@@ -48,7 +48,8 @@ final class CaRotationPlanner {
      * @param clientsReady whether the operator confirmed that the clients have been updated
      */
     CaRotationParameters plan(boolean clientsReady) throws IOException {
-        ClusterStatus status = invocation.survey().withTimeout(REQUEST_TIMEOUT).collect();
+        ClusterStatus status =
+                invocation.clusterProbe().withTimeout(REQUEST_TIMEOUT).collect();
         List<String> ids =
                 RollingUpdate.selectNodes(invocation.context().name(), invocation.output(), status, List.of());
         RollingUpdate rolling = RollingUpdate.plan(

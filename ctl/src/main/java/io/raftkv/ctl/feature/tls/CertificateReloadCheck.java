@@ -110,7 +110,7 @@ final class CertificateReloadCheck {
         while (true) {
             Optional<ReloadProblem> reloadProblem = check.get();
             if (reloadProblem.isEmpty() || reloadProblem.get().lasts() || deadline.isExpired()) {
-                return reloadProblem.map(ReloadProblem::words);
+                return reloadProblem.map(ReloadProblem::description);
             }
             deadline.pause(POLL_INTERVAL);
         }
@@ -121,7 +121,7 @@ final class CertificateReloadCheck {
      *
      * @param lasts whether the problem is permanent, so that waiting does not help
      */
-    private record ReloadProblem(String words, boolean lasts) {}
+    private record ReloadProblem(String description, boolean lasts) {}
 
     private Optional<ReloadProblem> reloadProblem(String sha256) {
         List<CertificateInUse> ports;

@@ -8,5 +8,4 @@ import picocli.CommandLine.Command;
         name = "tls",
         description = "Issue, renew and show node and client certificates.",
         subcommands = {TlsInitCommand.class, TlsAddCommand.class, TlsRenewCommand.class, TlsShowCommand.class})
-public final class TlsCommand extends GroupCommand {
-}
+public final class TlsCommand extends GroupCommand {}

@@ -77,7 +77,7 @@ public final class UpgradeCommand extends GroupCommand {
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
             AgentPackage agent = subject.agent();
-            ClusterStatus status = invocation.survey().collect();
+            ClusterStatus status = invocation.clusterProbe().collect();
             RollingUpdate rolling = planRestarts(invocation, status, subject.nodes);
             UpgradePreflightResult upgradePreflightResult =
                     new UpgradePreflight(invocation, status).checkPackage(rolling.ids(), agent);
@@ -132,7 +132,7 @@ public final class UpgradeCommand extends GroupCommand {
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
             AgentPackage agent = subject.agent();
-            ClusterStatus status = invocation.survey().collect();
+            ClusterStatus status = invocation.clusterProbe().collect();
             RollingUpdate rolling = planRestarts(invocation, status, subject.nodes);
             Optional<RequiredBackup> need = backup.requiredBackup(invocation, status);
             UpgradePreflightResult upgradePreflightResult =
@@ -176,7 +176,7 @@ public final class UpgradeCommand extends GroupCommand {
             if (unfinished.isPresent()) {
                 return abort(invocation, operationRunner, unfinished.get());
             }
-            ClusterStatus status = invocation.survey().collect();
+            ClusterStatus status = invocation.clusterProbe().collect();
             RollingUpdate rolling = planRestarts(invocation, status, nodes);
             UpgradePreflightResult upgradePreflightResult =
                     new UpgradePreflight(invocation, status).checkPrevious(rolling.ids());

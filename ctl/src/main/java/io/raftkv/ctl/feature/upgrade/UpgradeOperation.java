@@ -147,7 +147,7 @@ public final class UpgradeOperation implements OperationKind {
         if (parameters.onRequest().isEmpty()) {
             return;
         }
-        for (NodeStatus node : invocation.survey().collect().nodes()) {
+        for (NodeStatus node : invocation.clusterProbe().collect().nodes()) {
             if (node.isUp()) {
                 UpgradePreflight.requireTtlCompatible(
                         node.id(),

@@ -8,4 +8,4 @@ import java.time.Instant;
  * @param level the level in the most recent minutes
  * @param before the level in the half hour before the anomaly
  */
-public record Anomaly(Indicator vital, Instant since, long level, long before) {}
+public record Anomaly(Indicator indicator, Instant since, long level, long before) {}

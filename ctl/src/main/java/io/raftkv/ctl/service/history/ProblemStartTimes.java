@@ -187,9 +187,9 @@ public final class ProblemStartTimes {
         long reserve = status.node(id).map(NodeStatus::diskReserveBytes).orElse(0L);
         Optional<Instant> lastHadSpace = Stream.concat(
                         lastHealthy(id, sample -> sample.get(HistoryMetric.FREE_BYTES) >= reserve).stream(),
-                        last(id, HistoryEvent.ROOM_BACK).map(ClockAdjustedEvent::time).stream())
+                        last(id, HistoryEvent.DISK_SPACE_RECOVERED).map(ClockAdjustedEvent::time).stream())
                 .max(Comparator.naturalOrder());
-        return first(id, lastHadSpace.orElse(Instant.MIN), HistoryEvent.ROOM_LOW)
+        return first(id, lastHadSpace.orElse(Instant.MIN), HistoryEvent.DISK_SPACE_LOW)
                 .or(() -> lastHadSpace);
     }
 

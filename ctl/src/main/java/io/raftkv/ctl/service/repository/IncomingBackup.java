@@ -163,8 +163,8 @@ public final class IncomingBackup implements AutoCloseable {
 
     /** Deletes temporary files whose writer was killed before renaming them. */
     private static void deleteTemporaryFiles(Repository repository, Instant now) throws IOException {
-        for (String directory : List.of(
-                "", Catalog.DIRECTORY + "/", DirectoryStorage.INCOMING + "/", RepositoryLock.DIRECTORY + "/")) {
+        for (String directory :
+                List.of("", Catalog.DIRECTORY + "/", DirectoryStorage.INCOMING + "/", RepositoryLock.DIRECTORY + "/")) {
             for (StorageItem item : repository.storage().list(directory)) {
                 boolean old = item.modified().plus(repository.times().expiry()).isBefore(now);
                 if (old && DirectoryStorage.isTemporary(item.name())) {

@@ -81,8 +81,7 @@ public record RepositoryMarker(
     static CtlException missingMarker(RepositoryStorage storage) {
         return new CtlException(
                 ExitCode.NOT_FOUND,
-                storage.location() + " has backups, but its repository marker file is missing: "
-                        + FILE_NAME,
+                storage.location() + " has backups, but its repository marker file is missing: " + FILE_NAME,
                 "raftkvctl repo check --rebuild --repo " + storage.location() + " recreates the file");
     }
 }

@@ -53,7 +53,7 @@ public final class NodeDrain {
                         node + " is drained, but some work did not finish in time: " + describeRemaining(response),
                         "raftkvctl node drain " + node + " to keep waiting, or raftkvctl node undrain " + node);
             }
-            deadline.pause(cluster.timeouts().look());
+            deadline.pause(cluster.timeouts().pollInterval());
         }
     }
 

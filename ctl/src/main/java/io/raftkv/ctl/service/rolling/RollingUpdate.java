@@ -146,8 +146,9 @@ public record RollingUpdate(
 
     /** Returns one step for each node. */
     public List<Step> steps(Cluster live, NodeUpdate edit) {
-        List<RestartTracker> trackers =
-                nodes.stream().map(node -> new RestartTracker(live, clusterId, epoch, node)).toList();
+        List<RestartTracker> trackers = nodes.stream()
+                .map(node -> new RestartTracker(live, clusterId, epoch, node))
+                .toList();
         List<Step> steps = new ArrayList<>();
         Set<String> updated = new HashSet<>();
         for (int i = 0; i < trackers.size(); i++) {

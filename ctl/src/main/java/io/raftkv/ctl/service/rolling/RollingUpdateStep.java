@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
 record RollingUpdateStep(
         String name,
         Cluster cluster,
-        RestartTracker life,
+        RestartTracker tracker,
         List<RestartTracker> later,
         Set<String> before,
         NodeUpdate edit,
@@ -40,7 +40,7 @@ record RollingUpdateStep(
     private static final int LINES_MAX = 2000;
 
     private String id() {
-        return life.id();
+        return tracker.id();
     }
 
     /**
@@ -50,13 +50,13 @@ record RollingUpdateStep(
     @Override
     public boolean isComplete() {
         return edit.isApplied(id())
-                && life.stage() == RestartStage.AFTER
-                && (later.stream().anyMatch(RestartTracker::hasOriginalProcessExited) || life.isRecovered());
+                && tracker.stage() == RestartStage.AFTER
+                && (later.stream().anyMatch(RestartTracker::hasOriginalProcessExited) || tracker.isRecovered());
     }
 
     @Override
     public void requireReady() {
-        if (life.stage() == RestartStage.BEFORE) {
+        if (tracker.stage() == RestartStage.BEFORE) {
             QuorumSafetyCheck.require(cluster, id(), outageAccepted);
         }
     }
@@ -64,12 +64,12 @@ record RollingUpdateStep(
     @Override
     public void execute(ProgressListener listener) {
         try {
-            if (!edit.isApplied(id()) || life.stage() == RestartStage.BEFORE) {
+            if (!edit.isApplied(id()) || tracker.stage() == RestartStage.BEFORE) {
                 edit.prepare(id());
                 stop(listener);
                 edit.apply(id());
             }
-            life.startAndAwaitReady(listener::note);
+            tracker.startAndAwaitReady(listener::note);
             if (!edit.observationPeriod().isZero()) {
                 monitorHealth(listener);
             }
@@ -79,7 +79,7 @@ record RollingUpdateStep(
     }
 
     private void stop(ProgressListener listener) {
-        if (life.isDown()) {
+        if (tracker.isDown()) {
             return;
         }
         listener.note("checking that the cluster keeps quorum without this node");
@@ -89,7 +89,7 @@ record RollingUpdateStep(
             QuorumSafetyCheck.require(cluster, id(), outageAccepted);
         }
         listener.note("its service is stopping");
-        life.node().service().stop(cluster.timeouts().stop());
+        tracker.node().service().stop(cluster.timeouts().stop());
     }
 
     private boolean isUp() {
@@ -102,18 +102,18 @@ record RollingUpdateStep(
         Deadline overallDeadline = Deadline.in(timeouts.progress().plus(edit.observationPeriod()));
         while (!healthyUntil.isExpired()) {
             listener.note("checking that the node stays healthy");
-            Optional<UnmetCondition> missing = life.unmetCondition(cluster.status());
+            Optional<UnmetCondition> missing = tracker.unmetCondition(cluster.status());
             if (missing.isPresent() && overallDeadline.isExpired()) {
                 throw new CtlException(
                         ExitCode.TIMEOUT,
-                        id() + " did not stay healthy: " + missing.get().words(),
+                        id() + " did not stay healthy: " + missing.get().description(),
                         remedy());
             }
             if (missing.isPresent()) {
-                life.startAndAwaitReady(listener::note);
+                tracker.startAndAwaitReady(listener::note);
                 healthyUntil = Deadline.in(edit.observationPeriod());
             }
-            healthyUntil.pause(timeouts.look());
+            healthyUntil.pause(timeouts.pollInterval());
         }
         edit.verify(id());
         requireNoErrors();
@@ -130,7 +130,7 @@ record RollingUpdateStep(
         }
         LogQuery sinceStart = new LogQuery(Optional.of(Duration.ofSeconds(uptime.get() + 1)), LINES_MAX, false);
         String[] first = new String[1];
-        life.node().service().log(sinceStart, line -> {
+        tracker.node().service().log(sinceStart, line -> {
             if (first[0] == null && ERROR.matcher(line).find()) {
                 first[0] = line;
             }
@@ -143,7 +143,7 @@ record RollingUpdateStep(
 
     private RuntimeException rollBackAfterFailure(ProgressListener listener, RuntimeException failure) {
         boolean altered = !edit.isRolledBack(id());
-        if (!altered && edit.isApplied(id()) && !life.isOriginalProcess()) {
+        if (!altered && edit.isApplied(id()) && !tracker.isOriginalProcess()) {
             return failure; // nothing to roll back, so another start would fail the same way
         }
         String reason = ErrorMessages.of(failure);
@@ -169,10 +169,10 @@ record RollingUpdateStep(
             listener.note("rolling back the node");
             edit.rollBack(id());
         }
-        if (!life.isOriginalProcess()) {
-            life.startAndAwaitReady(listener::note);
+        if (!tracker.isOriginalProcess()) {
+            tracker.startAndAwaitReady(listener::note);
         } else if (isUp()) {
-            life.node().undrain();
+            tracker.node().undrain();
         }
     }
 

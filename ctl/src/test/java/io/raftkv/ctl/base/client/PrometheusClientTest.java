@@ -54,9 +54,9 @@ final class PrometheusClientTest {
                         exchange.getRequestHeaders().getFirst("Authorization").replace("Basic ", "");
                 asked.add(new String(Base64.getDecoder().decode(login), StandardCharsets.UTF_8) + " "
                         + exchange.getRequestURI());
-                byte[] answer = "{\"status\":\"success\",\"data\":{}}".getBytes(StandardCharsets.UTF_8);
-                exchange.sendResponseHeaders(200, answer.length);
-                exchange.getResponseBody().write(answer);
+                byte[] response = "{\"status\":\"success\",\"data\":{}}".getBytes(StandardCharsets.UTF_8);
+                exchange.sendResponseHeaders(200, response.length);
+                exchange.getResponseBody().write(response);
             }
         });
         server.start();

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The executor on this machine. */
 final class LocalHostTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     @TempDir
     private Path directory;
@@ -76,7 +76,7 @@ final class LocalHostTest {
             Path commandLine = Path.of("/proc", pid, "cmdline"); // empty for one that ended and was not collected yet
             Await.that(
                     "process " + pid + " to end",
-                    PATIENCE,
+                    TIMEOUT,
                     () -> !Files.exists(commandLine)
                             || Files.readString(commandLine).isEmpty());
         }
@@ -87,7 +87,7 @@ final class LocalHostTest {
         long start = System.nanoTime();
 
         CommandOutcome outcome = host.run(
-                HostCommand.of("sh", "-c", "echo done; sleep 30 >&2 & exit 0").withTimeout(PATIENCE));
+                HostCommand.of("sh", "-c", "echo done; sleep 30 >&2 & exit 0").withTimeout(TIMEOUT));
 
         assertThat(outcome.text()).isEqualTo("done\n");
         assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(15));
@@ -112,7 +112,7 @@ final class LocalHostTest {
         Path source = Files.writeString(directory.resolve("source"), "new");
         Path target = Files.writeString(directory.resolve("it's $(here)\n -x"), "old");
 
-        host.copy(source, HostFile.of(target.toString(), "0640"), PATIENCE);
+        host.copy(source, HostFile.of(target.toString(), "0640"), TIMEOUT);
 
         assertThat(target).hasContent("new");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(target)))
@@ -126,7 +126,7 @@ final class LocalHostTest {
         Path source = Files.writeString(directory.resolve("source"), "all of it");
         Path target = Files.writeString(directory.resolve("target"), "old");
         HostCommand whole =
-                AtomicFileCopy.command(CopySource.of(source), HostFile.of(target.toString(), "0600"), false, PATIENCE);
+                AtomicFileCopy.command(CopySource.of(source), HostFile.of(target.toString(), "0600"), false, TIMEOUT);
 
         CommandOutcome outcome = host.run(whole.withInput(in -> in.write("all of".getBytes(StandardCharsets.UTF_8))));
 
@@ -165,10 +165,10 @@ final class LocalHostTest {
     void shouldPassOnlyExplicitInputToStdin() {
         CommandOutcome outcome = host.run(HostCommand.of("cat")
                 .withInput(in -> in.write("given".getBytes(StandardCharsets.UTF_8)))
-                .withTimeout(PATIENCE));
+                .withTimeout(TIMEOUT));
 
         assertThat(outcome.text()).isEqualTo("given");
-        assertThat(host.run(HostCommand.of("cat").withTimeout(PATIENCE)).output())
+        assertThat(host.run(HostCommand.of("cat").withTimeout(TIMEOUT)).output())
                 .isEmpty();
     }
 }

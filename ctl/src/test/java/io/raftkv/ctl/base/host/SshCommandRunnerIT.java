@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The executor over the system's own ssh, against a real sshd. */
 final class SshCommandRunnerIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
     private static Path home;
@@ -83,7 +83,7 @@ final class SshCommandRunnerIT {
         arguments.addAll(PosixQuotingTest.HOSTILE);
         try (Hosts hosts = hosts()) {
             CommandOutcome outcome =
-                    hosts.host(node("node1")).run(new HostCommand(arguments, false, CommandInput.EMPTY, PATIENCE));
+                    hosts.host(node("node1")).run(new HostCommand(arguments, false, CommandInput.EMPTY, TIMEOUT));
 
             assertThat(List.of(outcome.text().split("\0", -1)).subList(0, PosixQuotingTest.HOSTILE.size()))
                     .isEqualTo(PosixQuotingTest.HOSTILE);
@@ -126,7 +126,7 @@ final class SshCommandRunnerIT {
         }
         assertThat(socketDirectories()).isNotEqualTo(sockets).doesNotContain(ownPrefix());
         Await.that(
-                "the shared connection to end", PATIENCE, () -> !commandLines().contains(ownPrefix()));
+                "the shared connection to end", TIMEOUT, () -> !commandLines().contains(ownPrefix()));
     }
 
     private static String ownPrefix() {
@@ -159,13 +159,13 @@ final class SshCommandRunnerIT {
         Path target = directory.resolve("it's a \"target\" $(x)");
         try (Hosts hosts = hosts()) {
             Host host = hosts.host(node("node1"));
-            host.copy(source, HostFile.of(target.toString(), "0600"), PATIENCE);
+            host.copy(source, HostFile.of(target.toString(), "0600"), TIMEOUT);
 
             assertThat(host.read(target.toString(), 4 << 20)).isEqualTo(content);
             assertProblem(HostProblem.HOST_FILE_NOT_FOUND, () -> host.read("/no/such/file", 1));
             assertProblem(
                     HostProblem.HOST_FILE_NOT_FOUND,
-                    () -> host.copy(source, HostFile.of("/no/such/directory/file", "0600"), PATIENCE));
+                    () -> host.copy(source, HostFile.of("/no/such/directory/file", "0600"), TIMEOUT));
         }
     }
 
@@ -179,9 +179,9 @@ final class SshCommandRunnerIT {
 
             assertProblem(
                     HostProblem.HOST_UNREACHABLE,
-                    () -> host.copy(source, HostFile.of(target.toString(), "0600"), PATIENCE));
+                    () -> host.copy(source, HostFile.of(target.toString(), "0600"), TIMEOUT));
         }
-        Await.that("the part to be taken away", PATIENCE, () -> {
+        Await.that("the part to be taken away", TIMEOUT, () -> {
             try (var files = Files.list(directory)) {
                 return files.count() == 2;
             }

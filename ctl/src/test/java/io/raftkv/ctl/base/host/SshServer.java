@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 /** A real {@code sshd} on loopback with keys and configuration of its own; the user who runs the tests can log in. */
 public final class SshServer implements AutoCloseable {
     private static final Path PROGRAM = Path.of("/usr/sbin/sshd");
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final Path directory;
     private final int port;
@@ -67,7 +67,7 @@ public final class SshServer implements AutoCloseable {
                 .redirectOutput(directory.resolve("sshd.log").toFile())
                 .start();
         SshServer server = new SshServer(directory, port, process);
-        Await.that("sshd to listen, " + server.log(), PATIENCE, server::isListening);
+        Await.that("sshd to listen, " + server.log(), TIMEOUT, server::isListening);
         return server;
     }
 
@@ -150,6 +150,6 @@ public final class SshServer implements AutoCloseable {
     public void close() throws Exception {
         cutConnections();
         process.destroy();
-        process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 }

@@ -111,12 +111,12 @@ final class OperationStoreTest {
                 new ProcessIdentity(own.pid(), own.startTicks() - 1, own.bootId()),
                 new ProcessIdentity(own.pid(), own.startTicks(), "another-boot"))) {
             Files.writeString(lock, dead.format());
-            List<String> said = new ArrayList<>();
+            List<String> output = new ArrayList<>();
 
             assertThat(store.read(id).state()).isEqualTo(OperationState.INTERRUPTED);
-            store.open(id, said::add).close();
+            store.open(id, output::add).close();
 
-            assertThat(said).hasSize(1).first().asString().contains("process " + own.pid(), "taking over");
+            assertThat(output).hasSize(1).first().asString().contains("process " + own.pid(), "taking over");
         }
         assertThat(lock).isEmptyFile();
     }

@@ -63,7 +63,7 @@ final class GracefulStopHandlerTest {
         }
     }
 
-    private String said() {
+    private String output() {
         return err.toString(StandardCharsets.UTF_8);
     }
 
@@ -79,12 +79,12 @@ final class GracefulStopHandlerTest {
 
             Signal.raise(new Signal(name));
             Await.until(stop);
-            Await.until(() -> said().contains("stopping after this step"));
+            Await.until(() -> output().contains("stopping after this step"));
             assertThat(ends.get()).isZero();
 
             Signal.raise(new Signal(name));
             Await.until(() -> ends.get() == 1);
-            assertThat(said()).containsOnlyOnce("stopping after");
+            assertThat(output()).containsOnlyOnce("stopping after");
         }
     }
 
@@ -97,7 +97,7 @@ final class GracefulStopHandlerTest {
 
         Await.until(() -> ends.get() == 1);
         assertThat(stop.getAsBoolean()).isFalse();
-        assertThat(said()).isEmpty();
+        assertThat(output()).isEmpty();
     }
 
     @Test

@@ -264,7 +264,7 @@ final class AccessMigrationIT {
                 process = program.start("op", "resume", id);
             }
             process.waitFor(KillableCtl.STEP_MAX.toSeconds(), TimeUnit.SECONDS);
-            assertThat(program.stateOf(id)).as(program.said()).isEqualTo("done");
+            assertThat(program.stateOf(id)).as(program.output()).isEqualTo("done");
             program.succeed("op", "resume", id); // a process that was killed at the very end has left its lease
         }
     }

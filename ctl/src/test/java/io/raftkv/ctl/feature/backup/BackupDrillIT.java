@@ -174,7 +174,7 @@ final class BackupDrillIT {
                 () -> processesOn(work).isEmpty());
         if (victim == Victim.RAFTKVCTL_BY_CONTROL_C && !ended) {
             // Interrupted at once, it has not even cleared away what the one before it left.
-            assertThat(ofKilledOnes).as(program.said()).containsAll(new LocalDisk().list(work));
+            assertThat(ofKilledOnes).as(program.output()).containsAll(new LocalDisk().list(work));
             assertThat(process.exitValue()).isIn(0, 130);
         }
         assertThat(entry().path("drill").path("good").asBoolean())

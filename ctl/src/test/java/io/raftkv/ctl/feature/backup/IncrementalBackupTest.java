@@ -88,9 +88,9 @@ final class IncrementalBackupTest {
         return ids;
     }
 
-    private CtlRun restore(String name, String... what) {
+    private CtlRun restore(String name, String... description) {
         List<String> arguments = new ArrayList<>(List.of("restore", "run"));
-        arguments.addAll(List.of(what));
+        arguments.addAll(List.of(description));
         arguments.addAll(List.of("--data-dir", home.resolve(name).toString(), "--yes"));
         return run(arguments.toArray(String[]::new));
     }

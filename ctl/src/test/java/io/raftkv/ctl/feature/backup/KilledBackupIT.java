@@ -116,13 +116,13 @@ final class KilledBackupIT {
 
     /** Another node takes its place, or the command says that there is no backup. */
     private void killTheSource(Process process) throws Exception {
-        String said = program.said();
-        String source = said.substring(said.lastIndexOf("Source ") + 7).split(" ")[0];
+        String output = program.output();
+        String source = output.substring(output.lastIndexOf("Source ") + 7).split(" ")[0];
         program.succeed("playground", "kill", source);
         assertThat(process.waitFor(KillableCtl.STEP_MAX.toSeconds(), TimeUnit.SECONDS))
                 .isTrue();
         assertThat(process.exitValue())
-                .as(program.said())
+                .as(program.output())
                 .isIn(
                         ExitCode.OK.value(),
                         ExitCode.FAILURE.value(),
@@ -146,7 +146,7 @@ final class KilledBackupIT {
         long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(random.nextInt(4_000));
         long bytes = random.nextInt(VALUES * VALUE_BYTES);
         Await.closely(
-                () -> moment + " or the end; " + program.said(),
+                () -> moment + " or the end; " + program.output(),
                 KillableCtl.STEP_MAX,
                 () -> !process.isAlive()
                         || switch (moment) {

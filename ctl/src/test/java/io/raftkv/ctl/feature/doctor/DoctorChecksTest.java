@@ -134,13 +134,13 @@ final class DoctorChecksTest {
         return codes(AgentChecks.of(null, facts));
     }
 
-    private static List<String> codes(List<DoctorFinding> complaints) {
-        assertThat(complaints)
+    private static List<String> codes(List<DoctorFinding> findings) {
+        assertThat(findings)
                 .allSatisfy(doctorFinding -> assertThat(Files.exists(PAGES.resolve(doctorFinding.page() + ".md"))
                                 || Files.exists(PAGES.resolve("alerts/" + doctorFinding.page() + ".md")))
                         .as("page %s", doctorFinding.page())
                         .isTrue());
-        return complaints.stream().map(DoctorFinding::code).toList();
+        return findings.stream().map(DoctorFinding::code).toList();
     }
 
     @Test
@@ -199,10 +199,10 @@ final class DoctorChecksTest {
     void shouldReportWriteLatency() {
         String slow = HEALTHY.replace("le=\"0.01\"} 995.0", "le=\"0.01\"} 100.0")
                 .replace("le=\"0.1\"} 1000.0", "le=\"0.1\"} 980.0");
-        List<DoctorFinding> complaints = AgentChecks.of(null, node(true, slow, Map.of(), ServiceState.RUNNING));
+        List<DoctorFinding> findings = AgentChecks.of(null, node(true, slow, Map.of(), ServiceState.RUNNING));
 
-        assertThat(codes(complaints)).containsExactly("WRITE_LATENCY");
-        assertThat(complaints.get(0).evidence()).isEqualTo("p99 write latency is up to 500ms");
+        assertThat(codes(findings)).containsExactly("WRITE_LATENCY");
+        assertThat(findings.get(0).evidence()).isEqualTo("p99 write latency is up to 500ms");
     }
 
     /** On a machine that has too much to do, everything is late, whatever its disk and its agent are like. */
@@ -228,10 +228,10 @@ final class DoctorChecksTest {
                 status("node2", true, report.formatted("node2")),
                 status("node3", true, "node3 has different data from the majority at index 1000, so it stopped"));
 
-        List<DoctorFinding> complaints = DivergenceCheck.of(cluster(nodes));
+        List<DoctorFinding> findings = DivergenceCheck.of(cluster(nodes));
 
-        assertThat(codes(complaints)).containsExactly("DATA_DIFFERS");
-        assertThat(complaints.get(0).remedy()).isEqualTo("raftkvctl replace node3");
+        assertThat(codes(findings)).containsExactly("DATA_DIFFERS");
+        assertThat(findings.get(0).remedy()).isEqualTo("raftkvctl replace node3");
         assertThat(nodes).allSatisfy(node -> assertThat(node.problems()).allMatch(DivergenceCheck::isDivergence));
 
         DoctorFinding undecided = DivergenceCheck.of(cluster(List.of(nodes.get(0), status("node3", true))))
@@ -317,10 +317,10 @@ final class DoctorChecksTest {
     void shouldDetectPortConflictOfFailedNode() {
         NodeFacts facts = node(false, HEALTHY, Map.of("listener", "8080 4711 nginx"), ServiceState.FAILED);
 
-        List<DoctorFinding> complaints = HostChecks.of(null, facts);
+        List<DoctorFinding> findings = HostChecks.of(null, facts);
 
-        assertThat(codes(complaints)).containsExactly("PORT_TAKEN");
-        assertThat(complaints.get(0).evidence()).contains("8080", "nginx");
+        assertThat(codes(findings)).containsExactly("PORT_TAKEN");
+        assertThat(findings.get(0).evidence()).contains("8080", "nginx");
     }
 
     private static Invocation invocation(Path directory) throws IOException {
@@ -351,7 +351,7 @@ final class DoctorChecksTest {
         ExitReason words = new ExitReason("/etc/raftkv/config.yaml:14: storage_x: unknown key", Optional.empty());
         NodeFacts misconfigured = new NodeFacts(
                 masked.status(),
-                masked.figures(),
+                masked.metrics(),
                 masked.recent(),
                 masked.config(),
                 masked.service(),
@@ -365,7 +365,7 @@ final class DoctorChecksTest {
         assertThat(first.remedy()).contains("ssh node1 systemctl unmask raftkv; then: raftkvctl node start node1");
         assertThat(second.remedy()).startsWith("correct /etc/raftkv/config.yaml:14");
         assertThat(List.of(first, second))
-                .allMatch(doctorFinding -> doctorFinding.cure().isEmpty());
+                .allMatch(doctorFinding -> doctorFinding.automaticFix().isEmpty());
     }
 
     @Test
@@ -373,9 +373,9 @@ final class DoctorChecksTest {
         Invocation invocation = invocation(directory);
         Map<String, String> host = Map.of("User", "raftkv", "owner", "root", "foreign", "/var/lib/raftkv/1.wal");
 
-        List<DoctorFinding> complaints = HostChecks.of(invocation, node(false, HEALTHY, host, ServiceState.FAILED));
+        List<DoctorFinding> findings = HostChecks.of(invocation, node(false, HEALTHY, host, ServiceState.FAILED));
 
-        assertThat(codes(complaints)).containsExactly("DATA_OWNER", "SERVICE_DOWN");
+        assertThat(codes(findings)).containsExactly("DATA_OWNER", "SERVICE_DOWN");
     }
 
     @Test
@@ -384,11 +384,11 @@ final class DoctorChecksTest {
         for (double error : new double[] {0.1, 5}) {
             NodeFacts ahead = new NodeFacts(
                     here.status(),
-                    here.figures(),
+                    here.metrics(),
                     here.recent(),
                     here.config(),
                     here.service(),
-                    here.lastWords(),
+                    here.exitMessage(),
                     Optional.of(look(Map.of(), 3, error)));
             assertThat(codes(HostChecks.checkClocks(List.of(here, ahead))))
                     .isEqualTo(error < 1 ? List.of("CLOCKS") : List.of());

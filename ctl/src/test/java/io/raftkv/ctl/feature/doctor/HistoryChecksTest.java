@@ -59,7 +59,7 @@ class HistoryChecksTest {
         set(PUT_P99_MICROS, 120_000, age -> age <= NINE_TWELVE);
         set(FORCE_P99_MICROS, 110_000, age -> age <= NINE_TWELVE);
 
-        assertThat(check().complaints()).singleElement().satisfies(found -> {
+        assertThat(check().findings()).singleElement().satisfies(found -> {
             assertThat(found.code()).isEqualTo("PUTS_SLOWER");
             assertThat(found.evidence())
                     .isEqualTo("p99 put latency is 120 ms, up from 3 ms before 09:12 today; node2's disk has been"
@@ -77,7 +77,7 @@ class HistoryChecksTest {
         set(REFUSALS, 300, age -> age <= DAY + 60);
         minutes = 4 * DAY;
 
-        assertThat(check().complaints())
+        assertThat(check().findings())
                 .extracting(found -> found.code() + ": " + found.evidence())
                 .containsExactly(
                         "GETS_SLOWER: p99 get latency is 30 ms, up from 0.4 ms before 10:50 today",
@@ -94,7 +94,7 @@ class HistoryChecksTest {
         HistoryCheckResult result =
                 check(DoctorFinding.warning("WRITE_LATENCY", "node2", "slow", null, null, "HighWriteLatency"));
 
-        assertThat(result.complaints()).singleElement().satisfies(found -> {
+        assertThat(result.findings()).singleElement().satisfies(found -> {
             assertThat(found.evidence()).isEqualTo("slow; p99 put latency is 120 ms, up from 3 ms before 09:12 today");
             assertThat(found.finding().sinceMillis()).isEqualTo(millis(NINE_TWELVE));
         });
@@ -105,7 +105,7 @@ class HistoryChecksTest {
         set(PUT_P99_MICROS, 60_000, age -> age <= NINE_TWELVE && (age < 40 || age > 50));
         set(PUT_P99_MICROS, 400_000, age -> age % 60 == 7);
 
-        assertThat(check().complaints())
+        assertThat(check().findings())
                 .extracting(found -> found.finding().sinceMillis())
                 .containsExactly(millis(NINE_TWELVE));
     }
@@ -205,7 +205,7 @@ class HistoryChecksTest {
     @Test
     void shouldWarnIfFullWithinAMonthAndOnlyNoteLaterDates() {
         grow(age -> 512 + 10 * 24 + age, age -> 900 - age / 2);
-        assertThat(check().complaints())
+        assertThat(check().findings())
                 .extracting(found -> found.code() + ": " + found.evidence() + ": " + found.remedy())
                 .satisfiesExactly(
                         disk -> assertThat(disk).startsWith("DISK_FILLS: the disk will be full around 2026-12-27 (bet"),
@@ -242,15 +242,15 @@ class HistoryChecksTest {
     }
 
     private HistorySample minute(int age) {
-        Map<HistoryMetric, Long> figures = new EnumMap<>(ORDINARY);
+        Map<HistoryMetric, Long> stats = new EnumMap<>(ORDINARY);
         changes.stream()
                 .filter(change -> change.when().test(age))
-                .forEach(change -> figures.put(change.measure(), change.value()));
-        return HistorySample.of(Instant.ofEpochMilli(millis(age)), figures);
+                .forEach(change -> stats.put(change.measure(), change.value()));
+        return HistorySample.of(Instant.ofEpochMilli(millis(age)), stats);
     }
 
     private List<String> codes() {
-        return check().complaints().stream().map(DoctorFinding::code).toList();
+        return check().findings().stream().map(DoctorFinding::code).toList();
     }
 
     private HistoryCheckResult check(DoctorFinding... found) {
@@ -276,7 +276,7 @@ class HistoryChecksTest {
                 new NodeHistories(pasts, List.of(NodeHistory.of("node2", hours, List.of())), NOW),
                 List.of(found),
                 ZoneOffset.UTC);
-        result.complaints()
+        result.findings()
                 .forEach(doctorFinding -> assertThat(List.of("", "alerts/"))
                         .anySatisfy(
                                 folder -> assertThat(Path.of("../runbooks/" + folder + doctorFinding.page() + ".md"))

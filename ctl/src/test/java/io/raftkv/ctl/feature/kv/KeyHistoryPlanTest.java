@@ -78,7 +78,7 @@ final class KeyHistoryPlanTest {
             KeyHistorySegment keyHistorySegment = next.get();
             List<String> words = new ArrayList<>(
                     keyHistorySegment.archives().stream().map(CatalogEntry::id).toList());
-            if (keyHistorySegment.living()) {
+            if (keyHistorySegment.fromLiveWal()) {
                 words.add("log");
             }
             read.add(words.stream().map(this::name).collect(Collectors.joining(" ")));

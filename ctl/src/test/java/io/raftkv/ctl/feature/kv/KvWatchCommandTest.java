@@ -150,9 +150,9 @@ final class KvWatchCommandTest {
                 .collect(Collectors.joining(","));
     }
 
-    /** @param answers each a status, a space and a body with single quotation marks */
-    private void node(String... answers) throws IOException {
-        Queue<String> script = new ConcurrentLinkedQueue<>(List.of(answers));
+    /** @param responses each a status, a space and a body with single quotation marks */
+    private void node(String... responses) throws IOException {
+        Queue<String> script = new ConcurrentLinkedQueue<>(List.of(responses));
         HttpServer node = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         node.createContext("/watch", exchange -> answer(exchange, script.poll()));
         node.start();

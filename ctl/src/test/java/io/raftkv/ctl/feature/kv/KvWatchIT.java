@@ -45,7 +45,7 @@ final class KvWatchIT {
         program.succeed("context", "use", "playground");
         watchers.add(program.start("kv", "watch", "app/", "-o", "name"));
         watchers.add(program.start("kv", "watch", "app/", "--", "sh", "-c", SLOW));
-        Await.that("both watch", SOON, () -> program.said().split("watching app/", -1).length == 3);
+        Await.that("both watch", SOON, () -> program.output().split("watching app/", -1).length == 3);
         Await.that("the command runs at the start", SOON, () -> runs().size() == 1);
 
         put("app/a");
@@ -73,7 +73,7 @@ final class KvWatchIT {
         int before = runs().size();
         Files.writeString(home.resolve("go"), "");
         Await.that("a run that has failed is repeated without a change", SOON, () -> runs().size() > before);
-        assertThat(program.said()).contains("sh exited with code 3; retrying in");
+        assertThat(program.output()).contains("sh exited with code 3; retrying in");
         watchers.get(1).destroy();
 
         long command = Long.parseLong(runs().get(runs().size() - 1).split(" ")[0]);

@@ -138,7 +138,7 @@ final class LockCommandIT {
             Await.that("the job gets " + signal, SOON, () -> Files.exists(processTreeFixture.file(signal)));
         }
 
-        assertThat(program.said() + Files.readString(home.resolve("out"))).doesNotContain("thread dump");
+        assertThat(program.output() + Files.readString(home.resolve("out"))).doesNotContain("thread dump");
     }
 
     @Test
@@ -220,7 +220,7 @@ final class LockCommandIT {
         assertThat(program.ctl("lock", "steady", "--no-wait", "--", "true").code())
                 .isEqualTo(ExitCode.LOCKED);
         KillableCtl.signal("INT", holder);
-        assertThat(statusOf(holder)).as(program.said()).isEqualTo(42);
+        assertThat(statusOf(holder)).as(program.output()).isEqualTo(42);
         assertThat(processTreeFixture.living()).isEmpty();
     }
 

@@ -32,10 +32,10 @@ final class MonitorCheckTest {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 5);
         server.createContext("/api", exchange -> {
             try (exchange) {
-                byte[] answer = "{\"status\":\"success\",\"data\":{}}".getBytes(StandardCharsets.UTF_8);
+                byte[] response = "{\"status\":\"success\",\"data\":{}}".getBytes(StandardCharsets.UTF_8);
                 boolean known = login.equals(exchange.getRequestHeaders().getFirst("Authorization"));
-                exchange.sendResponseHeaders(known ? 200 : 401, answer.length);
-                exchange.getResponseBody().write(answer);
+                exchange.sendResponseHeaders(known ? 200 : 401, response.length);
+                exchange.getResponseBody().write(response);
             }
         });
         server.start();

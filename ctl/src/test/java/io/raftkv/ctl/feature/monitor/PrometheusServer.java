@@ -72,9 +72,9 @@ final class PrometheusServer implements AutoCloseable {
         HttpRequest request = HttpRequest.newBuilder(URI.create(url + "/-/reload"))
                 .POST(BodyPublishers.noBody())
                 .build();
-        HttpResponse<String> answer = HttpClient.newHttpClient().send(request, BodyHandlers.ofString());
-        if (answer.statusCode() != 200) {
-            throw new AssertionError(answer.body());
+        HttpResponse<String> response = HttpClient.newHttpClient().send(request, BodyHandlers.ofString());
+        if (response.statusCode() != 200) {
+            throw new AssertionError(response.body());
         }
     }
 

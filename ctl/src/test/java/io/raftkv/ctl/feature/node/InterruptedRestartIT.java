@@ -84,14 +84,14 @@ final class InterruptedRestartIT {
                 program.succeed("op", "resume", id);
             }
 
-            assertThat(program.stateOf(id)).as(said()).isEqualTo("done");
+            assertThat(program.stateOf(id)).as(output()).isEqualTo("done");
             assertThat(program.succeed("op", "resume", id, "-o", "json").out()).contains("\"kind\" : \"Restarted\"");
             requireServingAndNothingLost(writer);
         }
-        String said = said();
+        String output = output();
         assertThat(bootCounts())
                 .allSatisfy((node, boots) -> assertThat(boots - before.get(node))
-                        .as("starts of %s; %s", node, said)
+                        .as("starts of %s; %s", node, output)
                         .isEqualTo(1));
         assertThat(kills).isGreaterThan(2);
         System.out.println("restart resumed after " + kills + " times kill -9");
@@ -219,7 +219,7 @@ final class InterruptedRestartIT {
         return counts;
     }
 
-    private String said() throws IOException {
-        return program.said();
+    private String output() throws IOException {
+        return program.output();
     }
 }

@@ -35,7 +35,7 @@ final class ConflictingOperationsIT {
             Path.of("../agent/target/dist/bin/raftkv-agent").toAbsolutePath();
     private static final String PROGRAM =
             Path.of("target/dist/bin/raftkvctl").toAbsolutePath().toString();
-    private static final String PATIENCE = "3m";
+    private static final String TIMEOUT = "3m";
     private static final long STEP_SECONDS_MAX = 120;
     /** A second cluster, of one node. */
     private static final String ALONE = "alone";
@@ -90,11 +90,11 @@ final class ConflictingOperationsIT {
                     .isTrue();
             Running refused = awaitFirstEnd(both);
             Running works = refused == both.get(0) ? both.get(1) : both.get(0);
-            assertThat(refused.process.exitValue()).as(refused.said()).isEqualTo(LOCKED);
-            assertThat(refused.said()).contains("pid " + works.process.pid() + " holds lease");
+            assertThat(refused.process.exitValue()).as(refused.output()).isEqualTo(LOCKED);
+            assertThat(refused.output()).contains("pid " + works.process.pid() + " holds lease");
             assertThat(works.process.isAlive()).isTrue();
             proxy.open();
-            assertThat(works.end()).as(works.said()).isZero();
+            assertThat(works.end()).as(works.output()).isZero();
         }
         System.out.printf(
                 "conflicting operations: %d rounds, each with one that ran and one that was refused, in %d s%n",
@@ -117,8 +117,8 @@ final class ConflictingOperationsIT {
 
         signal("CONT", slept.process);
         proxy.open();
-        assertThat(slept.end()).as(slept.said()).isEqualTo(LOCKED);
-        assertThat(slept.said()).contains("is no longer valid");
+        assertThat(slept.end()).as(slept.output()).isEqualTo(LOCKED);
+        assertThat(slept.output()).contains("is no longer valid");
         assertThat(leaderId()).isEqualTo(before);
         assertThat(succeed("audit", "list", "--cluster", "--context", "playground")
                         .out())
@@ -149,20 +149,20 @@ final class ConflictingOperationsIT {
 
     private static final class Running {
         private final Process process;
-        private final Path said;
+        private final Path output;
 
-        Running(Process process, Path said) {
+        Running(Process process, Path output) {
             this.process = process;
-            this.said = said;
+            this.output = output;
         }
 
-        String said() throws IOException {
-            return Files.readString(said, StandardCharsets.UTF_8);
+        String output() throws IOException {
+            return Files.readString(output, StandardCharsets.UTF_8);
         }
 
         int end() throws Exception {
             assertThat(process.waitFor(STEP_SECONDS_MAX, TimeUnit.SECONDS))
-                    .as(said())
+                    .as(output())
                     .isTrue();
             return process.exitValue();
         }
@@ -201,16 +201,16 @@ final class ConflictingOperationsIT {
     private static Running behindTheGate(GatedProxy gate, List<String> arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(PROGRAM, "--endpoints", gate.url()));
         command.addAll(arguments);
-        Path said = home.resolve("said" + ++started);
+        Path output = home.resolve("said" + ++started);
         ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(home.toFile())
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .redirectError(said.toFile());
+                .redirectError(output.toFile());
         builder.environment().keySet().removeIf(name -> name.startsWith("RAFTKV") || name.startsWith("XDG_"));
         builder.environment().put("HOME", home.toString());
         builder.environment().put("XDG_CONFIG_HOME", home.resolve("config").toString());
-        builder.environment().put("RAFTKVCTL_TIMEOUT", PATIENCE);
-        return new Running(builder.start(), said);
+        builder.environment().put("RAFTKVCTL_TIMEOUT", TIMEOUT);
+        return new Running(builder.start(), output);
     }
 
     private static void signal(String name, Process process) throws Exception {
@@ -229,7 +229,7 @@ final class ConflictingOperationsIT {
     private static CtlRun ctl(String... arguments) {
         return CtlRun.with(home)
                 .environment("RAFTKV_AGENT", AGENT.toString())
-                .environment("RAFTKVCTL_TIMEOUT", PATIENCE)
+                .environment("RAFTKVCTL_TIMEOUT", TIMEOUT)
                 .run(arguments);
     }
 }

@@ -27,7 +27,7 @@ final class PlaygroundIT {
             Path.of("../agent/target/dist/bin/raftkv-agent").toAbsolutePath();
 
     /** For each command: a machine that does much else at the same time is no failure of the product. */
-    private static final String PATIENCE = "3m";
+    private static final String TIMEOUT = "3m";
 
     @TempDir
     Path home;
@@ -157,7 +157,7 @@ final class PlaygroundIT {
     private CtlRun ctl(String... arguments) {
         return CtlRun.with(home)
                 .environment("RAFTKV_AGENT", AGENT.toString())
-                .environment("RAFTKVCTL_TIMEOUT", PATIENCE)
+                .environment("RAFTKVCTL_TIMEOUT", TIMEOUT)
                 .run(arguments);
     }
 

@@ -37,7 +37,7 @@ final class ClusterReportFixture {
     Duration age = Duration.ofDays(70);
     ZoneId zone = ZoneId.of("Europe/Berlin");
     /** Changes the figures of an hour; an hour whose figures it clears is left out. */
-    Spoiler spoiler = (node, time, figures) -> {};
+    Spoiler spoiler = (node, time, stats) -> {};
 
     final Map<String, String> silent = new HashMap<>();
     final Map<String, List<HistoryEvent>> events = new HashMap<>();
@@ -56,7 +56,7 @@ final class ClusterReportFixture {
     Instant snapshot = ago(2);
 
     interface Spoiler {
-        void spoil(String node, Instant time, Map<HistoryMetric, Long> figures);
+        void spoil(String node, Instant time, Map<HistoryMetric, Long> stats);
     }
 
     static Instant ago(long hours) {
@@ -112,11 +112,11 @@ final class ClusterReportFixture {
     }
 
     ReportData facts() {
-        SortedMap<String, PartialResult<NodeHistory>> told = new TreeMap<>();
-        NODES.forEach(id -> told.put(
+        SortedMap<String, PartialResult<NodeHistory>> reported = new TreeMap<>();
+        NODES.forEach(id -> reported.put(
                 id,
                 silent.containsKey(id) ? PartialResult.absent(silent.get(id)) : PartialResult.of(List.of(past(id)))));
-        PartialResult<NodeHistory> pasts = PartialResult.ofNodes(told);
+        PartialResult<NodeHistory> pasts = PartialResult.ofNodes(reported);
         return new ReportData(
                 new TimeRange(NOW.minus(period), NOW),
                 zone,
@@ -183,8 +183,8 @@ final class ClusterReportFixture {
         for (Instant time = HistoryResolution.HOUR.startOf(NOW.minus(age));
                 time.isBefore(NOW);
                 time = time.plusSeconds(3600)) {
-            Map<HistoryMetric, Long> figures = new EnumMap<>(HistoryMetric.class);
-            figures.putAll(Map.of(
+            Map<HistoryMetric, Long> stats = new EnumMap<>(HistoryMetric.class);
+            stats.putAll(Map.of(
                     HistoryMetric.SECONDS,
                     3600L,
                     HistoryMetric.GETS,
@@ -201,9 +201,9 @@ final class ClusterReportFixture {
                     GIB / 4,
                     HistoryMetric.HEAP_MAX_BYTES,
                     2 * GIB));
-            spoiler.spoil(id, time, figures);
-            if (!figures.isEmpty()) {
-                hours.add(HistorySample.of(time, figures));
+            spoiler.spoil(id, time, stats);
+            if (!stats.isEmpty()) {
+                hours.add(HistorySample.of(time, stats));
             }
         }
         return NodeHistory.of(id, hours, events.getOrDefault(id, List.of()));

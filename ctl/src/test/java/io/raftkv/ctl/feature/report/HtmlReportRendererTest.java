@@ -33,10 +33,10 @@ final class HtmlReportRendererTest {
         cluster.age = Duration.ofDays(730);
         cluster.period = cluster.age;
         Instant hour = HistoryResolution.HOUR.startOf(daysAgo(400));
-        cluster.spoiler = (node, time, figures) -> {
-            figures.put(HistoryMetric.CPU_PERCENT, time.equals(hour) && node.equals("node1") ? 200L : 10L);
+        cluster.spoiler = (node, time, stats) -> {
+            stats.put(HistoryMetric.CPU_PERCENT, time.equals(hour) && node.equals("node1") ? 200L : 10L);
             if (time.equals(hour) && node.equals("node2")) {
-                figures.clear();
+                stats.clear();
             }
         };
 

@@ -164,9 +164,9 @@ final class MaintenanceReportTest {
 
     @Test
     void shouldCompareWithPreviousPeriod() {
-        cluster.spoiler = (node, time, figures) -> {
+        cluster.spoiler = (node, time, stats) -> {
             if (time.isAfter(ago(30 * 24 + 1))) {
-                figures.putAll(Map.of(HistoryMetric.GETS, 1500L, HistoryMetric.PUT_P99_MICROS, 150_000L));
+                stats.putAll(Map.of(HistoryMetric.GETS, 1500L, HistoryMetric.PUT_P99_MICROS, 150_000L));
             }
         };
 
@@ -177,19 +177,19 @@ final class MaintenanceReportTest {
     @Test
     void shouldDistinguishOutageFromLeaderChange() {
         Instant hour = HistoryResolution.HOUR.startOf(ago(3));
-        cluster.spoiler = (node, time, figures) -> figures.put(HistoryMetric.REFUSALS, time.equals(hour) ? 10L : 0);
+        cluster.spoiler = (node, time, stats) -> stats.put(HistoryMetric.REFUSALS, time.equals(hour) ? 10L : 0);
         assertThat(verdict(ChecklistItem.ERRORS)).isEqualTo(ChecklistVerdict.GOOD);
 
-        cluster.spoiler = (node, time, figures) -> figures.put(HistoryMetric.REFUSALS, time.equals(hour) ? 400L : 0);
+        cluster.spoiler = (node, time, stats) -> stats.put(HistoryMetric.REFUSALS, time.equals(hour) ? 400L : 0);
         assertThat(cluster.item(ChecklistItem.ERRORS).reasons())
                 .containsExactly("1,200 requests failed or were rejected in the hour starting 2026-04-10 06:00");
     }
 
     @Test
     void shouldMakeCapacityDueAMonthBeforeADiskIsFull() {
-        cluster.spoiler = (node, time, figures) -> {
+        cluster.spoiler = (node, time, stats) -> {
             if (node.equals("node2")) {
-                figures.put(
+                stats.put(
                         HistoryMetric.FREE_BYTES,
                         20 * GIB + Duration.between(time, NOW).toHours() * GIB / 24);
             }

@@ -104,9 +104,9 @@ final class HostileArchiveIT {
         program.environment().put("JAVA_OPTS", LITTLE_MEMORY);
         Process process =
                 program.redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
-        String said = new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
 
-        requireRefused(harm, process.waitFor(), said);
+        requireRefused(harm, process.waitFor(), output);
         assertThat(everything()).isEqualTo(before);
     }
 
@@ -119,12 +119,12 @@ final class HostileArchiveIT {
         requireRefused(harm, run.code().value(), run.err());
     }
 
-    private static void requireRefused(Harm harm, int code, String said) {
-        assertThat(code).as(said).isEqualTo(ExitCode.DAMAGED.value());
-        assertThat(said).matches(text -> harm.isToldBy(text), harm + " is told");
+    private static void requireRefused(Harm harm, int code, String output) {
+        assertThat(code).as(output).isEqualTo(ExitCode.DAMAGED.value());
+        assertThat(output).matches(text -> harm.isToldBy(text), harm + " is told");
         // On a busy machine lines of progress stand before it.
-        assertThat(said.lines().dropWhile(line -> !line.startsWith("error: ")).filter(line -> !line.isBlank()))
-                .as("one error, without a stack trace: %s", said)
+        assertThat(output.lines().dropWhile(line -> !line.startsWith("error: ")).filter(line -> !line.isBlank()))
+                .as("one error, without a stack trace: %s", output)
                 .hasSizeBetween(1, 2);
     }
 

@@ -103,7 +103,7 @@ final class InterruptedRestoreIT {
             records++; // that of the resumption
         }
 
-        assertThat(process.exitValue()).as(program.said()).isIn(0, KillableCtl.KILLED);
+        assertThat(process.exitValue()).as(program.output()).isIn(0, KillableCtl.KILLED);
         assertThat(program.stateOf(id)).isEqualTo("done");
         assertThat(keys()).containsExactly("backed-up");
         assertThat(besideTheData("backup.")).hasSize(nodes);
@@ -158,7 +158,7 @@ final class InterruptedRestoreIT {
         KillableCtl.signal("INT", process);
 
         assertThat(process.waitFor()).isEqualTo(130);
-        assertThat(program.said()).contains("stopping after this step", "raftkvctl op resume " + id);
+        assertThat(program.output()).contains("stopping after this step", "raftkvctl op resume " + id);
         List<String> types = program.recordTypes(id);
         assertThat(types.get(types.size() - 1)).isEqualTo("done");
         program.succeed("op", "abort", id, "--yes");

@@ -102,15 +102,15 @@ final class PointInTimeRestoreIT {
                 : restored("--to-index", String.valueOf(mark.state().index()), directory);
         JsonNode state = json("data", "hash", directory);
 
-        String what = (byTime ? "at " + Instant.ofEpochMilli(mark.atMillis()) : "at index") + " " + mark.state();
+        String description = (byTime ? "at " + Instant.ofEpochMilli(mark.atMillis()) : "at index") + " " + mark.state();
         assertThat(restored.path("index").asLong())
-                .as(what)
+                .as(description)
                 .isEqualTo(mark.state().index());
         assertThat(state.path("state_hash").asText())
-                .as(what)
+                .as(description)
                 .isEqualTo(mark.state().stateHash());
         assertThat(state.path("key_count").asLong())
-                .as(what)
+                .as(description)
                 .isEqualTo(mark.state().keyCount());
     }
 

@@ -157,7 +157,7 @@ final class QuorumRecoveryIT {
         }
         assertThat(process.waitFor(KillableCtl.STEP_MAX.toSeconds(), TimeUnit.SECONDS))
                 .isTrue();
-        assertThat(program.stateOf(id)).as(program.said()).isEqualTo("done");
+        assertThat(program.stateOf(id)).as(program.output()).isEqualTo("done");
         assertThat(program.succeed("op", "resume", id, "-o", "json").out()).contains("\"kind\" : \"Recovered\"");
         System.out.println("recovery resumed after " + kills + " times kill -9, of " + records + " records");
     }

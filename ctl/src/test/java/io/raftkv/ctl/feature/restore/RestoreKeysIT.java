@@ -131,10 +131,11 @@ final class RestoreKeysIT {
         program.succeed("playground", "kill", "node1");
         CtlRun backupsOnly = program.ctl("kv", "history", "--prefix", "app/l", "-o", "json");
         assertThat(backupsOnly.code()).isEqualTo(ExitCode.PARTIAL);
-        JsonNode told = Json.mapper().readTree(backupsOnly.out());
-        assertThat(told.path("changes").findValuesAsText("change")).containsExactly("put", "deleted", "put", "deleted");
-        JsonNode gap = told.path("gaps").get(told.path("gaps").size() - 1);
-        assertThat(gap.path("to")).isEqualTo(told.path("until"));
+        JsonNode reported = Json.mapper().readTree(backupsOnly.out());
+        assertThat(reported.path("changes").findValuesAsText("change"))
+                .containsExactly("put", "deleted", "put", "deleted");
+        JsonNode gap = reported.path("gaps").get(reported.path("gaps").size() - 1);
+        assertThat(gap.path("to")).isEqualTo(reported.path("until"));
         assertThat(gap.path("reason").asText()).contains("no node is reachable");
         program.succeed("playground", "start", "node1");
     }
@@ -179,9 +180,9 @@ final class RestoreKeysIT {
                 .method(method, HttpRequest.BodyPublishers.noBody())
                 .timeout(KillableCtl.STEP_MAX)
                 .build();
-        HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
-        assertThat(answer.statusCode()).as(answer.body()).isBetween(200, 204);
-        return answer.body();
+        HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+        assertThat(response.statusCode()).as(response.body()).isBetween(200, 204);
+        return response.body();
     }
 
     private JsonNode described(String key) throws Exception {

@@ -86,8 +86,8 @@ final class RunbookArchivesTest {
         Process bash = new ProcessBuilder("bash", "-c", STAND_INS + here)
                 .redirectErrorStream(true)
                 .start();
-        String said = new String(bash.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(bash.waitFor()).as(said).isZero();
+        String output = new String(bash.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(bash.waitFor()).as(output).isZero();
         try (Stream<Path> files = Files.walk(root.resolve("backup"))) {
             List<Path> archives =
                     files.filter(file -> file.toString().endsWith(".tar.gz")).toList();

@@ -20,7 +20,7 @@ final class TopCommandTest {
     private Path home;
 
     /** As an agent prints it that has served so many reads, nine of ten from its cache. */
-    private static String figures(long started, long reads) {
+    private static String stats(long started, long reads) {
         return """
                 process_start_time_seconds %d
                 kvstore_storage_operations_total{operation="get",status="cache_hit"} %d
@@ -34,8 +34,8 @@ final class TopCommandTest {
     void shouldShowPerNodeActivitySinceLastSample() throws Exception {
         try (FakeCluster cluster = FakeCluster.of(3)) {
             String endpoints = cluster.endpoints();
-            cluster.node(1).measure(figures(1, 5000), figures(1, 6000));
-            cluster.node(2).measure(figures(1, 5000), figures(2, 10)); // started again in between
+            cluster.node(1).measure(stats(1, 5000), stats(1, 6000));
+            cluster.node(2).measure(stats(1, 5000), stats(2, 10)); // started again in between
             cluster.node(3).stop();
 
             CtlRun run = CtlRun.with(home)

@@ -34,7 +34,7 @@ final class SupportBundleIT {
     private static final String PLANTED = "zanzibarquokka";
 
     private static final String KEY = PLANTED + "/grüße " + PLANTED;
-    private static final String PATIENCE = "3m";
+    private static final String TIMEOUT = "3m";
 
     @TempDir
     private Path home;
@@ -146,7 +146,7 @@ final class SupportBundleIT {
                 .environment(
                         "RAFTKV_AGENT",
                         KillableCtl.AGENT.resolve("bin/raftkv-agent").toString())
-                .environment("RAFTKVCTL_TIMEOUT", PATIENCE)
+                .environment("RAFTKVCTL_TIMEOUT", TIMEOUT)
                 .environment("AWS_SECRET_ACCESS_KEY", PLANTED)
                 .run(arguments);
     }

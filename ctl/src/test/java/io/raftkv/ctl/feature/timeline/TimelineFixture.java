@@ -28,7 +28,7 @@ import java.util.TreeMap;
 
 /** Half a day of three nodes, from midnight to noon, into which a test writes what happens. node1 leads at first. */
 final class TimelineFixture {
-    static final TimeRange STRETCH = new TimeRange(at("00:00"), at("12:00"));
+    static final TimeRange TIME_RANGE = new TimeRange(at("00:00"), at("12:00"));
 
     final List<FiredAlert> alerts = new ArrayList<>();
     final Set<String> down = new HashSet<>();
@@ -144,7 +144,7 @@ final class TimelineFixture {
     TimelineSources sources() {
         List<NodeHistory> hours = new ArrayList<>();
         List<NodeHistory> byMinute = new ArrayList<>();
-        events.forEach((node, told) -> {
+        events.forEach((node, reported) -> {
             Duration ahead = clockAhead.getOrDefault(node, Duration.ZERO);
             Map<Instant, HistorySample> sums = new TreeMap<>();
             minutes.get(node)
@@ -152,17 +152,22 @@ final class TimelineFixture {
                             HistoryResolution.HOUR.startOf(time),
                             sample.withTime(HistoryResolution.HOUR.startOf(time)),
                             HistorySample::merge));
-            hours.add(
-                    new NodeHistory(node, List.copyOf(sums.values()), told, Optional.empty(), ahead, Optional.empty()));
+            hours.add(new NodeHistory(
+                    node, List.copyOf(sums.values()), reported, Optional.empty(), ahead, Optional.empty()));
             byMinute.add(new NodeHistory(
-                    node, List.copyOf(minutes.get(node).values()), told, Optional.empty(), ahead, Optional.empty()));
+                    node,
+                    List.copyOf(minutes.get(node).values()),
+                    reported,
+                    Optional.empty(),
+                    ahead,
+                    Optional.empty()));
         });
         requests.sort(Comparator.comparing(TimelineRequest::time));
         return new TimelineSources(at("12:00"), hours, byMinute, down, requests, commands, List.of(), alerts);
     }
 
-    List<String> told() {
-        return lines(Timeline.grouped(sources(), STRETCH));
+    List<String> reported() {
+        return lines(Timeline.grouped(sources(), TIME_RANGE));
     }
 
     static List<String> lines(List<TimelineEntry> entries) {

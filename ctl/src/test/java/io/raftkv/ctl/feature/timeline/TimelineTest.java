@@ -70,10 +70,17 @@ final class TimelineTest {
                 .count("02:14", "02:15", "node3", HistoryMetric.ERRORS, 3);
         timelineFixture.alerts.add(new FiredAlert("ServiceDown", "critical", "node1", at("02:16"), at("02:41")));
         timelineFixture
-                .event("03:10", "node2", HistoryEvent.ROOM_LOW, "free_bytes", "1048576", "reserve_bytes", "1073741824")
+                .event(
+                        "03:10",
+                        "node2",
+                        HistoryEvent.DISK_SPACE_LOW,
+                        "free_bytes",
+                        "1048576",
+                        "reserve_bytes",
+                        "1073741824")
                 .event("03:10:03", "node2", HistoryEvent.LEADER_LOST)
                 .event("03:10:05", "node3", HistoryEvent.LEADER_WON, "term", "6")
-                .event("03:55", "node2", HistoryEvent.ROOM_BACK);
+                .event("03:55", "node2", HistoryEvent.DISK_SPACE_RECOVERED);
         upgrade();
         timelineFixture
                 .count("06:30", "06:32", "node1", HistoryMetric.DELETES, 100)
@@ -85,7 +92,7 @@ final class TimelineTest {
                     .count(plus("00:45", hour * 3600L), plus("00:46", hour * 3600L), "node3", HistoryMetric.ERRORS, 1);
         }
 
-        assertThat(timelineFixture.told())
+        assertThat(timelineFixture.reported())
                 .containsExactly(
                         "00:29:59-11:30 anonymous at 192.0.2.7: backup, 12 times",
                         "00:45-11:46 clients: 12 requests failed, spread over 12 minutes",
@@ -97,7 +104,7 @@ final class TimelineTest {
                         "03:10:05 node3 became leader, replacing node2 (term 6), after 2.0s without a leader",
                         "04:59:59-05:04 bob@ops2: Upgrade to 1.2.1 (operation 9f2c); restarted node1, node2, node3 with version 1.2.1 (was 1.2.0); node1 became leader",
                         "06:30-06:32 208 keys deleted (usually 4 per minute); the key count went from 5,000 to 4,800");
-        assertThat(Timeline.ungrouped(timelineFixture.sources(), TimelineFixture.STRETCH))
+        assertThat(Timeline.ungrouped(timelineFixture.sources(), TimelineFixture.TIME_RANGE))
                 .hasSizeGreaterThan(50);
     }
 
@@ -106,7 +113,7 @@ final class TimelineTest {
         assertThat(timelineFixture
                         .ordinaryLoad()
                         .count("00:00", "12:00", "node1", HistoryMetric.DELETES, 900)
-                        .told())
+                        .reported())
                 .isEmpty();
     }
 
@@ -115,7 +122,7 @@ final class TimelineTest {
         timelineFixture.command("02:10", "02:45", "9f2c", 12, "node restart --all --yes");
         leaderDies();
 
-        assertThat(timelineFixture.told())
+        assertThat(timelineFixture.reported())
                 .containsExactly(
                         "02:10-02:45 eva@ops1: node restart --all (operation 9f2c), failed with exit code 12",
                         "02:14:02-02:40:01 node1 died (killed or crashed); it started again",
@@ -131,7 +138,7 @@ final class TimelineTest {
                 .event("01:00:01", "node1", HistoryEvent.LEADER_LOST)
                 .event("01:00:01", "node2", HistoryEvent.LEADER_WON);
 
-        assertThat(timelineFixture.told())
+        assertThat(timelineFixture.reported())
                 .containsExactly("01:00-01:00:02 eva@ops1: leader transfer; node2 became leader");
     }
 
@@ -142,11 +149,15 @@ final class TimelineTest {
                 .event("00:01", "node1", HistoryEvent.SNAPSHOT_FAILED)
                 .event("00:02", "node2", HistoryEvent.FILES_GONE);
 
-        assertThat(timelineFixture.told())
+        assertThat(timelineFixture.reported())
                 .containsExactly(
                         "00:01 node1 could not take a snapshot", "00:02 node2 lost files from its data directory");
         assertThat(new TimelineReport(
-                                "prod", TimelineFixture.STRETCH, ZoneOffset.UTC, timelineFixture.sources(), List.of())
+                                "prod",
+                                TimelineFixture.TIME_RANGE,
+                                ZoneOffset.UTC,
+                                timelineFixture.sources(),
+                                List.of())
                         .notes())
                 .containsExactly("node2: clock is 7m behind the local clock; timestamps have been adjusted");
     }
@@ -170,7 +181,7 @@ final class TimelineTest {
                 .event("01:00:05", "node1", HistoryEvent.LEADER_LOST)
                 .event("01:10", "node2", HistoryEvent.LEADER_WON);
 
-        assertThat(timelineFixture.told())
+        assertThat(timelineFixture.reported())
                 .containsExactly(
                         "01:00-01:10 node3 stopped responding to the leader; it responded again",
                         "01:00:05-01:10 the cluster had no leader after node1 lost leadership",
@@ -183,7 +194,7 @@ final class TimelineTest {
                 .event("01:00", "node1", HistoryEvent.MEMBER_SILENT, "member", "node4")
                 .event("03:00", "node2", HistoryEvent.LEADER_WON);
 
-        assertThat(timelineFixture.told())
+        assertThat(timelineFixture.reported())
                 .startsWith("01:00 node4 stopped responding to the leader; no recovery was recorded");
     }
 
@@ -196,7 +207,7 @@ final class TimelineTest {
                     .request(plus("03:00", i * 60L), null, null, "GET /keys", 401);
         }
 
-        assertThat(timelineFixture.told())
+        assertThat(timelineFixture.reported())
                 .containsExactly(
                         "01:00-01:33:10 node3 failed, 100 times; most recent: node3 failed: out of memory; it started again",
                         "03:00-04:39 anonymous at 192.0.2.7 was denied access (UNAUTHENTICATED), 100 times");
@@ -214,7 +225,7 @@ final class TimelineTest {
                     i == 30 ? 49_996 : 496);
         }
 
-        assertThat(timelineFixture.told())
+        assertThat(timelineFixture.reported())
                 .hasSizeLessThan(5)
                 .anyMatch(line -> line.startsWith("05:00-05:01 50,000 keys deleted"));
     }
@@ -223,7 +234,7 @@ final class TimelineTest {
     void shouldReportKeysRemovedWithoutDeleteRequest() {
         timelineFixture.ordinaryLoad().count("04:00", "12:00", "node1", HistoryMetric.KEYS, 1000);
 
-        assertThat(timelineFixture.told())
+        assertThat(timelineFixture.reported())
                 .singleElement()
                 .asString()
                 .startsWith("04:00-04:01 4,000 keys removed without a delete request");
@@ -245,7 +256,7 @@ final class TimelineTest {
                 List.of(),
                 List.of());
 
-        assertThat(TimelineFixture.lines(Timeline.grouped(later, TimelineFixture.STRETCH)))
+        assertThat(TimelineFixture.lines(Timeline.grouped(later, TimelineFixture.TIME_RANGE)))
                 .containsExactly("02:00-03:00 clients: 16,000 requests rejected (4% of all requests)");
     }
 }

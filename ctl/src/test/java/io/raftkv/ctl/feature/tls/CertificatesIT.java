@@ -158,7 +158,9 @@ final class CertificatesIT {
         Process process = program.start("tls", "renew", "--new-ca", "--clients-ready", "--yes");
         String id = program.awaitOperation(process);
         // Its beginning, six steps that are found done, one restart, and the beginning of the second.
-        assertThat(program.killAfterRecords(process, id, 10)).as(program.said()).isTrue();
+        assertThat(program.killAfterRecords(process, id, 10))
+                .as(program.output())
+                .isTrue();
 
         assertThat(program.succeed("op", "resume", id).out()).contains("the new CA: " + ca);
 
@@ -187,7 +189,9 @@ final class CertificatesIT {
                 .isTrue();
         Process process = program.start("tls", "renew", "--new-ca", "--clients-ready", "--yes");
         String id = program.awaitOperation(process);
-        assertThat(program.killAfterRecords(process, id, 7)).as(program.said()).isTrue();
+        assertThat(program.killAfterRecords(process, id, 7))
+                .as(program.output())
+                .isTrue();
         program.succeed("op", "abort", id, "--yes");
 
         assertThat(fingerprint("node1")).isEqualTo(certificate);

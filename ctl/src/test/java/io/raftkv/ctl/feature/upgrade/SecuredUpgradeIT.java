@@ -82,7 +82,7 @@ final class SecuredUpgradeIT {
         job = program.start("lock", "job", "--", "sh", "-c", "touch started; cat");
         Await.that(
                 "the job starts", KillableCtl.STEP_MAX, () -> !job.isAlive() || Files.exists(home.resolve("started")));
-        assertThat(job.isAlive()).as(program.said()).isTrue();
+        assertThat(job.isAlive()).as(program.output()).isTrue();
         fencingToken = lockRevision();
     }
 
@@ -92,7 +92,7 @@ final class SecuredUpgradeIT {
         job.getOutputStream().close();
         assertThat(job.waitFor(KillableCtl.STEP_MAX.toSeconds(), TimeUnit.SECONDS))
                 .isTrue();
-        assertThat(job.exitValue()).as(program.said()).isZero();
+        assertThat(job.exitValue()).as(program.output()).isZero();
     }
 
     private long lockRevision() throws IOException {

@@ -43,9 +43,9 @@ final class AlertHistoryTest {
         server.createContext("/api", exchange -> {
             try (exchange) {
                 asked.add(exchange.getRequestURI().getQuery());
-                byte[] answer = ANSWER.getBytes(StandardCharsets.UTF_8);
-                exchange.sendResponseHeaders(200, answer.length);
-                exchange.getResponseBody().write(answer);
+                byte[] response = ANSWER.getBytes(StandardCharsets.UTF_8);
+                exchange.sendResponseHeaders(200, response.length);
+                exchange.getResponseBody().write(response);
             }
         });
         server.start();

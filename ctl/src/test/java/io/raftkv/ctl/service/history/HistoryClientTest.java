@@ -33,11 +33,11 @@ final class HistoryClientTest {
                 Instant until =
                         Instant.parse(exchange.getRequestURI().getQuery().replaceFirst(".*until=", ""));
                 List<HistoryEvent> events = event.time().isBefore(until) ? List.of(event) : List.of();
-                byte[] answer = Json.mapper()
+                byte[] response = Json.mapper()
                         .writeValueAsBytes(HistoryResponse.of(
                                 Instant.now().plus(AHEAD), null, HistoryResolution.MINUTE, List.of(), events, 0));
-                exchange.sendResponseHeaders(200, answer.length);
-                exchange.getResponseBody().write(answer);
+                exchange.sendResponseHeaders(200, response.length);
+                exchange.getResponseBody().write(response);
             }
         });
         server.start();

@@ -1,12 +1,12 @@
 package io.raftkv.ctl.service.history;
 
+import static io.raftkv.api.history.HistoryEvent.DISK_SPACE_LOW;
+import static io.raftkv.api.history.HistoryEvent.DISK_SPACE_RECOVERED;
 import static io.raftkv.api.history.HistoryEvent.FENCED;
 import static io.raftkv.api.history.HistoryEvent.LEADER_LOST;
 import static io.raftkv.api.history.HistoryEvent.LEADER_WON;
 import static io.raftkv.api.history.HistoryEvent.MEMBER_BACK;
 import static io.raftkv.api.history.HistoryEvent.MEMBER_SILENT;
-import static io.raftkv.api.history.HistoryEvent.ROOM_BACK;
-import static io.raftkv.api.history.HistoryEvent.ROOM_LOW;
 import static io.raftkv.api.history.HistoryEvent.STARTED;
 import static io.raftkv.api.history.HistoryEvent.STOPPED;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -34,12 +34,12 @@ class ProblemStartTimesTest {
 
     @Test
     void shouldKeepOutageStartAcrossLeaderChanges() {
-        told("node1", event("01:00:00", MEMBER_SILENT), event("01:10:00", MEMBER_BACK));
+        reported("node1", event("01:00:00", MEMBER_SILENT), event("01:10:00", MEMBER_BACK));
         assertThat(since("NODE_DOWN", "node3")).isEmpty();
 
-        told("node1", event("02:14:03", MEMBER_SILENT));
-        told("node2", event("03:00:00", LEADER_WON), event("03:00:02", MEMBER_SILENT));
-        told("node1", event("03:59:59", MEMBER_SILENT), event("04:00:00", LEADER_WON));
+        reported("node1", event("02:14:03", MEMBER_SILENT));
+        reported("node2", event("03:00:00", LEADER_WON), event("03:00:02", MEMBER_SILENT));
+        reported("node1", event("03:59:59", MEMBER_SILENT), event("04:00:00", LEADER_WON));
 
         assertThat(since("NODE_DOWN", "node3")).contains(at("02:14:03"));
         assertThat(since("NODE_DOWN", "node1")).isEmpty();
@@ -47,22 +47,22 @@ class ProblemStartTimesTest {
 
     @Test
     void shouldEndOutageWhenNewLeaderReachesMember() {
-        told("node1", event("02:14:03", MEMBER_SILENT));
-        told("node2", event("03:00:00", LEADER_WON));
+        reported("node1", event("02:14:03", MEMBER_SILENT));
+        reported("node2", event("03:00:00", LEADER_WON));
         assertThat(since("NODE_DOWN", "node3")).isEmpty();
 
-        told("node2", event("05:00:00", MEMBER_SILENT));
+        reported("node2", event("05:00:00", MEMBER_SILENT));
 
         assertThat(since("NODE_DOWN", "node3")).contains(at("05:00:00"));
     }
 
     @Test
     void shouldUseNodeHistoryWhenOutagePrecedesFirstLeader() {
-        told("node2", event("05:00:00", LEADER_WON), event("05:00:02", MEMBER_SILENT));
+        reported("node2", event("05:00:00", LEADER_WON), event("05:00:02", MEMBER_SILENT));
         measured("node3", HistoryMetric.ROLE, "02:14:00", "02:14:00", 1, 0);
         assertThat(since("SERVICE_DOWN", "node3")).contains(at("02:14:00"));
 
-        told("node3", event("00:00:00", STARTED), event("02:14:30", STOPPED));
+        reported("node3", event("00:00:00", STARTED), event("02:14:30", STOPPED));
 
         assertThat(since("SERVICE_DOWN", "node3")).contains(at("02:14:30"));
     }
@@ -86,19 +86,23 @@ class ProblemStartTimesTest {
 
     @Test
     void shouldFindStartOfLeaderlessPeriodAfterCrashOrStepDown() {
-        told("node1", event("01:00:00", LEADER_WON), event("01:30:00", LEADER_LOST));
+        reported("node1", event("01:00:00", LEADER_WON), event("01:30:00", LEADER_LOST));
         measured("node1", HistoryMetric.ROLE, "02:14:00", "08:00:00", HistoryMetric.ROLE_FOLLOWER, 0);
         assertThat(since("NO_LEADER", null)).contains(at("02:14:00"));
 
-        told("node2", event("01:30:01", LEADER_WON), event("02:14:40", LEADER_LOST));
+        reported("node2", event("01:30:01", LEADER_WON), event("02:14:40", LEADER_LOST));
 
         assertThat(since("NO_LEADER", null)).contains(at("02:14:40"));
     }
 
     @Test
     void shouldKeepLowDiskStartTimeAcrossRestart() {
-        told("node1", event("01:00:00", ROOM_LOW), event("01:30:00", ROOM_BACK), event("02:14:09", ROOM_LOW));
-        told("node1", event("03:00:00", STARTED), event("03:00:01", ROOM_LOW));
+        reported(
+                "node1",
+                event("01:00:00", DISK_SPACE_LOW),
+                event("01:30:00", DISK_SPACE_RECOVERED),
+                event("02:14:09", DISK_SPACE_LOW));
+        reported("node1", event("03:00:00", STARTED), event("03:00:01", DISK_SPACE_LOW));
 
         assertThat(since("DISK_RESERVE", "node1")).contains(at("02:14:09"));
     }
@@ -115,10 +119,10 @@ class ProblemStartTimesTest {
 
     @Test
     void shouldIgnoreDegradationBeforeLastRestart() {
-        told("node1", event("01:00:00", FENCED), event("02:00:00", STARTED));
+        reported("node1", event("01:00:00", FENCED), event("02:00:00", STARTED));
         assertThat(since("NODE_DEGRADED", "node1")).isEmpty();
 
-        told("node1", event("02:14:00", FENCED));
+        reported("node1", event("02:14:00", FENCED));
 
         assertThat(since("NODE_DEGRADED", "node1")).contains(at("02:14:00"));
     }
@@ -143,7 +147,7 @@ class ProblemStartTimesTest {
         return new HistoryEvent(at(time).toEpochMilli(), code, Map.of("member", "node3"));
     }
 
-    private void told(String id, HistoryEvent... events) {
+    private void reported(String id, HistoryEvent... events) {
         pasts.add(NodeHistory.of(id, List.of(), List.of(events)));
     }
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 public abstract class RepositoryStorageContract {
     protected static final String ARCHIVE = "b-20261122T020001Z.tar.gz";
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String LOCK = "locks/one.json";
     private static final int USERS = 6;
     private static final int ROUNDS = 8;
@@ -134,7 +134,7 @@ public abstract class RepositoryStorageContract {
         storage.create(LOCK, bytes("held"));
         Instant first = modified(storage);
 
-        Await.that("the clock of the place to go on", PATIENCE, () -> {
+        Await.that("the clock of the place to go on", TIMEOUT, () -> {
             assertThat(storage.refresh(LOCK, bytes("held"))).isTrue();
             return modified(storage).isAfter(first);
         });

@@ -56,7 +56,7 @@ public final class SftpStorage implements RepositoryStorage {
     private static final Duration DIGEST_TIMEOUT = Duration.ofMinutes(1);
     private static final long DIGEST_BYTES_PER_SECOND = 10 << 20;
 
-    private final SftpLocation place;
+    private final SftpLocation sftpLocation;
     private final String shown;
     private final SftpHost server;
     private final LocalArchiveCache local;
@@ -66,8 +66,9 @@ public final class SftpStorage implements RepositoryStorage {
     private boolean hasShell = true;
 
     /** @param shown the address to display, in a form that can be pasted into a shell */
-    public SftpStorage(SftpLocation place, String shown, SftpHost server, LocalArchiveCache local, Output output) {
-        this.place = place;
+    public SftpStorage(
+            SftpLocation sftpLocation, String shown, SftpHost server, LocalArchiveCache local, Output output) {
+        this.sftpLocation = sftpLocation;
         this.shown = shown;
         this.server = server;
         this.local = local;
@@ -90,7 +91,7 @@ public final class SftpStorage implements RepositoryStorage {
             boolean first = files == null;
             files = new SftpClient(session());
             if (first && !files.supportsFsync()) {
-                output.warnUnlessQuiet(place.address().key()
+                output.warnUnlessQuiet(sftpLocation.address().key()
                         + ": this server does not support fsync; if it loses power, it may lose the last backup");
             }
         }
@@ -99,7 +100,7 @@ public final class SftpStorage implements RepositoryStorage {
 
     private SftpSession session() throws IOException {
         try {
-            return SftpSession.open(server.connect(), place.address().key());
+            return SftpSession.open(server.connect(), sftpLocation.address().key());
         } catch (HostException noSsh) {
             throw new RemoteStorageException(
                     noSsh.exitCode(), noSsh.getMessage(), noSsh.remedy().orElse(null), noSsh);
@@ -161,7 +162,7 @@ public final class SftpStorage implements RepositoryStorage {
     }
 
     private String path(String name) {
-        return name.isEmpty() ? place.directory() : place.directory() + "/" + name;
+        return name.isEmpty() ? sftpLocation.directory() : sftpLocation.directory() + "/" + name;
     }
 
     private static String parent(String path) {
@@ -175,7 +176,7 @@ public final class SftpStorage implements RepositoryStorage {
 
     @Override
     public String displayLocation(String name) {
-        return place.address().key() + (name.isEmpty() ? "" : "/" + name);
+        return sftpLocation.address().key() + (name.isEmpty() ? "" : "/" + name);
     }
 
     /** Diagnoses a failed write. Most servers report only a generic failure. */
@@ -191,7 +192,7 @@ public final class SftpStorage implements RepositoryStorage {
         if (e.isMissing()) {
             return new NoSuchFileException(where);
         }
-        Optional<SftpDiskSpace> space = client.space(place.directory());
+        Optional<SftpDiskSpace> space = client.space(sftpLocation.directory());
         if (space.isPresent() && space.get().readOnly()) {
             return new RemoteStorageException(
                     ExitCode.NOT_WRITABLE,
@@ -429,11 +430,11 @@ public final class SftpStorage implements RepositoryStorage {
             } catch (SftpException e) {
                 throw writeError(client, DirectoryStorage.INCOMING, e);
             }
-            Optional<SftpDiskSpace> space = client.space(place.directory());
+            Optional<SftpDiskSpace> space = client.space(sftpLocation.directory());
             if (space.isPresent() && space.get().freeBytes() < bytes) {
                 throw new RemoteStorageException(
                         ExitCode.NO_ROOM,
-                        place.address().key() + " has "
+                        sftpLocation.address().key() + " has "
                                 + HumanSize.format(space.get().freeBytes()) + " free, but " + archive + " needs "
                                 + HumanSize.format(bytes),
                         "free up disk space on the server: raftkvctl backup prune --repo " + location(),
@@ -491,7 +492,7 @@ public final class SftpStorage implements RepositoryStorage {
                     renameSent.set(true);
                     client.rename(from, to);
                 }
-                client.fsyncDirectory(place.directory());
+                client.fsyncDirectory(sftpLocation.directory());
                 client.fsyncDirectory(parent(from));
                 if (!BackupId.isEncrypted(archive)
                         && ArchivePermissions.isReadableByOthers(mode(client, to), mode(client, path(".")))) {

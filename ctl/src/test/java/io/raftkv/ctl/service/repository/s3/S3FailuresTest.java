@@ -171,7 +171,7 @@ final class S3FailuresTest {
     @Test
     void shouldReportEndpointWithoutTls() throws Exception {
         try (ServerSocket plain = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
-            Thread answers = new Thread(() -> {
+            Thread responses = new Thread(() -> {
                 while (!plain.isClosed()) {
                     try (Socket client = plain.accept()) {
                         client.getInputStream().read();
@@ -181,7 +181,7 @@ final class S3FailuresTest {
                     }
                 }
             });
-            answers.start();
+            responses.start();
 
             CtlRun secure = run("s3://backups?endpoint=127.0.0.1:" + plain.getLocalPort(), "repo", "init");
 

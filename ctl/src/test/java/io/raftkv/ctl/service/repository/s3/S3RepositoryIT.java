@@ -102,7 +102,7 @@ final class S3RepositoryIT {
         Process process = program.start("backup", "create", "--endpoints", cluster.endpoints(), "--repo", repo);
         Path incoming = home.resolve("s3/buckets/" + repo.split("/")[2] + "/raftkv/incoming");
         Await.closely(
-                () -> "a backup begins; " + program.said(),
+                () -> "a backup begins; " + program.output(),
                 KillableCtl.STEP_MAX,
                 () -> !process.isAlive() || Files.exists(incoming) && isMarked(incoming));
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(random.nextInt(INSIDE_MILLIS)));
@@ -118,7 +118,7 @@ final class S3RepositoryIT {
         assertThat(ids()).as("seed %s", seed).containsAll(before);
         backUp(repo);
         assertThat(program.ctl("repo", "check", "--read-data", "--repo", repo))
-                .as("seed %s; %s", seed, program.said())
+                .as("seed %s; %s", seed, program.output())
                 .extracting(CtlRun::code)
                 .isEqualTo(ExitCode.OK);
     }
