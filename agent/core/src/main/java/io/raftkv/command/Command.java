@@ -28,7 +28,7 @@ public sealed interface Command {
     }
 
     /**
-     * Applies mutations to one keyspace, atomically and in order, if every condition holds. A single put has one
+     * Applies mutations to one namespace, atomically and in order, if every condition holds. A single put has one
      * mutation, a compare-and-set adds a condition, and a batch has many mutations.
      */
     record Write(KeyNamespace space, List<Condition> conditions, List<Mutation> mutations) implements Command {

@@ -7,7 +7,7 @@ import java.util.Objects;
  * A cluster member recorded in a snapshot manifest.
  *
  * @param http the base URL, or empty if unknown
- * @param suffrage {@code VoterLiveness} or {@code Nonvoter}
+ * @param suffrage {@code Voter} or {@code Nonvoter}
  */
 public record SnapshotMember(String id, String address, String http, String suffrage) {
     public SnapshotMember {

@@ -3,7 +3,7 @@ package io.raftkv.api.cluster;
 /**
  * One member as listed by {@code GET /cluster/nodes}.
  *
- * @param suffrage {@code VoterLiveness} or {@code Nonvoter}
+ * @param suffrage {@code Voter} or {@code Nonvoter}
  * @param http the base URL for clients
  * @param role {@code leader}, {@code follower} or {@code learner}, as far as the responding node knows
  * @param status {@code up}, {@code down}, {@code promoting}, {@code joining} or {@code unknown}
