@@ -165,7 +165,7 @@ public final class LeaderForwarder {
         try {
             pool.execute(() -> {
                 try {
-                    exchange.route().endpoint().serve(exchange);
+                    exchange.route().handler().serve(exchange);
                 } catch (RuntimeException e) {
                     exchange.fail(e);
                 }

@@ -74,12 +74,12 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking {
             return;
         }
         exchange.route(route);
-        if (route.work() != EndpointExecution.PROBE) {
+        if (route.execution() != EndpointExecution.PROBE) {
             admission.check(exchange);
         }
         access.check(exchange, route);
         insecureClients.onAdmitted(exchange);
-        if (route.work() != EndpointExecution.PROBE) {
+        if (route.execution() != EndpointExecution.PROBE) {
             admission.checkCapacity(exchange);
             exchange.parameters(new QueryParameters(exchange.target().query(), route.parameters()));
         }
@@ -109,7 +109,7 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking {
     }
 
     private void serve(Exchange exchange) {
-        if (exchange.route().work() != EndpointExecution.IN_POOL) {
+        if (exchange.route().execution() != EndpointExecution.IN_POOL) {
             call(exchange);
             return;
         }
@@ -122,7 +122,7 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking {
 
     private static void call(Exchange exchange) {
         try {
-            exchange.route().endpoint().serve(exchange);
+            exchange.route().handler().serve(exchange);
         } catch (RuntimeException e) {
             exchange.fail(e);
         }

@@ -13,7 +13,7 @@ import java.util.List;
  * @param role the role that a caller needs
  * @param audience the other callers that may use the route
  * @param body whether the request body is read before the endpoint is called
- * @param work selects the endpoint's thread and whether requests are rejected under load
+ * @param execution selects the endpoint's thread and whether requests are rejected under load
  * @param parameters the accepted query parameters; any other is rejected
  * @param effect determines the outcome reported on a timeout
  * @param timeoutMin a timeout that overrides a shorter {@code limits.request_timeout}, or zero for none
@@ -24,11 +24,11 @@ public record Route(
         Role role,
         Route.Audience audience,
         boolean body,
-        EndpointExecution work,
+        EndpointExecution execution,
         List<String> parameters,
         RouteEffect effect,
         Duration timeoutMin,
-        RouteHandler endpoint) {
+        RouteHandler handler) {
 
     /** The callers that may use a route. */
     enum Audience {
@@ -59,33 +59,33 @@ public record Route(
 
     public Route orClusterMember() {
         return new Route(
-                method, template, role, Audience.MEMBERS_TOO, body, work, parameters, effect, timeoutMin, endpoint);
+                method, template, role, Audience.MEMBERS_TOO, body, execution, parameters, effect, timeoutMin, handler);
     }
 
     public Route perKey() {
         return new Route(
-                method, template, role, Audience.PER_KEY, body, work, parameters, effect, timeoutMin, endpoint);
+                method, template, role, Audience.PER_KEY, body, execution, parameters, effect, timeoutMin, handler);
     }
 
     public Route withBody() {
-        return new Route(method, template, role, audience, true, work, parameters, effect, timeoutMin, endpoint);
+        return new Route(method, template, role, audience, true, execution, parameters, effect, timeoutMin, handler);
     }
 
     public Route withExecution(EndpointExecution mode) {
-        return new Route(method, template, role, audience, body, mode, parameters, effect, timeoutMin, endpoint);
+        return new Route(method, template, role, audience, body, mode, parameters, effect, timeoutMin, handler);
     }
 
     public Route withParameters(String... names) {
-        return new Route(method, template, role, audience, body, work, List.of(names), effect, timeoutMin, endpoint);
+        return new Route(method, template, role, audience, body, execution, List.of(names), effect, timeoutMin, handler);
     }
 
     public Route writing() {
         return new Route(
-                method, template, role, audience, body, work, parameters, RouteEffect.WRITES, timeoutMin, endpoint);
+                method, template, role, audience, body, execution, parameters, RouteEffect.WRITES, timeoutMin, handler);
     }
 
     public Route withMinTimeout(Duration timeout) {
-        return new Route(method, template, role, audience, body, work, parameters, effect, timeout, endpoint);
+        return new Route(method, template, role, audience, body, execution, parameters, effect, timeout, handler);
     }
 
     /** Returns whether this route serves client data rather than cluster administration. */

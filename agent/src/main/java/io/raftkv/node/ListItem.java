@@ -7,6 +7,6 @@ import io.raftkv.statemachine.KeyExpiry;
  * One key in a listing.
  *
  * @param value {@code null} if values were not requested
- * @param end {@code null} if the key does not expire
+ * @param expiry {@code null} if the key does not expire
  */
-public record ListItem(Bytes key, long revision, Bytes value, KeyExpiry end) {}
+public record ListItem(Bytes key, long revision, Bytes value, KeyExpiry expiry) {}

@@ -133,7 +133,7 @@ final class ReplicatedKvService implements KvService {
                     hasMore[0] = true;
                     return false;
                 }
-                items.add(new ListItem(key, value.revision(), query.values() ? value.value() : null, value.end()));
+                items.add(new ListItem(key, value.revision(), query.values() ? value.value() : null, value.expiry()));
                 bytes[0] += key.length() + (query.values() ? value.value().length() : 0);
                 return true;
             });

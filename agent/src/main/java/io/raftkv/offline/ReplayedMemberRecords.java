@@ -147,7 +147,7 @@ record ReplayedMemberRecords(MemberRecords contents, Optional<StateHeader> state
         private static StoredValue retained(SpaceKey key, StoredValue value) {
             return key.space() == KeyNamespace.SYSTEM
                     ? value
-                    : new StoredValue(value.revision(), Bytes.EMPTY, value.end());
+                    : new StoredValue(value.revision(), Bytes.EMPTY, value.expiry());
         }
 
         @Override

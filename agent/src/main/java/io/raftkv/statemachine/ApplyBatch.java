@@ -173,7 +173,7 @@ final class ApplyBatch implements Command.Visitor<CommandResult> {
         int deleted = 0;
         for (Condition.RevisionIs due : expire.keys()) {
             ValueMetadata current = metadata(KeyNamespace.DATA, due.key());
-            if (holds(due, current) && current != null && isExpired(current.end())) {
+            if (holds(due, current) && current != null && isExpired(current.expiry())) {
                 change(KeyNamespace.DATA, new Mutation.Delete(due.key()), current, ExpiryCause.EXPIRED);
                 deleted++;
             }
@@ -250,7 +250,7 @@ final class ApplyBatch implements Command.Visitor<CommandResult> {
         boolean first = revision == commandStartRevision;
         revision = revisionPlus(1);
         StoredValue next =
-                mutation instanceof Mutation.Put put ? new StoredValue(revision, put.value(), end(put.expiry())) : null;
+                mutation instanceof Mutation.Put put ? new StoredValue(revision, put.value(), expiryOf(put.expiry())) : null;
         if (listener != NO_LISTENER) {
             listener.accept(new KeyChange(
                     position, stampMillis, revision, keyNamespace, key, get(keyNamespace, key), next, cause));
@@ -265,9 +265,9 @@ final class ApplyBatch implements Command.Visitor<CommandResult> {
         if (current != null) {
             hash = hash.minus(current.hash());
             count(keyNamespace, -1, -current.bytes());
-            if (current.end() != null) {
+            if (current.expiry() != null) {
                 updateDerivedRecord(
-                        current.end().indexKey(key), new StoredValue(current.revision(), Bytes.EMPTY), null);
+                        current.expiry().indexKey(key), new StoredValue(current.revision(), Bytes.EMPTY), null);
             }
         }
         if (next == null) {
@@ -279,13 +279,13 @@ final class ApplyBatch implements Command.Visitor<CommandResult> {
         ValueMetadata written = cacheMetadata(keyNamespace, key, next);
         hash = hash.plus(written.hash());
         count(keyNamespace, 1, written.bytes());
-        if (next.end() != null) {
-            updateDerivedRecord(next.end().indexKey(key), null, new StoredValue(revision, Bytes.EMPTY));
+        if (next.expiry() != null) {
+            updateDerivedRecord(next.expiry().indexKey(key), null, new StoredValue(revision, Bytes.EMPTY));
         }
         return new MutationResult(revision, current != null);
     }
 
-    private KeyExpiry end(ExpiryPolicy expiryPolicy) {
+    private KeyExpiry expiryOf(ExpiryPolicy expiryPolicy) {
         if (expiryPolicy instanceof ExpiryPolicy.Ttl ttl) {
             return KeyExpiry.atDeadline(clockMillis + ttl.millis());
         }
@@ -325,7 +325,7 @@ final class ApplyBatch implements Command.Visitor<CommandResult> {
     private ValueMetadata cacheMetadata(KeyNamespace keyNamespace, Bytes key, StoredValue value) {
         long bytes = key.length() + value.value().length();
         ValueMetadata metadata =
-                new ValueMetadata(value.revision(), bytes, hasher.of(keyNamespace, key, value), value.end());
+                new ValueMetadata(value.revision(), bytes, hasher.of(keyNamespace, key, value), value.expiry());
         recent.put(keyNamespace, key, metadata);
         return metadata;
     }

@@ -7,9 +7,9 @@ import java.util.Arrays;
 /**
  * A value as stored in the key space, with the revision of its last put.
  *
- * @param end the key's expiry, or {@code null} if the key does not expire
+ * @param expiry the key's expiry, or {@code null} if the key does not expire
  */
-public record StoredValue(long revision, Bytes value, KeyExpiry end) {
+public record StoredValue(long revision, Bytes value, KeyExpiry expiry) {
     /**
      * The revision's top bit indicates that an expiry follows, so values without an expiry are stored and hashed as in
      * version 1.
@@ -49,12 +49,12 @@ public record StoredValue(long revision, Bytes value, KeyExpiry end) {
 
     /** Returns the size of the header that precedes the value. */
     int headerBytes() {
-        return Long.BYTES + (end == null ? 0 : EXPIRY_BYTES);
+        return Long.BYTES + (expiry == null ? 0 : EXPIRY_BYTES);
     }
 
     ByteBuffer putHeader(ByteBuffer target) {
-        return end == null
+        return expiry == null
                 ? target.putLong(revision)
-                : target.putLong(revision | HAS_EXPIRY).put(end.kind().code()).putLong(end.number());
+                : target.putLong(revision | HAS_EXPIRY).put(expiry.kind().code()).putLong(expiry.number());
     }
 }

@@ -7,6 +7,6 @@ import io.raftkv.command.StateHash;
  *
  * @param bytes the combined size of the key and value
  * @param hash the value's contribution to the {@link StateHash}
- * @param end {@code null} for a key that does not expire; only such keys are cached
+ * @param expiry {@code null} for a key that does not expire; only such keys are cached
  */
-record ValueMetadata(long revision, long bytes, StateHash hash, KeyExpiry end) {}
+record ValueMetadata(long revision, long bytes, StateHash hash, KeyExpiry expiry) {}

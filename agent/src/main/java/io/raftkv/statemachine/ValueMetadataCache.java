@@ -51,7 +51,7 @@ final class ValueMetadataCache {
         if (keyNamespace != KeyNamespace.DATA || key.length() > KEY_BYTES_MAX) {
             return;
         }
-        if (value.end() != null) {
+        if (value.expiry() != null) {
             remove(keyNamespace, key);
             return;
         }

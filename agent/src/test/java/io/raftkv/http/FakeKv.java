@@ -187,7 +187,7 @@ public final class FakeKv implements KvService, WatchBackend {
                     entry.getKey(),
                     entry.getValue().revision(),
                     query.values() ? entry.getValue().value() : null,
-                    entry.getValue().end()));
+                    entry.getValue().expiry()));
             bytes += query.values() ? entry.getValue().value().length() : 0;
         }
         return new ListPage(items, false, revision);

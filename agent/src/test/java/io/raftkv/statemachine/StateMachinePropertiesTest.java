@@ -84,7 +84,7 @@ class StateMachinePropertiesTest {
 
             Map<Bytes, Long> expected = new HashMap<>();
             keySpace.scan(KeyNamespace.DATA, KeyRange.ALL, false, (key, value) -> {
-                KeyExpiry end = value.end();
+                KeyExpiry end = value.expiry();
                 if (end != null) {
                     expected.put(end.indexKey(key), value.revision());
                     assertThat(end.kind() == ExpiryKind.DEADLINE

@@ -31,9 +31,9 @@ final class TtlCommandsTest {
         apply(new ClockReading(TERM, 7000), Command.Expire.TICK);
 
         apply(new ClockReading(TERM, 6000), put(KEY, new ExpiryPolicy.Ttl(1000)));
-        assertThat(state.get(KeyNamespace.DATA, KEY).end()).isEqualTo(KeyExpiry.atDeadline(8000));
+        assertThat(state.get(KeyNamespace.DATA, KEY).expiry()).isEqualTo(KeyExpiry.atDeadline(8000));
         apply(new ClockReading(TERM - 1, 9000), put(KEY, new ExpiryPolicy.Ttl(1000)));
-        assertThat(state.get(KeyNamespace.DATA, KEY).end()).isEqualTo(KeyExpiry.atDeadline(8000));
+        assertThat(state.get(KeyNamespace.DATA, KEY).expiry()).isEqualTo(KeyExpiry.atDeadline(8000));
     }
 
     @Test
@@ -83,7 +83,7 @@ final class TtlCommandsTest {
 
         at(0, new Command.EndSession(first, 0));
 
-        assertThat(state.get(KeyNamespace.DATA, KEY).end()).isEqualTo(KeyExpiry.withSession(second));
+        assertThat(state.get(KeyNamespace.DATA, KEY).expiry()).isEqualTo(KeyExpiry.withSession(second));
     }
 
     @Test

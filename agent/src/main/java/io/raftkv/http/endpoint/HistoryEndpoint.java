@@ -12,7 +12,7 @@ import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 
 /** Serves this node's recorded metrics and events at {@code GET /admin/history}. */
-public record HistoryEndpoint(HistoryRecorder chronicle) {
+public record HistoryEndpoint(HistoryRecorder historyRecorder) {
     private static final Duration DEFAULT_RANGE = Duration.ofDays(1);
 
     void serve(Exchange exchange) {
@@ -20,7 +20,7 @@ public record HistoryEndpoint(HistoryRecorder chronicle) {
         HistoryResolution historyResolution =
                 query.text("step").map(HistoryEndpoint::step).orElse(HistoryResolution.MINUTE);
         Instant since = query.time("since", Instant.now().minus(DEFAULT_RANGE));
-        CompletableFuture<HistoryResponse> result = chronicle
+        CompletableFuture<HistoryResponse> result = historyRecorder
                 .query(historyResolution, since, query.time("until", Instant.MAX))
                 .orElseThrow(
                         () -> new ApiException(ErrorCode.OVERLOADED, "too many requests are waiting for the history"))

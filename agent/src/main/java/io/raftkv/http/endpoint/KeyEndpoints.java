@@ -70,8 +70,8 @@ public final class KeyEndpoints {
         } else if (stored.isEmpty()) {
             exchange.error(ErrorCode.KEY_NOT_FOUND, "no such key", null);
         } else {
-            if (stored.get().end() != null) {
-                exchange.responseHeader(expiryHeader(stored.get().end()));
+            if (stored.get().expiry() != null) {
+                exchange.responseHeader(expiryHeader(stored.get().expiry()));
             }
             if (preconditions.ifNoneMatchHolds(revision)) {
                 exchange.respond(200, type, stored.get().value().unsafeArray(), ApiHeaders.etag(revision));

@@ -156,10 +156,10 @@ public final class ListEndpoint {
         json.writeStringField("value", value.isPresent() ? value.get() : TextEncoding.base64(item.value()));
         json.writeStringField("encoding", value.isPresent() ? TextEncoding.UTF8 : TextEncoding.BASE64);
         json.writeNumberField("revision", item.revision());
-        if (item.end() != null && item.end().kind() == ExpiryKind.DEADLINE) {
-            json.writeNumberField("expires_in_ms", kv.millisUntil(item.end().number()));
-        } else if (item.end() != null) {
-            json.writeStringField("session", Long.toString(item.end().number()));
+        if (item.expiry() != null && item.expiry().kind() == ExpiryKind.DEADLINE) {
+            json.writeNumberField("expires_in_ms", kv.millisUntil(item.expiry().number()));
+        } else if (item.expiry() != null) {
+            json.writeStringField("session", Long.toString(item.expiry().number()));
         }
         json.writeEndObject();
     }

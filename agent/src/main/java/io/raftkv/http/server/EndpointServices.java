@@ -23,4 +23,4 @@ public record EndpointServices(
         TokenService tokens,
         NodeService node,
         Optional<WatchHub> watches,
-        HistoryRecorder chronicle) {}
+        HistoryRecorder historyRecorder) {}

@@ -124,7 +124,7 @@ final class HttpServerAssembler {
         this.leases = services.leases();
         this.tokens = new TokenEndpoints(services.tokens());
         this.node = services.node();
-        this.history = new HistoryEndpoint(services.chronicle());
+        this.history = new HistoryEndpoint(services.historyRecorder());
         this.certificates = certificates;
         this.metrics = metrics;
         this.inFlight = new InFlightRequests(config.limits().requestTimeout(), streamsMax);

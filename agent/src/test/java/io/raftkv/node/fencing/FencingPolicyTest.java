@@ -16,7 +16,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** The table of what an answer means, line by line. This node: cluster C, epoch 1, instance i1, start 5, applied 10. */
-final class PeerJudgementTest {
+final class FencingPolicyTest {
     private static final EngineStatus LEADERLESS = HelloFixture.status(EngineRole.FOLLOWER, Optional.empty(), 10);
     private static final EngineStatus LED =
             HelloFixture.status(EngineRole.FOLLOWER, Optional.of(new PeerAddress("node2", 7000)), 10);

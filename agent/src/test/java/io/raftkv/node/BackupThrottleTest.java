@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.node.BackupService.BackupThrottle;
 import org.junit.jupiter.api.Test;
 
-final class BackupPaceTest {
+final class BackupThrottleTest {
     private static final long MILLI = 1_000_000;
 
     private long index;

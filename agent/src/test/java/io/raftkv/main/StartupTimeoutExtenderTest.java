@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A start gets more time as long as it reads, and none when it hangs. */
-class LongStartTest {
+class StartupTimeoutExtenderTest {
     @TempDir
     Path directory;
 

@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class KeySampleTest {
+class SamplingReaderTest {
     private static final int KEYS = 40;
 
     private final MemoryKeySpace state = new MemoryKeySpace();
 
-    KeySampleTest() {
+    SamplingReaderTest() {
         ChangeSet changeSet = new ChangeSet();
         for (int i = 0; i < KEYS; i++) {
             changeSet.put(

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** An overloaded node must not become slower by saying so. */
-final class SlowOperationsTest {
+final class SlowOperationLogTest {
     private final Logger logger = (Logger) LoggerFactory.getLogger(SlowOperationLog.class);
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
     private final Queue<Runnable> nextSecond = new ArrayDeque<>();

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** The replay ends when everything is applied that was in the log, and not before. */
-final class ReplayWatchTest {
+final class ReplayTimerTest {
     private final AtomicLong clock = new AtomicLong(100);
     private final List<Long> received = new ArrayList<>();
     private long applied;

@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What the next backup continues; {@code IncrementalBackupTest} has the reasons that come from damage. */
-final class ParentChoiceTest {
+final class ParentBackupSelectionTest {
     private static final Instant START = Instant.parse("2026-01-01T02:30:00Z");
     private static final BackupChainLimit DAILY = new BackupChainLimit(Duration.ofDays(1));
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What would keep a node from coming back after a restore is said while the cluster still serves. */
-final class RestoredNodesTest {
+final class RestoreNodeSelectorTest {
     private static final int NODES = 3;
 
     @TempDir

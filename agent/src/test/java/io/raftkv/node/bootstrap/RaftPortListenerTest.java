@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class RaftPortWatchTest {
+class RaftPortListenerTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir

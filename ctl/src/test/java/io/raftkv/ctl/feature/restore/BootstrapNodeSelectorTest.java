@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /**
  * A restored cluster begins with the one node whose own configuration makes it found: any other would wait for ever.
  */
-final class FounderChoiceTest {
+final class BootstrapNodeSelectorTest {
     private static NodeJoinSettings joiner(String node, String... asks) {
         return new NodeJoinSettings(node, url(node), List.of(asks), "/etc/raftkv/config.yaml");
     }

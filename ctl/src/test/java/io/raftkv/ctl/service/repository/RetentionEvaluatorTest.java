@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** Random catalogues, held to rules that are written down here a second time, in another way. */
-final class KeepDecisionsTest {
+final class RetentionEvaluatorTest {
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
     @Test

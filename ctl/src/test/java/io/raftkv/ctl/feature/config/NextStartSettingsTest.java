@@ -12,7 +12,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** What was changed in a file since the last start counts, and what stands above every file still does. */
-final class NextStartTest {
+final class NextStartSettingsTest {
     private static final String KEY = "raft.bootstrap";
 
     private static Optional<ConfigResponse> running(String value, String source) {

@@ -8,7 +8,7 @@ import java.util.Random;
 import org.assertj.core.data.Percentage;
 import org.junit.jupiter.api.Test;
 
-final class LatenciesTest {
+final class BenchLatencyHistogramTest {
     private final BenchLatencyHistogram benchLatencyHistogram = new BenchLatencyHistogram();
 
     @Test

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-final class ProgramReportTest {
+final class AgentBinaryReportTest {
     private static final String WARNING = "[0.002s][warning][cds] Cannot handle shared archive file version 0xb.";
     private static final String ERROR = "[0,002s][error  ][cds] Not a valid shared archive file";
 

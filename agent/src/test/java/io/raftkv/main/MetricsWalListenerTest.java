@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Failures of the log as they are scraped. */
-class MeteredWalTest {
+class MetricsWalListenerTest {
     private static final int SEGMENT_BYTES = 4096;
 
     private final Metrics metrics = Metrics.create();
