@@ -42,10 +42,11 @@ final class LabAccessIT {
             } finally {
                 over.set(true);
             }
-            assertThat(operator.keys()).containsAll(written.get());
+            List<String> acknowledged = written.get();
+            assertThat(operator.keys()).containsAll(acknowledged);
             assertThat(lab.require("exec", "lan", "curl", "-s", "http://node2:8080/keys/written/1"))
                     .isEqualTo("1");
-            System.out.println(written.get().size() + " writes, and none failed");
+            System.out.println(acknowledged.size() + " writes, and none failed");
         }
     }
 
