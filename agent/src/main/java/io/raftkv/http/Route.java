@@ -76,7 +76,8 @@ public record Route(
     }
 
     public Route withParameters(String... names) {
-        return new Route(method, template, role, audience, body, execution, List.of(names), effect, timeoutMin, handler);
+        return new Route(
+                method, template, role, audience, body, execution, List.of(names), effect, timeoutMin, handler);
     }
 
     public Route writing() {

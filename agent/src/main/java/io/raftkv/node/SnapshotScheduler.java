@@ -82,10 +82,11 @@ final class SnapshotScheduler {
 
     private boolean isDue(Duration sinceLast) {
         long operations = operationsSinceSnapshot();
-long snapshotIndex = state.newestSnapshot().map(newest -> newest.manifest().index()).orElse(0L);
-// A write whose condition fails takes space in the log, but no revision.
-long entries = state.header().applied().index() - snapshotIndex;
-boolean canSnapshotEarly = policy.afterAnyOperation().isDue(entries, sinceLast, lastDuration);
+        long snapshotIndex =
+                state.newestSnapshot().map(newest -> newest.manifest().index()).orElse(0L);
+        // A write whose condition fails takes space in the log, but no revision.
+        long entries = state.header().applied().index() - snapshotIndex;
+        boolean canSnapshotEarly = policy.afterAnyOperation().isDue(entries, sinceLast, lastDuration);
         if (reserve.isLow() && reserve.isEnoughWith(deletableLogBytes.getAsLong())) {
             // A snapshot would unblock writes. While they are blocked, the operation threshold may never be reached.
             return canSnapshotEarly;

@@ -249,8 +249,9 @@ final class ApplyBatch implements Command.Visitor<CommandResult> {
         }
         boolean first = revision == commandStartRevision;
         revision = revisionPlus(1);
-        StoredValue next =
-                mutation instanceof Mutation.Put put ? new StoredValue(revision, put.value(), expiryOf(put.expiry())) : null;
+        StoredValue next = mutation instanceof Mutation.Put put
+                ? new StoredValue(revision, put.value(), expiryOf(put.expiry()))
+                : null;
         if (listener != NO_LISTENER) {
             listener.accept(new KeyChange(
                     position, stampMillis, revision, keyNamespace, key, get(keyNamespace, key), next, cause));

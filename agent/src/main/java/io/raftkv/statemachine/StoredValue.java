@@ -55,6 +55,8 @@ public record StoredValue(long revision, Bytes value, KeyExpiry expiry) {
     ByteBuffer putHeader(ByteBuffer target) {
         return expiry == null
                 ? target.putLong(revision)
-                : target.putLong(revision | HAS_EXPIRY).put(expiry.kind().code()).putLong(expiry.number());
+                : target.putLong(revision | HAS_EXPIRY)
+                        .put(expiry.kind().code())
+                        .putLong(expiry.number());
     }
 }

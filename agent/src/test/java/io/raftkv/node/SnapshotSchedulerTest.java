@@ -1,8 +1,8 @@
 package io.raftkv.node;
 
-import io.raftkv.command.LogPosition;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.command.LogPosition;
 import io.raftkv.command.StateHeader;
 import io.raftkv.disk.Disk;
 import io.raftkv.raft.EngineRole;
@@ -31,7 +31,7 @@ final class SnapshotSchedulerTest {
     private long free = 10 * RESERVE;
     private long operations = ENOUGH_OPERATIONS;
     private long deletableLog = RESERVE;
-private long entries = 1;
+    private long entries = 1;
     private boolean sending;
     private boolean logShortened;
 
@@ -63,15 +63,19 @@ private long entries = 1;
         assertThat(isSnapshotMade()).isFalse();
     }
 
-@Test void shouldSnapshotWhenOnlyFailedWritesFillTheLog() {
-operations = 0; deletableLog = SnapshotScheduler.WAL_BYTES_MAX;
-assertThat(isSnapshotMade()).isTrue();
+    @Test
+    void shouldSnapshotWhenOnlyFailedWritesFillTheLog() {
+        operations = 0;
+        deletableLog = SnapshotScheduler.WAL_BYTES_MAX;
+        assertThat(isSnapshotMade()).isTrue();
 
-deletableLog = RESERVE; free = RESERVE / 2;
-assertThat(isSnapshotMade()).isTrue();
+        deletableLog = RESERVE;
+        free = RESERVE / 2;
+        assertThat(isSnapshotMade()).isTrue();
 
-entries = 0;
-assertThat(isSnapshotMade()).isFalse(); }
+        entries = 0;
+        assertThat(isSnapshotMade()).isFalse();
+    }
 
     /** Nobody can write, so there would never be enough operations. */
     @Test
@@ -120,7 +124,8 @@ assertThat(isSnapshotMade()).isFalse(); }
         DiskReserve reserve = new DiskReserve("node1", disk, Path.of("/data"), RESERVE);
         reserve.measure();
         StateHeader empty = StateHeader.EMPTY;
-        StateHeader header = new StateHeader(new LogPosition(entries, entries), operations, 0, empty.epoch(), 0, 0, empty.hash());
+        StateHeader header =
+                new StateHeader(new LogPosition(entries, entries), operations, 0, empty.epoch(), 0, 0, empty.hash());
         ReplicatedState state =
                 answering(ReplicatedState.class, Map.of("header", header, "newestSnapshot", Optional.empty()));
         SnapshotPolicy policy = new SnapshotPolicy(ENOUGH_OPERATIONS, Duration.ZERO, Duration.ZERO);
