@@ -182,7 +182,7 @@
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
-          <!-- Generates a class from the command annotations to speed up startup; see GeneratedCommandModel. -->
+          <!-- Generates a class from the command annotations to speed up startup; see CommandModelLoader. -->
           <execution>
             <id>prepared-tables</id>
             <phase>process-classes</phase>

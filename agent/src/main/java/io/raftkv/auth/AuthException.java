@@ -10,23 +10,23 @@ public final class AuthException extends Exception {
 
     private static final long serialVersionUID = 1L;
 
-    private final AuthFailure failure;
+    private final AuthFailureReason failure;
 
-    public AuthException(AuthFailure failure, String message) {
+    public AuthException(AuthFailureReason failure, String message) {
         // No stack trace: an unauthenticated client can trigger thousands of these per second.
         super(message, null, false, false);
         this.failure = failure;
     }
 
     static AuthException invalidToken() {
-        return new AuthException(AuthFailure.BAD_TOKEN, INVALID_TOKEN);
+        return new AuthException(AuthFailureReason.BAD_TOKEN, INVALID_TOKEN);
     }
 
     static AuthException expired() {
-        return new AuthException(AuthFailure.EXPIRED, "the token has expired");
+        return new AuthException(AuthFailureReason.EXPIRED, "the token has expired");
     }
 
-    public AuthFailure failure() {
+    public AuthFailureReason failure() {
         return failure;
     }
 }

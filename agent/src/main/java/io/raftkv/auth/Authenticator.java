@@ -6,7 +6,7 @@ import io.raftkv.api.Role;
 import io.raftkv.api.access.Grant;
 import io.raftkv.api.access.SecretHash;
 import io.raftkv.api.access.StoredToken;
-import io.raftkv.api.access.TokenSecret;
+import io.raftkv.api.access.TokenSecretFormat;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.Clock;
@@ -21,12 +21,12 @@ import java.util.stream.Collectors;
 public final class Authenticator {
     private static final String SCHEME = "Bearer ";
 
-    private final Optional<Jwts> jwts;
+    private final Optional<JwtCodec> jwts;
     private final List<byte[]> clusterTokens;
-    private final TokenStore tokenStore;
+    private final TokenLookup tokenStore;
     private final Clock clock;
 
-    private Authenticator(Optional<Jwts> jwts, List<String> clusterTokens, TokenStore tokenStore, Clock clock) {
+    private Authenticator(Optional<JwtCodec> jwts, List<String> clusterTokens, TokenLookup tokenStore, Clock clock) {
         this.jwts = jwts;
         this.clusterTokens = clusterTokens.stream()
                 .map(token -> token.getBytes(StandardCharsets.UTF_8))
@@ -41,7 +41,7 @@ public final class Authenticator {
      * @param clusterTokens see {@link #isMember}
      */
     public static Authenticator disabled(List<String> clusterTokens) {
-        return new Authenticator(Optional.empty(), clusterTokens, TokenStore.NONE, Clock.systemUTC());
+        return new Authenticator(Optional.empty(), clusterTokens, TokenLookup.NONE, Clock.systemUTC());
     }
 
     /**
@@ -49,7 +49,7 @@ public final class Authenticator {
      *
      * @param clusterTokens the accepted cluster tokens; two during a rotation
      */
-    public static Authenticator create(Jwts jwts, List<String> clusterTokens, TokenStore tokenStore, Clock clock) {
+    public static Authenticator create(JwtCodec jwts, List<String> clusterTokens, TokenLookup tokenStore, Clock clock) {
         return new Authenticator(Optional.of(jwts), clusterTokens, tokenStore, clock);
     }
 
@@ -73,12 +73,12 @@ public final class Authenticator {
         }
         String credential = credential(authorization)
                 .orElseThrow(() -> new AuthException(
-                        AuthFailure.BAD_TOKEN, "send the credentials as: Authorization: Bearer TOKEN"));
+                        AuthFailureReason.BAD_TOKEN, "send the credentials as: Authorization: Bearer TOKEN"));
         if (isClusterToken(credential)) {
             return Caller.MEMBER;
         }
-        if (TokenSecret.hasTokenPrefix(credential)) {
-            return authenticateToken(TokenSecret.hash(credential));
+        if (TokenSecretFormat.hasTokenPrefix(credential)) {
+            return authenticateToken(TokenSecretFormat.hash(credential));
         }
         VerifiedJwt jwt = jwts.get().verify(credential);
         if (jwt.issuedMillis() <= tokenStore.revokedBefore(jwt.caller().name())) {
@@ -151,13 +151,14 @@ public final class Authenticator {
     /** Returns the exception for a caller that lacks the required role. */
     public static AuthException missingRole(Caller caller, Role required) {
         if (caller.kind() == CallerKind.NONE) {
-            return new AuthException(AuthFailure.MISSING, "this request needs a token: Authorization: Bearer TOKEN");
+            return new AuthException(
+                    AuthFailureReason.MISSING, "this request needs a token: Authorization: Bearer TOKEN");
         }
         String grantedRoles = caller.kind() == CallerKind.CLUSTER_TOKEN
                 ? "cluster member"
                 : caller.grants().stream().map(Grant::describe).collect(Collectors.joining(", "));
         return new AuthException(
-                AuthFailure.FORBIDDEN,
+                AuthFailureReason.FORBIDDEN,
                 "this request needs the role " + required.label() + ", but the token's role is " + grantedRoles);
     }
 

@@ -54,7 +54,7 @@ public final class HistoryRecorder {
     private IOException openFailure;
     private MetricsSampler metricsSampler;
     private EventDetector eventDetector;
-    private SampleRollup sampleRollup;
+    private SampleAggregator sampleRollup;
     private boolean warned;
     private boolean ended;
 
@@ -106,7 +106,7 @@ public final class HistoryRecorder {
                     bootId(),
                     HistoryFile.DATA_DIRECTORY,
                     dataDirectory.toAbsolutePath().normalize()));
-            sampleRollup = new SampleRollup(historyFile, now, MetricsReading.atStart(nanos));
+            sampleRollup = new SampleAggregator(historyFile, now, MetricsReading.atStart(nanos));
             eventDetector = new EventDetector(earlier);
             metricsSampler = source;
         });

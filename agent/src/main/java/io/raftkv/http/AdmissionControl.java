@@ -14,16 +14,16 @@ public final class AdmissionControl {
     public static final int RESERVED_FOR_MEMBERS = 1024;
 
     private final InFlightRequests inFlight;
-    private final ConnectionLimit connections;
+    private final ConnectionLimiter connections;
     private final ClientRateLimiter rateLimiter;
-    private final ForwardingMark mark;
+    private final ForwardingAuthenticator mark;
 
     /** @param mark identifies requests that another member has already admitted */
     public AdmissionControl(
             InFlightRequests inFlight,
-            ConnectionLimit connections,
+            ConnectionLimiter connections,
             ClientRateLimiter rateLimiter,
-            ForwardingMark mark) {
+            ForwardingAuthenticator mark) {
         this.inFlight = inFlight;
         this.connections = connections;
         this.rateLimiter = rateLimiter;
@@ -58,7 +58,7 @@ public final class AdmissionControl {
     void checkCapacity(Exchange exchange) {
         HttpFields headers = exchange.request().getHeaders();
         Caller caller = exchange.caller();
-        boolean member = mark.canVerify() ? mark.isVerifiedIn(headers) : ForwardingMark.isPresentIn(headers);
+        boolean member = mark.canVerify() ? mark.isVerifiedIn(headers) : ForwardingAuthenticator.isPresentIn(headers);
         boolean authenticated = caller.kind() == CallerKind.TOKEN || caller.kind() == CallerKind.JWT;
         if (member || exchange.isFromMember()) {
             exchange.connection().socket().markAsMember();
@@ -67,7 +67,7 @@ public final class AdmissionControl {
         }
         int limit = Math.min(connections.max(), InFlightRequests.EXCHANGES_MAX);
         if (!exchange.route().isData()) {
-            limit += RESERVED_FOR_MEMBERS + ConnectionLimit.RESERVED_FOR_OPERATIONS;
+            limit += RESERVED_FOR_MEMBERS + ConnectionLimiter.RESERVED_FOR_OPERATIONS;
         } else if (member || (authenticated && caller.hasRole(Role.ADMIN))) {
             limit += RESERVED_FOR_MEMBERS;
         }

@@ -5,13 +5,13 @@ import io.raftkv.api.HealthProblem;
 import io.raftkv.api.Json;
 import io.raftkv.api.Role;
 import io.raftkv.api.access.AuditEntry;
-import io.raftkv.audit.AuditFiles;
+import io.raftkv.audit.RotatingAuditWriter;
 import io.raftkv.config.AuditConfig;
 import io.raftkv.metrics.Metrics;
 import io.raftkv.metrics.MetricsCatalog;
 import io.raftkv.node.write.RequestPhase;
 import io.raftkv.util.ErrorMessages;
-import io.raftkv.util.ServiceSandbox;
+import io.raftkv.util.SystemdSandboxDiagnostics;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -43,10 +43,10 @@ public final class AgentAuditLog {
 
     private static final int BUDGETS_MAX = 1000;
 
-    private final AuditFiles files;
+    private final RotatingAuditWriter files;
     private final AuditThread thread;
     private final String nodeId;
-    private final ForwardingMark mark;
+    private final ForwardingAuthenticator mark;
     private final LongSupplier nanoTime;
     /** Keyed by error code and address, so that a noisy client cannot suppress another client's only error. */
     private final Map<String, RejectionBudget> budgets = new ConcurrentHashMap<>();
@@ -59,8 +59,8 @@ public final class AgentAuditLog {
 
     /** @param mark authenticates forwarding members */
     public AgentAuditLog(
-            AuditConfig config, String nodeId, ForwardingMark mark, Metrics metrics, LongSupplier nanoTime) {
-        this.files = new AuditFiles(config.dir(), config.maxSizeBytes(), config.keep());
+            AuditConfig config, String nodeId, ForwardingAuthenticator mark, Metrics metrics, LongSupplier nanoTime) {
+        this.files = new RotatingAuditWriter(config.dir(), config.maxSizeBytes(), config.keep());
         this.nodeId = nodeId;
         this.mark = mark;
         this.nanoTime = nanoTime;
@@ -69,7 +69,7 @@ public final class AgentAuditLog {
         this.thread = new AuditThread(this::fsync);
     }
 
-    public AuditFiles files() {
+    public RotatingAuditWriter files() {
         return files;
     }
 
@@ -188,7 +188,7 @@ public final class AgentAuditLog {
             LOG.error("{} dir={} error={}", action, files.directory(), e.toString());
         }
         failure = action + ": " + ErrorMessages.of(e) + "; lines that could not be written are in the agent's log";
-        remedy = ServiceSandbox.remedy(files.directory(), e).orElse(null);
+        remedy = SystemdSandboxDiagnostics.remedy(files.directory(), e).orElse(null);
     }
 
     /** Returns the problem for the health check to report, if any. */

@@ -11,7 +11,7 @@ import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.util.thread.Invocable;
 
 /**
- * Reads a size-limited request body without blocking. Memory is reserved from the {@code BodyBudget} as data arrives,
+ * Reads a size-limited request body without blocking. Memory is reserved from the {@code BodyMemoryBudget} as data arrives,
  * not for the declared length. A truncated body is a failure.
  */
 final class BodyReader implements Runnable, Invocable {
@@ -26,7 +26,7 @@ final class BodyReader implements Runnable, Invocable {
 
     private final Request request;
     private final BodySizeLimit limit;
-    private final BodyBudget budget;
+    private final BodyMemoryBudget budget;
     private final Consumer<byte[]> onComplete;
     private final Consumer<Throwable> onFailure;
     private final long contentLength;
@@ -38,7 +38,7 @@ final class BodyReader implements Runnable, Invocable {
     BodyReader(
             Request request,
             BodySizeLimit limit,
-            BodyBudget budget,
+            BodyMemoryBudget budget,
             Consumer<byte[]> onComplete,
             Consumer<Throwable> onFailure) {
         this.request = request;

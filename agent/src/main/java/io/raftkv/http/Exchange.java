@@ -67,7 +67,7 @@ public final class Exchange implements Callback {
     private volatile boolean bodyComplete;
     private volatile RequestBodyDrainer drain;
     private volatile boolean parked;
-    private volatile WaitingWrite waiting;
+    private volatile RetryableConditionalWrite waiting;
     private volatile long attemptNanos = startNanos;
     /** The connection's idle timeout before a wait or large response changed it, or 0 if unchanged. */
     private long savedIdleTimeoutMillis;
@@ -166,7 +166,7 @@ public final class Exchange implements Callback {
         return parked;
     }
 
-    public void setWaitingWrite(WaitingWrite write) {
+    public void setWaitingWrite(RetryableConditionalWrite write) {
         waiting = write;
     }
 
@@ -174,7 +174,7 @@ public final class Exchange implements Callback {
         return waiting != null;
     }
 
-    /** See {@link WaitingWrite#continueWaiting}. */
+    /** See {@link RetryableConditionalWrite#continueWaiting}. */
     public boolean continueWaiting() {
         return waiting != null && waiting.continueWaiting();
     }
@@ -274,10 +274,11 @@ public final class Exchange implements Callback {
      */
     public <T> T json(Class<T> type) {
         try {
-            return JsonBody.read(body, type);
+            return JsonBodyParser.read(body, type);
         } catch (IOException e) {
             throw new ApiException(
-                    ErrorCode.BAD_REQUEST, "the body is not the JSON that this route expects: " + JsonBody.explain(e));
+                    ErrorCode.BAD_REQUEST,
+                    "the body is not the JSON that this route expects: " + JsonBodyParser.explain(e));
         }
     }
 
@@ -466,8 +467,8 @@ public final class Exchange implements Callback {
 
     /** @param current the key whose condition failed, as JSON; {@code null} for none */
     public void error(ErrorCode code, String message, Long revision, String current) {
-        byte[] content = ErrorBody.of(new ApiError(message, code.name(), requestId, revision), current);
-        respond(code.httpStatus(), JSON, content, ErrorBody.headerFor(code, revision));
+        byte[] content = ErrorBodyEncoder.of(new ApiError(message, code.name(), requestId, revision), current);
+        respond(code.httpStatus(), JSON, content, ErrorBodyEncoder.headerFor(code, revision));
     }
 
     /** Handles a request timeout. */
@@ -495,7 +496,7 @@ public final class Exchange implements Callback {
             code = ErrorCode.OUTCOME_UNKNOWN;
             message += "; the request may still take effect";
         }
-        byte[] content = ErrorBody.of(new ApiError(message, code.name(), requestId, null));
+        byte[] content = ErrorBodyEncoder.of(new ApiError(message, code.name(), requestId, null));
         send(code.httpStatus(), JSON, content, null, 0);
     }
 

@@ -17,7 +17,7 @@ record ForwardedBy(String node, String address) {
     private static final Pattern HEADER_PATTERN =
             Pattern.compile("by=([A-Za-z0-9._-]{1,128});for=([0-9A-Fa-f.:%a-z]{1,64})");
 
-    static ForwardedBy of(HttpFields headers, ForwardingMark mark) {
+    static ForwardedBy of(HttpFields headers, ForwardingAuthenticator mark) {
         String header = headers.get(HEADER);
         if (header == null || mark.canVerify() && !mark.isVerifiedIn(headers)) {
             return NONE;

@@ -93,7 +93,7 @@ public final class InsecureClientLog implements SslHandshakeListener {
         Caller caller = exchange.caller();
         boolean anonymous = caller.kind() == CallerKind.TOLERATED;
         if (!(plain || anonymous)
-                || ForwardingMark.isPresentIn(exchange.request().getHeaders())) {
+                || ForwardingAuthenticator.isPresentIn(exchange.request().getHeaders())) {
             return;
         }
         boolean named = caller.kind() == CallerKind.TOKEN || caller.kind() == CallerKind.JWT;

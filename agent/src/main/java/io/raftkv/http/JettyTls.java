@@ -1,7 +1,7 @@
 package io.raftkv.http;
 
 import io.raftkv.config.AgentConfig;
-import io.raftkv.config.TlsPorts;
+import io.raftkv.config.PortTlsFilesResolver;
 import io.raftkv.tls.CertificateReloader;
 import io.raftkv.tls.PortTlsFiles;
 import io.raftkv.tls.TlsCredentials;
@@ -28,7 +28,7 @@ public final class JettyTls {
      * @throws IOException if a file is missing or corrupt, or the files do not match
      */
     public static Optional<JettyTls> of(AgentConfig config) throws IOException {
-        Optional<PortTlsFiles> files = TlsPorts.http(config);
+        Optional<PortTlsFiles> files = PortTlsFilesResolver.http(config);
         if (files.isEmpty()) {
             return Optional.empty();
         }

@@ -27,7 +27,7 @@ public final class JsonErrorHandler implements Request.Handler {
         }
         ErrorCode code = code(status);
         String requestId = requestIdGenerator.resolve(request.getHeaders().get(Exchange.REQUEST_ID));
-        byte[] content = ErrorBody.of(new ApiError(message(code, status), code.name(), requestId, null));
+        byte[] content = ErrorBodyEncoder.of(new ApiError(message(code, status), code.name(), requestId, null));
         response.setStatus(code.httpStatus());
         response.getHeaders().put(Exchange.JSON);
         response.getHeaders().put(Exchange.REQUEST_ID, requestId);

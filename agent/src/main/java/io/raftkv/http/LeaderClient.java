@@ -56,10 +56,11 @@ public final class LeaderClient implements AutoCloseable {
 
     private final HttpClient client;
     private final PeerConnectionPolicy calls;
-    private final ForwardingMark mark;
+    private final ForwardingAuthenticator mark;
     private final Duration requestTimeout;
 
-    private LeaderClient(HttpClient client, PeerConnectionPolicy calls, ForwardingMark mark, Duration requestTimeout) {
+    private LeaderClient(
+            HttpClient client, PeerConnectionPolicy calls, ForwardingAuthenticator mark, Duration requestTimeout) {
         this.client = client;
         this.calls = calls;
         this.mark = mark;
@@ -75,7 +76,7 @@ public final class LeaderClient implements AutoCloseable {
             Executor executor,
             SslContextFactory.Client tls,
             PeerConnectionPolicy calls,
-            ForwardingMark mark,
+            ForwardingAuthenticator mark,
             Duration requestTimeout,
             int headBytesMax)
             throws IOException {
@@ -172,7 +173,7 @@ public final class LeaderClient implements AutoCloseable {
         requestTo(calls.resolveRecordedUrl(memberHttp))
                 .path("/version")
                 // Without this header, a member in an access migration would list this node as an insecure client.
-                .headers(headers -> headers.put(ForwardingMark.HEADER, ForwardingMark.UNVERIFIED))
+                .headers(headers -> headers.put(ForwardingAuthenticator.HEADER, ForwardingAuthenticator.UNVERIFIED))
                 .timeout(IDLE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .send(result -> {});
     }
@@ -227,7 +228,7 @@ public final class LeaderClient implements AutoCloseable {
             }
         }
         headers.put(Exchange.REQUEST_ID, exchange.requestId());
-        headers.put(ForwardingMark.HEADER, withSecrets ? mark.value() : ForwardingMark.UNVERIFIED);
+        headers.put(ForwardingAuthenticator.HEADER, withSecrets ? mark.value() : ForwardingAuthenticator.UNVERIFIED);
         if (!withSecrets) {
             headers.remove(HttpHeader.AUTHORIZATION);
         }

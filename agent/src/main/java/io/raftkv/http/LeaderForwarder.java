@@ -37,7 +37,7 @@ public final class LeaderForwarder {
     private final long waitNanosMax;
     private final Queue<Exchange> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicInteger waitingCount = new AtomicInteger();
-    private final DelayedPoll nextPoll;
+    private final OnDemandPoller nextPoll;
     private final AtomicLong nextPreconnectNanos = new AtomicLong(System.nanoTime());
 
     public LeaderForwarder(
@@ -50,14 +50,14 @@ public final class LeaderForwarder {
         this.client = client;
         this.pool = pool;
         this.timer = timer;
-        this.nextPoll = new DelayedPoll(timer, this::poll);
+        this.nextPoll = new OnDemandPoller(timer, this::poll);
         this.waitNanosMax = Math.min(ELECTION_WAIT_MAX.toNanos(), requestTimeout.toNanos() / 2);
     }
 
     /** Forwards an exchange to the leader, or queues it until a leader is known. */
     void forward(Exchange exchange, NotLeaderException notLeader) {
         exchange.unmarkSubmitted();
-        if (ForwardingMark.isPresentIn(exchange.request().getHeaders())) {
+        if (ForwardingAuthenticator.isPresentIn(exchange.request().getHeaders())) {
             exchange.error(
                     ErrorCode.NO_LEADER,
                     "no leader: the node that this request was forwarded to is not the leader",

@@ -37,7 +37,7 @@ final class PlaintextRejector extends AbstractConnection implements Connection.U
 
     private static byte[] buildResponse() {
         String body = new String(
-                ErrorBody.of(new ApiError(ApiError.HTTPS_REQUIRED, ErrorCode.BAD_REQUEST.name(), "none", null)),
+                ErrorBodyEncoder.of(new ApiError(ApiError.HTTPS_REQUIRED, ErrorCode.BAD_REQUEST.name(), "none", null)),
                 StandardCharsets.UTF_8);
         return ("HTTP/1.1 400 Bad Request\r\nContent-Type: application/json\r\nContent-Length: " + body.length()
                         + "\r\nConnection: close\r\n\r\n" + body)

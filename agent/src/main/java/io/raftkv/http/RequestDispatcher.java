@@ -74,12 +74,12 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking {
             return;
         }
         exchange.route(route);
-        if (route.execution() != EndpointExecution.PROBE) {
+        if (route.execution() != EndpointExecutionMode.PROBE) {
             admission.check(exchange);
         }
         access.check(exchange, route);
         insecureClients.onAdmitted(exchange);
-        if (route.execution() != EndpointExecution.PROBE) {
+        if (route.execution() != EndpointExecutionMode.PROBE) {
             admission.checkCapacity(exchange);
             exchange.parameters(new QueryParameters(exchange.target().query(), route.parameters()));
         }
@@ -109,7 +109,7 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking {
     }
 
     private void serve(Exchange exchange) {
-        if (exchange.route().execution() != EndpointExecution.IN_POOL) {
+        if (exchange.route().execution() != EndpointExecutionMode.IN_POOL) {
             call(exchange);
             return;
         }

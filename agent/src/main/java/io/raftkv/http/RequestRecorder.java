@@ -1,7 +1,7 @@
 package io.raftkv.http;
 
 import io.raftkv.api.ErrorCode;
-import io.raftkv.auth.AuthFailure;
+import io.raftkv.auth.AuthFailureReason;
 import io.raftkv.metrics.HttpMetrics;
 import io.raftkv.metrics.RouteMeter;
 import io.raftkv.metrics.UsageCounters;
@@ -76,7 +76,7 @@ public final class RequestRecorder {
             meter.finished(exchange.status(), nanos, exchange.requestBytes(), exchange.responseBytes());
         }
         if (exchange.status() >= 400
-                && !ForwardingMark.isPresentIn(exchange.request().getHeaders())) {
+                && !ForwardingAuthenticator.isPresentIn(exchange.request().getHeaders())) {
             usage.recordResponse(
                     exchange.status(),
                     exchange.route() != null && exchange.route().isData());
@@ -101,7 +101,7 @@ public final class RequestRecorder {
         }
     }
 
-    void onUnauthorized(Exchange exchange, AuthFailure failure) {
+    void onUnauthorized(Exchange exchange, AuthFailureReason failure) {
         metrics.authFailed(failure.label());
         rejections.log(failure, exchange.remoteAddress());
     }
@@ -139,7 +139,7 @@ public final class RequestRecorder {
             this.nanoClock = nanoClock;
         }
 
-        void log(AuthFailure reason, String remote) {
+        void log(AuthFailureReason reason, String remote) {
             long previouslySuppressed;
             synchronized (this) {
                 long now = nanoClock.getAsLong();

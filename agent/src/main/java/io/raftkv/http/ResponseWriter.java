@@ -21,12 +21,12 @@ final class ResponseWriter {
     private static final Duration WRITE_TIMEOUT_PER_KIBIBYTE = Duration.ofMillis(1000 / 32);
 
     private final Response response;
-    private final BodyBudget budget;
+    private final BodyMemoryBudget budget;
     private int bytes;
     private int reservedBytes;
     private volatile long writeDeadlineNanos;
 
-    ResponseWriter(Response response, BodyBudget budget) {
+    ResponseWriter(Response response, BodyMemoryBudget budget) {
         this.response = response;
         this.budget = budget;
     }

@@ -24,7 +24,7 @@ public record Route(
         Role role,
         Route.Audience audience,
         boolean body,
-        EndpointExecution execution,
+        EndpointExecutionMode execution,
         List<String> parameters,
         RouteEffect effect,
         Duration timeoutMin,
@@ -50,7 +50,7 @@ public record Route(
                 role,
                 Audience.ROLE,
                 false,
-                EndpointExecution.IN_PLACE,
+                EndpointExecutionMode.IN_PLACE,
                 List.of(),
                 RouteEffect.READS,
                 Duration.ZERO,
@@ -71,7 +71,7 @@ public record Route(
         return new Route(method, template, role, audience, true, execution, parameters, effect, timeoutMin, handler);
     }
 
-    public Route withExecution(EndpointExecution mode) {
+    public Route withExecution(EndpointExecutionMode mode) {
         return new Route(method, template, role, audience, body, mode, parameters, effect, timeoutMin, handler);
     }
 

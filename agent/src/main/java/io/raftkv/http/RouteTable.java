@@ -42,7 +42,7 @@ public final class RouteTable {
         Route get = methods.get("GET");
         if (get != null) {
             methods.putIfAbsent("HEAD", get);
-            if (get.execution() == EndpointExecution.PROBE) {
+            if (get.execution() == EndpointExecutionMode.PROBE) {
                 methods.putIfAbsent("OPTIONS", get); // the default method of HAProxy's health checks
             }
         }

@@ -12,8 +12,8 @@ public final class ServerContext {
     private final NodeService node;
     private final Executor pool;
     private final RequestRecorder recorder;
-    private final BodyBudget bodyBudget;
-    private final BodyBudget responseBudget;
+    private final BodyMemoryBudget bodyBudget;
+    private final BodyMemoryBudget responseBudget;
     private final LeaderForwarder forwarder;
     private volatile ClusterField clusterField = new ClusterField("", null);
 
@@ -21,8 +21,8 @@ public final class ServerContext {
             NodeService node,
             Executor pool,
             RequestRecorder recorder,
-            BodyBudget bodyBudget,
-            BodyBudget responseBudget,
+            BodyMemoryBudget bodyBudget,
+            BodyMemoryBudget responseBudget,
             LeaderForwarder forwarder) {
         this.node = node;
         this.pool = pool;
@@ -44,12 +44,12 @@ public final class ServerContext {
         return recorder;
     }
 
-    BodyBudget bodyBudget() {
+    BodyMemoryBudget bodyBudget() {
         return bodyBudget;
     }
 
     /** Returns the budget for large responses that clients have not yet read. */
-    BodyBudget responseBudget() {
+    BodyMemoryBudget responseBudget() {
         return responseBudget;
     }
 

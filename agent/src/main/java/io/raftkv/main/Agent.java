@@ -3,8 +3,8 @@ package io.raftkv.main;
 import io.raftkv.api.history.HistoryEvent;
 import io.raftkv.api.node.VersionResponse;
 import io.raftkv.auth.Authenticator;
-import io.raftkv.auth.Jwts;
-import io.raftkv.auth.TokenStore;
+import io.raftkv.auth.JwtCodec;
+import io.raftkv.auth.TokenLookup;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.LoadedConfig;
 import io.raftkv.config.MemoryBudget;
@@ -16,7 +16,7 @@ import io.raftkv.history.HistoryRecorder;
 import io.raftkv.history.MetricsSampler;
 import io.raftkv.http.JettyTls;
 import io.raftkv.http.LazyDefaultClientTls;
-import io.raftkv.http.PortCertificates;
+import io.raftkv.http.PortCertificateMonitor;
 import io.raftkv.http.server.EndpointServices;
 import io.raftkv.http.server.HttpServer;
 import io.raftkv.http.server.StartupServer;
@@ -32,12 +32,12 @@ import io.raftkv.node.bootstrap.PeerClient;
 import io.raftkv.node.bootstrap.PreparedNode;
 import io.raftkv.node.bootstrap.StartRefusedException;
 import io.raftkv.node.bootstrap.StoredIdentity;
-import io.raftkv.node.cluster.BootId;
+import io.raftkv.node.cluster.BootIdCodec;
 import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.node.cluster.PeerConnectionPolicy;
 import io.raftkv.node.member.HttpPeerClient;
 import io.raftkv.raft.jraft.JraftEngine;
-import io.raftkv.rocks.DisposableState;
+import io.raftkv.rocks.RebuildableKeySpace;
 import io.raftkv.rocks.RocksOptions;
 import io.raftkv.wal.WalCorruptException;
 import io.raftkv.wal.WalListener;
@@ -65,7 +65,7 @@ final class Agent {
     private static final Logger log = LoggerFactory.getLogger(Agent.class);
     private static final int ROCKS_BACKGROUND_JOBS = 2;
 
-    private final PortCertificates certificates;
+    private final PortCertificateMonitor certificates;
     private final HttpClient client;
     private final PreparedNode prepared;
     private final RunningNode node;
@@ -73,7 +73,7 @@ final class Agent {
     private final HistoryRecorder historyRecorder;
 
     private Agent(
-            PortCertificates certificates,
+            PortCertificateMonitor certificates,
             HttpClient client,
             PreparedNode prepared,
             RunningNode node,
@@ -104,7 +104,7 @@ final class Agent {
             throws StartRefusedException, IOException, InterruptedException {
         AgentConfig config = loaded.config();
         Disk disk = new LocalDisk();
-        PortCertificates certificates = PortCertificates.watch(config);
+        PortCertificateMonitor certificates = PortCertificateMonitor.watch(config);
         HttpClient client = startClient(certificates.http());
         Optional<String> token = config.auth().clusterToken().map(Secret::value);
         AtomicReference<BooleanSupplier> caughtUp = new AtomicReference<>(() -> false);
@@ -123,7 +123,7 @@ final class Agent {
         metrics.wal().setLastDiskFailureTime(FailureMarker.ofDisk(data).epochSeconds());
         metrics.raft().setLastHangTime(FailureMarker.hang(data).epochSeconds());
         NodeIdentity self = identity(config, prepared, build);
-        DisposableState state = state(config, disk, prepared);
+        RebuildableKeySpace state = state(config, disk, prepared);
         NodeResources parts = new NodeResources(
                 config,
                 self,
@@ -213,7 +213,7 @@ final class Agent {
 
     private static PreparedNode prepared(
             AgentConfig config,
-            PortCertificates certificates,
+            PortCertificateMonitor certificates,
             Disk disk,
             PeerClient contacts,
             BuildInfo build,
@@ -254,11 +254,11 @@ final class Agent {
                 identity.clusterId(),
                 identity.epoch(),
                 identity.instanceId(),
-                BootId.of(identity.bootCounter(), new SecureRandom().nextLong()),
+                BootIdCodec.of(identity.bootCounter(), new SecureRandom().nextLong()),
                 build.version());
     }
 
-    private static DisposableState state(AgentConfig config, Disk disk, PreparedNode prepared)
+    private static RebuildableKeySpace state(AgentConfig config, Disk disk, PreparedNode prepared)
             throws StartRefusedException, IOException {
         MemoryBudget budget = MemoryBudget.of(config, Runtime.getRuntime().maxMemory());
         RocksOptions options =
@@ -266,15 +266,16 @@ final class Agent {
         return prepared.openState(disk, config.storage().dataDir().resolve("state"), options);
     }
 
-    private static Authenticator authenticator(AgentConfig config, TokenStore stored) {
+    private static Authenticator authenticator(AgentConfig config, TokenLookup stored) {
         List<String> clusterTokens = secretValues(config.auth().clusterTokens());
         return config.auth().enabled()
                 ? Authenticator.create(jwts(config), clusterTokens, stored, Clock.systemUTC())
                 : Authenticator.disabled(clusterTokens);
     }
 
-    static Jwts jwts(AgentConfig config) {
-        return new Jwts(secretValues(config.auth().jwtSecrets()), config.auth().jwtAudience(), Clock.systemUTC());
+    static JwtCodec jwts(AgentConfig config) {
+        return new JwtCodec(
+                secretValues(config.auth().jwtSecrets()), config.auth().jwtAudience(), Clock.systemUTC());
     }
 
     private static List<String> secretValues(List<Secret> secrets) {

@@ -5,10 +5,10 @@ import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.config.ConfigLoader;
 import io.raftkv.config.ConfigSources;
-import io.raftkv.config.EnvironmentFile;
+import io.raftkv.config.EnvironmentFileReader;
 import io.raftkv.config.InvalidConfigException;
 import io.raftkv.config.LoadedConfig;
-import io.raftkv.config.TlsPorts;
+import io.raftkv.config.PortTlsFilesResolver;
 import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -153,7 +153,7 @@ final class AgentCommand implements Callable<Integer> {
 
     private AgentExitCode finishValidation(LoadedConfig loaded, PrintWriter err) {
         try {
-            Stream.concat(loaded.warnings().stream(), TlsPorts.validate(loaded.config()).stream())
+            Stream.concat(loaded.warnings().stream(), PortTlsFilesResolver.validate(loaded.config()).stream())
                     .forEach(warning -> err.println("warning: " + warning));
         } catch (IOException e) {
             err.println("raftkv-agent: " + ErrorMessages.of(e));
@@ -167,7 +167,7 @@ final class AgentCommand implements Callable<Integer> {
     ConfigSources sources() {
         return sources(
                 validate || printSettings
-                        ? EnvironmentFile.serviceEnvironment(Optional.ofNullable(config), System.getenv())
+                        ? EnvironmentFileReader.serviceEnvironment(Optional.ofNullable(config), System.getenv())
                         : System.getenv());
     }
 

@@ -4,7 +4,7 @@ import io.raftkv.api.AgentExitCode;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.InvalidConfigException;
 import io.raftkv.config.LoadedConfig;
-import io.raftkv.config.UnresolvedAddress;
+import io.raftkv.config.UnresolvedAddressDiagnostics;
 import io.raftkv.history.HistoryRecorder;
 import io.raftkv.node.bootstrap.StartRefusedException;
 import io.raftkv.util.DaemonThreads;
@@ -74,7 +74,9 @@ final class AgentProcess {
             }
             log.debug("start failed", e);
             return failStartup(
-                    err, "cannot start: " + UnresolvedAddress.explain(config, e).orElse(reason(e)));
+                    err,
+                    "cannot start: "
+                            + UnresolvedAddressDiagnostics.explain(config, e).orElse(reason(e)));
         } catch (InterruptedException e) {
             // Only the signal handler interrupts this thread.
             StopSignal stop = stopRequest.get();
@@ -130,9 +132,9 @@ final class AgentProcess {
 
     private void monitorStartup() {
         StartupTimeoutExtender start = new StartupTimeoutExtender(supervisor::extendStartTimeout);
-        for (Delays.sleep(StartupTimeoutExtender.CHECK_INTERVAL);
+        for (UncheckedSleeper.sleep(StartupTimeoutExtender.CHECK_INTERVAL);
                 agent == null;
-                Delays.sleep(StartupTimeoutExtender.CHECK_INTERVAL)) {
+                UncheckedSleeper.sleep(StartupTimeoutExtender.CHECK_INTERVAL)) {
             start.checkProgress();
         }
     }
@@ -149,7 +151,7 @@ final class AgentProcess {
                     AgentExitCode.TERMINATED);
         }
         thread("raftkv-stop-limit", () -> {
-            Delays.sleep(STOP_TIMEOUT);
+            UncheckedSleeper.sleep(STOP_TIMEOUT);
             FatalExit.logAndHalt(
                     () -> log.warn(
                             "shutdown timed out after {} s, stopping immediately reason=\"{}\"",

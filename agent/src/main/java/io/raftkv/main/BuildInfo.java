@@ -1,7 +1,7 @@
 package io.raftkv.main;
 
 import io.raftkv.api.access.TokenApi;
-import io.raftkv.api.node.BinaryFormats;
+import io.raftkv.api.node.AgentBinaryInfo;
 import io.raftkv.backup.BackupManifest;
 import io.raftkv.command.CommandCodec;
 import io.raftkv.node.bootstrap.AgentFormats;
@@ -64,9 +64,9 @@ record BuildInfo(String version, String revision) {
                 + Runtime.version().feature();
     }
 
-    BinaryFormats formats() {
+    AgentBinaryInfo formats() {
         Map<String, Integer> writable = new HashMap<>(FORMATS);
         writable.put(TokenApi.FORMAT, TokenApi.FORMAT_VERSION);
-        return new BinaryFormats(version, revision, writable, OLDEST_READABLE_FORMATS, AgentFormats.WITH_TTL);
+        return new AgentBinaryInfo(version, revision, writable, OLDEST_READABLE_FORMATS, AgentFormats.WITH_TTL);
     }
 }

@@ -2,7 +2,7 @@ package io.raftkv.main;
 
 import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.Role;
-import io.raftkv.auth.Jwts;
+import io.raftkv.auth.JwtCodec;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.ConfigLoader;
 import io.raftkv.config.ConfigSources;
@@ -95,7 +95,7 @@ final class CoordinatedRestartCommand implements Callable<Integer> {
         boolean signRequests = config.auth().enabled()
                 && new PeerConnectionPolicy(config, () -> true)
                         .sendsCredentialsTo(config.server().advertiseHttp());
-        Optional<Jwts> jwts = signRequests ? Optional.of(Agent.jwts(config)) : Optional.empty();
+        Optional<JwtCodec> jwts = signRequests ? Optional.of(Agent.jwts(config)) : Optional.empty();
         RestartClient restartClient = new RestartClient(
                 Agent.startClient(JettyTls.of(config)),
                 () -> jwts.map(signer -> signer.sign(node, Role.ADMIN, TOKEN_TTL)));

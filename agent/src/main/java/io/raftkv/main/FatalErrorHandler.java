@@ -4,7 +4,7 @@ import io.raftkv.api.AgentExitCode;
 import io.raftkv.history.HistoryRecorder;
 import io.raftkv.raft.EngineHangsException;
 import io.raftkv.statemachine.KeySpaceException;
-import io.raftkv.util.ThreadDump;
+import io.raftkv.util.ThreadDumper;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -99,7 +99,7 @@ final class FatalErrorHandler implements Consumer<Throwable> {
             historyRecorder.recordFailure(
                     kind.exitCode, describe(cause)); // first, so that the reason is the last line of the log
             if (kind == FailureKind.HANG) {
-                ThreadDump.capture().forEach(log::error);
+                ThreadDumper.capture().forEach(log::error);
             }
             log.error(
                     "fatal error, the agent stops now error=\"{}\" remedy=\"{}\" at=\"{}\"",

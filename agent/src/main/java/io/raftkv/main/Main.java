@@ -3,7 +3,7 @@ package io.raftkv.main;
 import io.raftkv.api.AgentExitCode;
 import io.raftkv.config.ValueParsers;
 import io.raftkv.offline.OfflineCommand;
-import io.raftkv.util.InvalidUtf8;
+import io.raftkv.util.InvalidUtf8Detector;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +19,7 @@ public final class Main {
     public static void main(String[] arguments) {
         StartupProperties.apply();
         LogSetup.applyDefaults();
-        Optional<String> unreadable = InvalidUtf8.checkArguments(List.of(arguments));
+        Optional<String> unreadable = InvalidUtf8Detector.checkArguments(List.of(arguments));
         if (unreadable.isPresent()) {
             System.err.println("raftkv-agent: " + unreadable.get() + "; use a terminal that is set to UTF-8");
             System.exit(AgentExitCode.USAGE.value());

@@ -37,7 +37,7 @@ final class SystemdNotifier {
 
     /** Creates a notifier for the systemd instance that started this process, if any. */
     SystemdNotifier() {
-        this(System.getenv("NOTIFY_SOCKET") != null, SystemdNotifier::send, Delays::sleep);
+        this(System.getenv("NOTIFY_SOCKET") != null, SystemdNotifier::send, UncheckedSleeper::sleep);
     }
 
     /** @param systemd receives sd_notify(3) assignments */

@@ -5,7 +5,7 @@ import io.raftkv.api.Role;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.ConfigLoader;
 import io.raftkv.config.ConfigSources;
-import io.raftkv.config.EnvironmentFile;
+import io.raftkv.config.EnvironmentFileReader;
 import io.raftkv.config.InvalidConfigException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -75,7 +75,7 @@ final class TokenCommand implements Callable<Integer> {
         AgentConfig loaded;
         try {
             loaded = ConfigLoader.load(new ConfigSources(
-                            Map.of(), EnvironmentFile.serviceEnvironment(file, System.getenv()), file))
+                            Map.of(), EnvironmentFileReader.serviceEnvironment(file, System.getenv()), file))
                     .config();
         } catch (InvalidConfigException e) {
             e.problems().forEach(problem -> err.println("raftkv-agent: " + problem));

@@ -141,7 +141,7 @@ final class TrainingRun {
                     throw new IOException(request + " returned " + response.status() + " " + response.body());
                 }
             }
-            Delays.sleep(RETRY_DELAY);
+            UncheckedSleeper.sleep(RETRY_DELAY);
         }
     }
 

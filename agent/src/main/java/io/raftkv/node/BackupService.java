@@ -2,7 +2,7 @@ package io.raftkv.node;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.backup.ArchivedState;
+import io.raftkv.backup.ArchivedStateSummary;
 import io.raftkv.backup.BackupSource;
 import io.raftkv.backup.BackupStart;
 import io.raftkv.backup.PreparedBackup;
@@ -53,7 +53,7 @@ public final class BackupService {
     private final Supplier<Optional<PublishedSnapshot>> newestSnapshot;
     private final ServingGate gate;
     private final LeaderTracker leaderTracker;
-    private final DiskReserve reserve;
+    private final DiskReserveGuard reserve;
     private final Duration requestTimeout;
 
     BackupService(
@@ -63,7 +63,7 @@ public final class BackupService {
             Supplier<Optional<PublishedSnapshot>> newestSnapshot,
             ServingGate gate,
             LeaderTracker leaderTracker,
-            DiskReserve reserve) {
+            DiskReserveGuard reserve) {
         this.self = parts.self();
         this.dataDirectory = parts.config().storage().dataDir();
         this.disk = parts.disk();
@@ -226,7 +226,7 @@ public final class BackupService {
         BackupSource source = new BackupSource(
                 start,
                 dataDirectory,
-                new ArchivedState(
+                new ArchivedStateSummary(
                         end.applied().index(), end.keyCount(), end.hash().toHex()),
                 self.nodeId() + " raftkv-agent/" + self.version());
         return new PinnedBackup(PreparedBackup.of(disk, source, Instant.now()), logHold, snapshotHold);
@@ -263,7 +263,7 @@ public final class BackupService {
     }
 
     private PublishedSnapshot snapshot() {
-        await(engine.snapshotPreservingTransfers(), SNAPSHOT_TIMEOUT, ManualSnapshots::creationError);
+        await(engine.snapshotPreservingTransfers(), SNAPSHOT_TIMEOUT, ManualSnapshotCreator::creationError);
         return newestSnapshot
                 .get()
                 .orElseThrow(() -> new ApiException(ErrorCode.INTERNAL, "the new snapshot cannot be found"));

@@ -7,7 +7,7 @@ import io.raftkv.node.cluster.LeaderExecutor;
 import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.node.cluster.NotServingReason;
 import io.raftkv.node.cluster.ServingGate;
-import io.raftkv.node.member.LeadershipTransfer;
+import io.raftkv.node.member.LeadershipTransferProcedure;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,12 +22,13 @@ final class DrainController {
 
     private final NodeIdentity self;
     private final ServingGate gate;
-    private final LeadershipTransfer transfer;
+    private final LeadershipTransferProcedure transfer;
     private final LeaderExecutor leaderExecutor;
     private boolean requested;
     private boolean stopping;
 
-    DrainController(NodeIdentity self, ServingGate gate, LeadershipTransfer transfer, LeaderExecutor leaderExecutor) {
+    DrainController(
+            NodeIdentity self, ServingGate gate, LeadershipTransferProcedure transfer, LeaderExecutor leaderExecutor) {
         this.self = self;
         this.gate = gate;
         this.transfer = transfer;

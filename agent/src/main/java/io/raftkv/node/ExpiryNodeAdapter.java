@@ -8,7 +8,7 @@ import io.raftkv.node.cluster.NotLeaderException;
 import io.raftkv.node.cluster.ServingGate;
 import io.raftkv.node.cluster.TtlFeatureGate;
 import io.raftkv.node.expiry.LeaderOperations;
-import io.raftkv.node.write.CommandWriter;
+import io.raftkv.node.write.CommandSubmitter;
 import io.raftkv.node.write.RequestTrace;
 import io.raftkv.raft.RaftEngine;
 import java.util.Optional;
@@ -20,8 +20,8 @@ record ExpiryNodeAdapter(
         RaftEngine engine,
         ServingGate gate,
         LeaderTracker leadership,
-        ThrottledReadIndex rounds,
-        CommandWriter writer,
+        ReadIndexBatcher rounds,
+        CommandSubmitter writer,
         TtlFeatureGate formats,
         Supplier<Optional<ApiException>> diskSpaceCheck)
         implements LeaderOperations {

@@ -42,7 +42,7 @@ final class LocalNodeService implements NodeService {
     private final DivergenceDetector divergenceDetector;
     private final Supplier<List<HealthProblem>> storageProblems;
     private final StatsCollector statsCollector;
-    private final ManualSnapshots snapshots;
+    private final ManualSnapshotCreator snapshots;
     private final BackupService backups;
     private final DrainController drainController;
     private final SpaceReclaimer reclaimer;
@@ -57,7 +57,7 @@ final class LocalNodeService implements NodeService {
             DivergenceDetector divergenceDetector,
             Supplier<List<HealthProblem>> storageProblems,
             StatsCollector statsCollector,
-            ManualSnapshots snapshots,
+            ManualSnapshotCreator snapshots,
             BackupService backups,
             DrainController drainController,
             SpaceReclaimer reclaimer,

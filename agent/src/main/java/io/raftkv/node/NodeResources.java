@@ -7,7 +7,7 @@ import io.raftkv.node.bootstrap.HigherEpochMember;
 import io.raftkv.node.bootstrap.IdentityFile;
 import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.raft.Membership;
-import io.raftkv.rocks.DisposableState;
+import io.raftkv.rocks.RebuildableKeySpace;
 import io.raftkv.snapshot.SnapshotStore;
 import io.raftkv.wal.RecoveredWal;
 import java.util.List;
@@ -28,7 +28,7 @@ public record NodeResources(
         AgentConfig config,
         NodeIdentity self,
         Disk disk,
-        DisposableState state,
+        RebuildableKeySpace state,
         SnapshotStore snapshots,
         RecoveredWal wal,
         WalCounters walCounters,

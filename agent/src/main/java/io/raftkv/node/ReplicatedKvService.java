@@ -10,7 +10,7 @@ import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.Mutation;
 import io.raftkv.node.cluster.LeaderTracker;
 import io.raftkv.node.cluster.ServingGate;
-import io.raftkv.node.write.CommandWriter;
+import io.raftkv.node.write.CommandSubmitter;
 import io.raftkv.node.write.RequestPhase;
 import io.raftkv.node.write.RequestTrace;
 import io.raftkv.raft.RaftEngine;
@@ -32,7 +32,7 @@ import java.util.function.Supplier;
  * thread.
  */
 final class ReplicatedKvService implements KvService {
-    private final CommandWriter writer;
+    private final CommandSubmitter writer;
     private final KeySpace keySpace;
     private final ReadCache cache;
     private final ServingGate gate;
@@ -50,7 +50,7 @@ final class ReplicatedKvService implements KvService {
      */
     public ReplicatedKvService(
             RaftEngine engine,
-            CommandWriter writer,
+            CommandSubmitter writer,
             KeySpace keySpace,
             ReadCache cache,
             ServingGate gate,

@@ -6,37 +6,37 @@ import io.raftkv.api.Quorum;
 import io.raftkv.api.access.TokenApi;
 import io.raftkv.api.cluster.PeerStorageStatus;
 import io.raftkv.api.node.VersionResponse;
-import io.raftkv.auth.TokenStore;
+import io.raftkv.auth.TokenLookup;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.MemoryBudget;
 import io.raftkv.node.bootstrap.AgentFormats;
 import io.raftkv.node.bootstrap.PeerClient;
 import io.raftkv.node.bootstrap.StartRefusedException;
-import io.raftkv.node.cluster.BootId;
+import io.raftkv.node.cluster.BootIdCodec;
 import io.raftkv.node.cluster.LeaderExecutor;
 import io.raftkv.node.cluster.LeaderTracker;
-import io.raftkv.node.cluster.LeaseRecord;
 import io.raftkv.node.cluster.LeaseService;
-import io.raftkv.node.cluster.MemberDirectory;
+import io.raftkv.node.cluster.MemberRecordCache;
 import io.raftkv.node.cluster.MembershipWriter;
 import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.node.cluster.NotServingReason;
+import io.raftkv.node.cluster.OperationLeaseCache;
 import io.raftkv.node.cluster.OperationLeaseService;
 import io.raftkv.node.cluster.ServingGate;
 import io.raftkv.node.cluster.TtlFeatureGate;
 import io.raftkv.node.expiry.ExpiryScheduler;
-import io.raftkv.node.expiry.ExpiryState;
+import io.raftkv.node.expiry.ExpiryTracker;
 import io.raftkv.node.expiry.RaftSessionService;
 import io.raftkv.node.expiry.SessionService;
 import io.raftkv.node.fencing.DivergenceDetector;
+import io.raftkv.node.fencing.FencingPeerUrlSupplier;
 import io.raftkv.node.fencing.HelloSender;
 import io.raftkv.node.fencing.HelloVerifier;
-import io.raftkv.node.fencing.KnownPeerUrls;
+import io.raftkv.node.fencing.MatchIndexCache;
 import io.raftkv.node.fencing.MatchIndexRecorder;
-import io.raftkv.node.fencing.MatchIndexStore;
 import io.raftkv.node.fencing.NodeFencer;
 import io.raftkv.node.fencing.PeerHelloCache;
-import io.raftkv.node.fencing.PeerUrls;
+import io.raftkv.node.fencing.PeerUrlSupplier;
 import io.raftkv.node.fencing.StartupFenceCheck;
 import io.raftkv.node.fencing.StoppedEngine;
 import io.raftkv.node.member.ClusterService;
@@ -46,7 +46,7 @@ import io.raftkv.node.member.EpochInitializer;
 import io.raftkv.node.member.HelloHandler;
 import io.raftkv.node.member.JoinProbe;
 import io.raftkv.node.member.JoinProcedure;
-import io.raftkv.node.member.LeadershipTransfer;
+import io.raftkv.node.member.LeadershipTransferProcedure;
 import io.raftkv.node.member.MembershipReconciler;
 import io.raftkv.node.member.MembershipService;
 import io.raftkv.node.member.PromoteProcedure;
@@ -57,13 +57,13 @@ import io.raftkv.node.token.RaftTokenService;
 import io.raftkv.node.token.ReplicatedTokenStore;
 import io.raftkv.node.token.TokenService;
 import io.raftkv.node.watch.WatchHub;
-import io.raftkv.node.write.CommandWriter;
+import io.raftkv.node.write.CommandSubmitter;
 import io.raftkv.raft.EngineOptions;
 import io.raftkv.raft.EngineRole;
 import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.Proposer;
 import io.raftkv.raft.RaftEngine;
-import io.raftkv.raft.ReplicatedState;
+import io.raftkv.raft.ReplicatedStateMachine;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -93,17 +93,17 @@ public final class RunningNode implements AutoCloseable {
 
     private final NodeResources parts;
     private final ServingGate gate = new ServingGate();
-    private final MemberDirectory directory = new MemberDirectory();
+    private final MemberRecordCache directory = new MemberRecordCache();
     private final ReplicatedTokenStore access;
     private final RaftTokenService tokens;
-    private final PeerUrls peerUrls;
-    private final LeaseRecord leaseRecord = new LeaseRecord();
-    private final MatchIndexStore matchIndexStore = new MatchIndexStore();
+    private final PeerUrlSupplier peerUrls;
+    private final OperationLeaseCache leaseRecord = new OperationLeaseCache();
+    private final MatchIndexCache matchIndexStore = new MatchIndexCache();
     private final PeerHelloCache peers = new PeerHelloCache(System::nanoTime);
-    private final DiskReserve reserve;
+    private final DiskReserveGuard reserve;
     private final DataDirMonitor dataDirMonitor;
     private final VoterDiskMonitor voterDiskMonitor;
-    private final ReplicatedState state;
+    private final ReplicatedStateMachine state;
     private final Optional<WatchHub> watches;
     private final EngineEventDispatcher events;
     private final ReaderPool readers = new ReaderPool();
@@ -111,7 +111,7 @@ public final class RunningNode implements AutoCloseable {
     private final NodeFencer fence;
     private final RaftEngine engine;
     private final Proposer proposer;
-    private final LeadershipTransfer transfer;
+    private final LeadershipTransferProcedure transfer;
     private final LeaderExecutor leaderExecutor;
     private final DrainController drainController;
     private final OperationLeaseService leases;
@@ -121,7 +121,7 @@ public final class RunningNode implements AutoCloseable {
     private final HelloSender exchange;
     private final MaintenanceTasks maintenanceTasks;
     private final ReplicatedKvService keyValues;
-    private final ExpiryState expiryState;
+    private final ExpiryTracker expiryState;
     private final ExpiryScheduler expiry;
     private final RaftSessionService raftSessionService;
     private final MembershipService membership;
@@ -163,7 +163,7 @@ public final class RunningNode implements AutoCloseable {
         AgentConfig config = parts.config();
         NodeIdentity self = parts.self();
         Duration timeout = config.limits().requestTimeout();
-        NodeOptions options = new NodeOptions(config);
+        ComponentOptionsFactory options = new ComponentOptionsFactory(config);
         Duration contactWindow = options.contactWindow();
         this.parts = parts;
         gate.close(NotServingReason.STARTING, new HealthProblem(HealthProblem.STARTING, "this node is starting"));
@@ -172,7 +172,7 @@ public final class RunningNode implements AutoCloseable {
                 config.cache().maxSize(),
                 MemoryBudget.of(config, Runtime.getRuntime().maxMemory()).readCacheBytes(),
                 config.cache().ttl());
-        reserve = new DiskReserve(
+        reserve = new DiskReserveGuard(
                 self.nodeId(),
                 parts.disk(),
                 config.storage().dataDir(),
@@ -183,10 +183,11 @@ public final class RunningNode implements AutoCloseable {
         access.load(parts.state());
         PreservedTokens carried =
                 new PreservedTokens(parts.disk(), config.storage().dataDir());
-        peerUrls = new PeerUrls(self, directory, matchIndexStore, config.raft().joinAddr());
+        peerUrls = new PeerUrlSupplier(
+                self, directory, matchIndexStore, config.raft().joinAddr());
         leaseRecord.load(parts.state());
         matchIndexStore.load(parts.state());
-        expiryState = new ExpiryState(parts.state(), System::nanoTime);
+        expiryState = new ExpiryTracker(parts.state(), System::nanoTime);
         expiryState.load(parts.state());
         matchIndexStore.scanWal(
                 parts.wal().wal(), parts.state().header().applied().index());
@@ -201,12 +202,12 @@ public final class RunningNode implements AutoCloseable {
                 fence::onDataDirDeleted);
         DivergenceDetector divergenceDetector = new DivergenceDetector(
                 self.nodeId(), directory::voters, fence::onDivergence, listener::divergenceChanged);
-        state = new HashingState(
-                new PersistentReplicatedState(
+        state = new HashRecordingStateMachine(
+                new PersistentStateMachine(
                         parts.disk(),
                         parts.state(),
                         parts.snapshots(),
-                        SnapshotMembers.origin(self),
+                        SnapshotMemberResolver.origin(self),
                         config.storage().snapshotsKeep()),
                 divergenceDetector,
                 Long.getLong(STATE_HASH_INTERVAL, DivergenceDetector.INTERVAL_ENTRIES));
@@ -230,9 +231,9 @@ public final class RunningNode implements AutoCloseable {
         LeaderTracker leaderTracker = new LeaderTracker(engine, directory);
         events.onNewLeader(leaderTracker::announceNewLeader);
         proposer = new Proposer(engine, options.proposer(), System::currentTimeMillis, expiryState::reading, listener);
-        CommandWriter writer = new CommandWriter(proposer, leaderTracker::writeFailure, timeout);
+        CommandSubmitter writer = new CommandSubmitter(proposer, leaderTracker::writeFailure, timeout);
         ClusterView view = new ClusterView(self, engine, directory, peers, matchIndexStore, contactWindow);
-        transfer = new LeadershipTransfer(engine, view, leaderTracker, contactWindow, timeout);
+        transfer = new LeadershipTransferProcedure(engine, view, leaderTracker, contactWindow, timeout);
         BooleanSupplier upToDate = () -> events.leadsIn(engine.status().term());
         MembershipWriter changes = new MembershipWriter(engine, writer, leaderTracker, upToDate, timeout);
         EpochInitializer epoch = new EpochInitializer(
@@ -290,7 +291,8 @@ public final class RunningNode implements AutoCloseable {
                 fence,
                 reconciler,
                 this::storage);
-        KnownPeerUrls loggedMembers = new KnownPeerUrls(self, peerUrls, matchIndexStore, state::header);
+        FencingPeerUrlSupplier loggedMembers =
+                new FencingPeerUrlSupplier(self, peerUrls, matchIndexStore, state::header);
         exchange = new HelloSender(client, loggedMembers::urls, helloHandler::localHello, helloHandler::onResponse);
         HelloVerifier peerVerification = new HelloVerifier(
                 self,
@@ -338,8 +340,8 @@ public final class RunningNode implements AutoCloseable {
         watched.attach(engine, leaderTracker, keyValues, timeout);
         TtlFeatureGate formats =
                 new TtlFeatureGate(expiryState::isInUse, directory, changes, leases, leaderExecutor, gate);
-        ThrottledReadIndex rounds =
-                new ThrottledReadIndex(new ReadBarrier(engine, timeout)::await, ThrottledReadIndex.MIN_INTERVAL_NANOS);
+        ReadIndexBatcher rounds =
+                new ReadIndexBatcher(new ReadBarrier(engine, timeout)::await, ReadIndexBatcher.MIN_INTERVAL_NANOS);
         ExpiryNodeAdapter expiryNode =
                 new ExpiryNodeAdapter(engine, gate, leaderTracker, rounds, writer, formats, this::diskSpaceError);
         expiry = new ExpiryScheduler(expiryState, expiryNode, System::nanoTime);
@@ -373,7 +375,7 @@ public final class RunningNode implements AutoCloseable {
                 divergenceDetector,
                 this::storageProblems,
                 statsCollector,
-                new ManualSnapshots(engine, timeout, () -> logRetentionReason(view)),
+                new ManualSnapshotCreator(engine, timeout, () -> logRetentionReason(view)),
                 new BackupService(parts, engine, state::header, state::newestSnapshot, gate, leaderTracker, reserve),
                 drainController,
                 reclaimer,
@@ -422,7 +424,7 @@ public final class RunningNode implements AutoCloseable {
         return tokens;
     }
 
-    public TokenStore access() {
+    public TokenLookup access() {
         return access;
     }
 
@@ -565,7 +567,7 @@ public final class RunningNode implements AutoCloseable {
 
     private boolean pathsReferToOwnFiles() throws IOException {
         NodeIdentity self = parts.self();
-        return parts.identityFile().matches(self.instanceId(), BootId.counter(self.bootId()))
+        return parts.identityFile().matches(self.instanceId(), BootIdCodec.counter(self.bootId()))
                 && parts.wal().wal().isPresentOnDisk();
     }
 

@@ -5,7 +5,7 @@ import io.raftkv.command.StateHeader;
 import io.raftkv.raft.EngineRole;
 import io.raftkv.raft.PeerProgress;
 import io.raftkv.raft.RaftEngine;
-import io.raftkv.raft.ReplicatedState;
+import io.raftkv.raft.ReplicatedStateMachine;
 import io.raftkv.raft.SnapshotPolicy;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotManifest;
@@ -27,9 +27,9 @@ final class SnapshotScheduler {
     static final long WAL_BYTES_MAX = 256L << 20;
 
     private final RaftEngine engine;
-    private final ReplicatedState state;
+    private final ReplicatedStateMachine state;
     private final SnapshotPolicy policy;
-    private final DiskReserve reserve;
+    private final DiskReserveGuard reserve;
     private final LongSupplier deletableLogBytes;
     private final LongUnaryOperator logBytesAfter;
     private final NodeListener listener;
@@ -40,9 +40,9 @@ final class SnapshotScheduler {
     /** @param deletableLogBytes supplies the log bytes that could be deleted after a snapshot */
     SnapshotScheduler(
             RaftEngine engine,
-            ReplicatedState state,
+            ReplicatedStateMachine state,
             SnapshotPolicy policy,
-            DiskReserve reserve,
+            DiskReserveGuard reserve,
             LongSupplier deletableLogBytes,
             LongUnaryOperator logBytesAfter,
             NodeListener listener) {

@@ -4,7 +4,7 @@ import io.raftkv.disk.Disk;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotHold;
 import io.raftkv.snapshot.SnapshotStore;
-import io.raftkv.snapshot.SnapshotVerification;
+import io.raftkv.snapshot.SnapshotVerificationLevel;
 import io.raftkv.util.DaemonThreads;
 import java.io.IOException;
 import java.time.Duration;
@@ -75,7 +75,7 @@ final class SnapshotScrubber implements AutoCloseable {
     void read(PublishedSnapshot snapshot) {
         Throttle throttle = new Throttle(System.nanoTime());
         try (SnapshotHold held = store.hold(snapshot)) {
-            List<String> problems = SnapshotVerification.FULL.problems(disk, snapshot.directory(), throttle::read);
+            List<String> problems = SnapshotVerificationLevel.FULL.problems(disk, snapshot.directory(), throttle::read);
             for (String problem : problems) {
                 log.error(
                         "snapshot corrupt: {}. The snapshot shares table files with the live database,"

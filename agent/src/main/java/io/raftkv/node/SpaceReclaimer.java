@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a {@link Compaction} on request, and automatically when free space is below the reserve. It never does so earlier,
+ * Runs a {@link DatabaseCompactionRun} on request, and automatically when free space is below the reserve. It never does so earlier,
  * because old snapshots and WAL segments can undo an accidental deletion.
  */
 final class SpaceReclaimer implements AutoCloseable {
@@ -31,7 +31,7 @@ final class SpaceReclaimer implements AutoCloseable {
 
     private final NodeResources parts;
     private final RaftEngine engine;
-    private final DiskReserve reserve;
+    private final DiskReserveGuard reserve;
     private final ServingGate gate;
     private final Consumer<Throwable> onFatalError;
     private final ScheduledExecutorService thread =
@@ -44,7 +44,7 @@ final class SpaceReclaimer implements AutoCloseable {
     SpaceReclaimer(
             NodeResources parts,
             RaftEngine engine,
-            DiskReserve reserve,
+            DiskReserveGuard reserve,
             ServingGate gate,
             Consumer<Throwable> onFatalError) {
         this.parts = parts;
@@ -111,7 +111,7 @@ final class SpaceReclaimer implements AutoCloseable {
         long revision = parts.state().header().revision();
         compacting = true;
         try {
-            CompactResponse result = new Compaction(parts, engine, reserve).run();
+            CompactResponse result = new DatabaseCompactionRun(parts, engine, reserve).run();
             compactedRevision = revision;
             log.info(
                     "data compacted free_bytes_before={} free_bytes_after={} duration_ms={}",
@@ -123,7 +123,7 @@ final class SpaceReclaimer implements AutoCloseable {
             if (FsyncFailedException.isCauseOf(e) && !thread.isShutdown()) {
                 onFatalError.accept(e);
             }
-            throw ManualSnapshots.creationError(e);
+            throw ManualSnapshotCreator.creationError(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ApiException(ErrorCode.NOT_READY, "this node is stopping");

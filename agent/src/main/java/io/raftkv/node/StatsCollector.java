@@ -44,7 +44,7 @@ public final class StatsCollector {
     private final Wal wal;
     private final WalCounters walCounters;
     private final ReadCache cache;
-    private final DiskReserve reserve;
+    private final DiskReserveGuard reserve;
     private final Supplier<Optional<PublishedSnapshot>> newestSnapshot;
     private final long startedNanos = System.nanoTime();
 
@@ -54,7 +54,7 @@ public final class StatsCollector {
             Wal wal,
             WalCounters walCounters,
             ReadCache cache,
-            DiskReserve reserve,
+            DiskReserveGuard reserve,
             Supplier<Optional<PublishedSnapshot>> newestSnapshot) {
         this.self = self;
         this.dataDirectory = dataDirectory;

@@ -2,9 +2,9 @@ package io.raftkv.offline;
 
 import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.OfflineException;
-import io.raftkv.backup.ArchivedState;
+import io.raftkv.backup.ArchivedStateSummary;
 import io.raftkv.backup.BackupInvalidException;
-import io.raftkv.backup.BackupProgress;
+import io.raftkv.backup.BackupProgressListener;
 import io.raftkv.backup.BackupSource;
 import io.raftkv.backup.BackupStart;
 import io.raftkv.backup.BackupWriter;
@@ -16,12 +16,12 @@ import io.raftkv.disk.TemporaryDirectory;
 import io.raftkv.node.bootstrap.DataDirectoryReport;
 import io.raftkv.node.bootstrap.SnapshotOrigin;
 import io.raftkv.node.bootstrap.SnapshotPublisher;
-import io.raftkv.rocks.DisposableState;
+import io.raftkv.rocks.RebuildableKeySpace;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotInvalidException;
 import io.raftkv.snapshot.SnapshotMember;
 import io.raftkv.snapshot.SnapshotStore;
-import io.raftkv.snapshot.SnapshotVerification;
+import io.raftkv.snapshot.SnapshotVerificationLevel;
 import io.raftkv.statemachine.KvStateMachine;
 import io.raftkv.statemachine.StateTotals;
 import io.raftkv.util.Check;
@@ -148,12 +148,12 @@ final class BackupCommand extends OfflineSubcommand {
             if (archive.equals(STANDARD_OUTPUT)) {
                 try (OutputStream out =
                         new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), BUFFER_BYTES)) {
-                    prepared.writeTo(out, BackupProgress.NONE);
+                    prepared.writeTo(out, BackupProgressListener.NONE);
                 }
                 return AgentExitCode.OK;
             }
             WrittenArchive written =
-                    new BackupWriter(disk, Clock.systemUTC()).write(prepared, archive, BackupProgress.NONE);
+                    new BackupWriter(disk, Clock.systemUTC()).write(prepared, archive, BackupProgressListener.NONE);
             print("OfflineBackup", backup, backup.lines().field("archive", written.archive()));
             return AgentExitCode.OK;
         }
@@ -236,7 +236,7 @@ final class BackupCommand extends OfflineSubcommand {
 
         private static boolean isIntact(Disk disk, ReplayBase base) throws IOException {
             Optional<Path> snapshot = base.snapshot().map(PublishedSnapshot::directory);
-            return snapshot.isEmpty() || SnapshotVerification.FULL.isValid(disk, snapshot.get());
+            return snapshot.isEmpty() || SnapshotVerificationLevel.FULL.isValid(disk, snapshot.get());
         }
 
         /** Returns an upper bound on the size of the archived files. */
@@ -289,8 +289,8 @@ final class BackupCommand extends OfflineSubcommand {
         private static OfflineBackupFiles built(Disk disk, OfflineBackupPlan plan, Path workDirectory)
                 throws IOException {
             TemporaryDirectory directory = TemporaryDirectory.createIn(workDirectory, disk, "raftkv-offline-");
-            try (DisposableState state =
-                    DisposableState.empty(disk, directory.path().resolve("state"), RebuiltState.OPTIONS)) {
+            try (RebuildableKeySpace state =
+                    RebuildableKeySpace.empty(disk, directory.path().resolve("state"), RebuiltState.OPTIONS)) {
                 StateHeader header =
                         WalReplayer.run(disk, plan.reading().path(), plan.lastIndex(), new KvStateMachine(state));
                 Check.invariant(StateTotals.of(state).matches(header), "the rebuilt state does not match its header");
@@ -317,7 +317,7 @@ final class BackupCommand extends OfflineSubcommand {
         }
 
         private static BackupSource source(OfflineBackupPlan plan, Path snapshot, StateHeader end) {
-            ArchivedState state = new ArchivedState(
+            ArchivedStateSummary state = new ArchivedStateSummary(
                     end.applied().index(), end.keyCount(), end.hash().toHex());
             return new BackupSource(
                     new BackupStart.Snapshot(snapshot), plan.reading().path(), state, CREATED_BY);

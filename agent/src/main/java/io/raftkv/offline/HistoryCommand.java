@@ -96,7 +96,7 @@ final class HistoryCommand extends OfflineSubcommand {
         try (LockedDataDirectory stopped = LockedDataDirectory.openForReading(disk, directory)) {
             DataDirectoryReport report = stopped.inspectWithoutDigests(disk);
             warnIfCorrupt(report);
-            new KeyHistoryReplay(disk, report, workDirectory.path(), selection, new PrintingListener())
+            new KeyHistoryReplayer(disk, report, workDirectory.path(), selection, new PrintingListener())
                     .replay(
                             new ReplayPeriod(Optional.ofNullable(since), Optional.ofNullable(until)),
                             Optional.ofNullable(earlierState),

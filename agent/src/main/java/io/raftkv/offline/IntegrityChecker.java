@@ -12,7 +12,7 @@ import io.raftkv.rocks.RocksKeySpace;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotCandidate;
 import io.raftkv.snapshot.SnapshotStore;
-import io.raftkv.snapshot.SnapshotVerification;
+import io.raftkv.snapshot.SnapshotVerificationLevel;
 import io.raftkv.statemachine.KeySpaceException;
 import io.raftkv.statemachine.KeySpaceView;
 import io.raftkv.statemachine.StateTotals;
@@ -178,7 +178,7 @@ final class IntegrityChecker {
                 ? restoreRemedy
                 : "the node starts without it; move it away when you are sure that you do not need it";
         try {
-            List<String> problems = SnapshotVerification.FULL.problems(disk, found.directory());
+            List<String> problems = SnapshotVerificationLevel.FULL.problems(disk, found.directory());
             problems.forEach(problem -> add(severity, SNAPSHOT, found.directory(), null, problem, remedy));
             if (problems.isEmpty() && found.isUsable()) {
                 checkContent(found.snapshot().get())

@@ -9,8 +9,8 @@ import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotCandidate;
 import io.raftkv.snapshot.SnapshotFileEntry;
 import io.raftkv.snapshot.SnapshotManifest;
-import io.raftkv.snapshot.SnapshotVerification;
-import io.raftkv.wal.WalSalvage;
+import io.raftkv.snapshot.SnapshotVerificationLevel;
+import io.raftkv.wal.WalSalvager;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -184,7 +184,7 @@ final class RepairCommand extends OfflineSubcommand {
      *
      * @param snapshot the snapshot, or empty if the log is used from its first entry
      */
-    record SalvagePlan(UUID clusterId, Optional<PublishedSnapshot> snapshot, WalSalvage log) {
+    record SalvagePlan(UUID clusterId, Optional<PublishedSnapshot> snapshot, WalSalvager log) {
         /** Orders by epoch and then as Raft compares logs. Ties go to the candidate with less to replay. */
         private static final Comparator<SalvagePlan> FURTHEST = Comparator.comparing(SalvagePlan::epoch)
                 .thenComparing(salvage -> salvage.log.lastTerm())
@@ -195,18 +195,18 @@ final class RepairCommand extends OfflineSubcommand {
         static SalvagePlan of(Disk disk, DataDirectoryReport report) throws IOException {
             List<SalvagePlan> candidates = new ArrayList<>();
             for (SnapshotCandidate found : report.snapshots()) {
-                if (found.isUsable() && SnapshotVerification.FULL.isValid(disk, found.directory())) {
+                if (found.isUsable() && SnapshotVerificationLevel.FULL.isValid(disk, found.directory())) {
                     SnapshotManifest manifest = found.snapshot().get().manifest();
                     candidates.add(new SalvagePlan(
                             manifest.clusterId(),
                             found.snapshot(),
-                            WalSalvage.after(
+                            WalSalvager.after(
                                     disk, report.path(), manifest.clusterId(), manifest.index(), manifest.term())));
                 }
             }
             if (report.clusterId().isPresent()) {
                 UUID clusterId = report.clusterId().get();
-                WalSalvage fromTheBeginning = WalSalvage.after(disk, report.path(), clusterId, 0, 0);
+                WalSalvager fromTheBeginning = WalSalvager.after(disk, report.path(), clusterId, 0, 0);
                 if (fromTheBeginning.lastIndex() > 0) {
                     candidates.add(new SalvagePlan(clusterId, Optional.empty(), fromTheBeginning));
                 }
@@ -281,7 +281,7 @@ final class RepairCommand extends OfflineSubcommand {
             }
             disk.syncDirectory(copy);
             disk.syncDirectory(copy.getParent());
-            SnapshotVerification.FULL.verify(disk, copy);
+            SnapshotVerificationLevel.FULL.verify(disk, copy);
         }
 
         private void copy(Path from, Path to, String name) throws IOException {

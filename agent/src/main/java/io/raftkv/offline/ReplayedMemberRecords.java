@@ -5,7 +5,7 @@ import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.StateHeader;
 import io.raftkv.disk.Disk;
 import io.raftkv.node.bootstrap.DataDirectoryReport;
-import io.raftkv.node.cluster.MemberDirectory;
+import io.raftkv.node.cluster.MemberRecordCache;
 import io.raftkv.node.cluster.MemberRecords;
 import io.raftkv.rocks.RocksKeySpace;
 import io.raftkv.snapshot.PublishedSnapshot;
@@ -48,7 +48,7 @@ record ReplayedMemberRecords(MemberRecords contents, Optional<StateHeader> state
                         .orElse(null);
                 MetadataKeySpace records = new MetadataKeySpace(Optional.ofNullable(view))) {
             StateHeader header = WalReplayer.run(disk, report.path(), end.get(), new KvStateMachine(records));
-            MemberDirectory directory = new MemberDirectory();
+            MemberRecordCache directory = new MemberRecordCache();
             directory.load(records);
             return new ReplayedMemberRecords(directory.contents(), Optional.of(header), "");
         } catch (KeySpaceException | WalCorruptException e) {

@@ -9,7 +9,7 @@ import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotInvalidException;
 import io.raftkv.snapshot.SnapshotManifest;
 import io.raftkv.snapshot.SnapshotStore;
-import io.raftkv.snapshot.SnapshotVerification;
+import io.raftkv.snapshot.SnapshotVerificationLevel;
 import io.raftkv.statemachine.KeySpaceException;
 import io.raftkv.statemachine.KeySpaceView;
 import java.io.IOException;
@@ -77,7 +77,7 @@ final class SnapshotDiffCommand extends OfflineSubcommand {
                     "raftkvctl snapshot list to see the available snapshots");
         }
         try {
-            return new LocatedSnapshot(path, SnapshotVerification.QUICK.verify(disk, path));
+            return new LocatedSnapshot(path, SnapshotVerificationLevel.QUICK.verify(disk, path));
         } catch (SnapshotInvalidException e) {
             throw new OfflineException(AgentExitCode.DAMAGED, e.getMessage(), "choose another snapshot");
         }

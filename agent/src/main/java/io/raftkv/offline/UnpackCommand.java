@@ -2,12 +2,12 @@ package io.raftkv.offline;
 
 import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.OfflineException;
-import io.raftkv.backup.ArchivedState;
+import io.raftkv.backup.ArchivedStateSummary;
 import io.raftkv.backup.BackupExtractor;
 import io.raftkv.backup.BackupInvalidException;
 import io.raftkv.backup.BackupKey;
 import io.raftkv.backup.BackupKeyException;
-import io.raftkv.backup.BackupProgress;
+import io.raftkv.backup.BackupProgressListener;
 import io.raftkv.backup.InsufficientSpaceException;
 import io.raftkv.backup.RestorePoint;
 import io.raftkv.backup.RestorePointSearch;
@@ -111,7 +111,7 @@ final class UnpackCommand extends OfflineSubcommand {
             RestoreTarget restoreTarget = end == null ? RestoreTarget.LATEST : end.target();
             if (dryRun) {
                 RestorePoint point =
-                        new RestorePointSearch(disk, key).find(archives, restoreTarget, BackupProgress.NONE);
+                        new RestorePointSearch(disk, key).find(archives, restoreTarget, BackupProgressListener.NONE);
                 UnpackReport plan = UnpackReport.of("planned", point, clusterId, target.path());
                 print("Unpacking", plan, plan.lines());
                 return AgentExitCode.OK;
@@ -119,8 +119,8 @@ final class UnpackCommand extends OfflineSubcommand {
             BackupExtractor plain = new BackupExtractor(disk, key);
             BackupExtractor extractor = toStartOn ? plain.forDirectStart() : plain;
             RestorePoint[] point = new RestorePoint[1];
-            target.create(part ->
-                    point[0] = extractor.extract(archives, restoreTarget, part, clusterId, BackupProgress.NONE));
+            target.create(part -> point[0] =
+                    extractor.extract(archives, restoreTarget, part, clusterId, BackupProgressListener.NONE));
             UnpackReport done = UnpackReport.of("done", point[0], clusterId, target.path());
             print("Unpacking", done, done.lines());
             return AgentExitCode.OK;
@@ -192,7 +192,7 @@ final class UnpackCommand extends OfflineSubcommand {
             long sizeBytes,
             List<String> warnings) {
         static UnpackReport of(String action, RestorePoint point, Optional<UUID> newClusterId, Path target) {
-            Optional<ArchivedState> state = point.state();
+            Optional<ArchivedStateSummary> state = point.state();
             return new UnpackReport(
                     action,
                     target.toString(),
@@ -202,8 +202,8 @@ final class UnpackCommand extends OfflineSubcommand {
                     point.last().index(),
                     point.last().term(),
                     point.stampMillis(),
-                    state.map(ArchivedState::keyCount).orElse(null),
-                    state.map(ArchivedState::stateHash).orElse(null),
+                    state.map(ArchivedStateSummary::keyCount).orElse(null),
+                    state.map(ArchivedStateSummary::stateHash).orElse(null),
                     point.snapshot().index(),
                     point.logEntries(),
                     point.archives().stream()

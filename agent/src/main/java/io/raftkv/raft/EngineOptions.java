@@ -11,7 +11,7 @@ import java.util.function.ToLongFunction;
 
 /**
  * The options for starting a Raft engine. The files under {@code raftDirectory} must have been prepared with
- * {@link EngineFiles}.
+ * {@link EngineFileStore}.
  *
  * @param raftDirectory {@code <data dir>/raft}
  * @param bootstrapIndex the last log index when this node bootstrapped the current epoch; 0 for a joining node or a
@@ -43,7 +43,7 @@ public record EngineOptions(
         long snapshotBandwidthBytes,
         RecoveredWal wal,
         LogCompactionPolicy compaction,
-        ReplicatedState state,
+        ReplicatedStateMachine state,
         ToLongFunction<PeerAddress> reached,
         EngineListener listener) {
 

@@ -1,6 +1,6 @@
 package io.raftkv.raft;
 
-/** The result of {@link EngineFiles#readTermAndVote}. */
+/** The result of {@link EngineFileStore#readTermAndVote}. */
 public sealed interface TermReadResult {
     record Absent() implements TermReadResult {}
 

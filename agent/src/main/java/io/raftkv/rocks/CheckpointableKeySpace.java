@@ -8,7 +8,7 @@ import java.nio.file.Path;
 
 /**
  * A key space that supports snapshots: it can be checkpointed at any time and replaced with a checkpoint.
- * {@link DisposableState} is the production implementation. Tests use an implementation without native code, on a
+ * {@link RebuildableKeySpace} is the production implementation. Tests use an implementation without native code, on a
  * simulated disk.
  */
 public interface CheckpointableKeySpace extends KeySpace {

@@ -20,7 +20,7 @@ import org.rocksdb.WriteOptions;
 
 /**
  * A key space stored in one RocksDB directory. Closing it while readers are active crashes the process;
- * {@link DisposableState} prevents this.
+ * {@link RebuildableKeySpace} prevents this.
  */
 public final class RocksKeySpace implements KeySpace {
     // Reading a checkpoint needs hardly any memory.
@@ -29,13 +29,13 @@ public final class RocksKeySpace implements KeySpace {
 
     private final RocksDatabase database;
     private final RocksReadView latestView;
-    private final TableCompaction compaction;
+    private final TableCompactionController compaction;
     private final WriteOptions writeOptions = new WriteOptions().setDisableWAL(true);
     private volatile StateHeader header;
 
     private RocksKeySpace(RocksDatabase database) {
         this.database = database;
-        this.compaction = new TableCompaction(database);
+        this.compaction = new TableCompactionController(database);
         this.latestView = new RocksReadView(database, null, () -> {});
         this.header = latestView.header();
     }
@@ -129,7 +129,7 @@ public final class RocksKeySpace implements KeySpace {
         return new RocksReadView(database, database.rocks().getSnapshot(), afterClose);
     }
 
-    TableCompaction compaction() {
+    TableCompactionController compaction() {
         return compaction;
     }
 

@@ -23,7 +23,7 @@ public final class KvStateMachine {
     private StateHash cachedStateHash;
 
     public KvStateMachine(KeySpace keySpace) {
-        this(keySpace, ApplyBatch.NO_LISTENER);
+        this(keySpace, BatchApplier.NO_LISTENER);
     }
 
     /**
@@ -55,7 +55,7 @@ public final class KvStateMachine {
             recent.clear(); // a snapshot replaced the state
         }
         cachedStateHash = null;
-        ApplyBatch applyBatch = new ApplyBatch(keySpace, before, recent, hasher, listener);
+        BatchApplier applyBatch = new BatchApplier(keySpace, before, recent, hasher, listener);
         List<List<CommandResult>> results = new ArrayList<>(entries.size());
         for (CommittedEntry entry : entries) {
             results.add(isApplied(entry.position(), applyBatch.position()) ? List.of() : applyBatch.apply(entry));

@@ -18,7 +18,7 @@ final class AuditGoldenTest {
     @Test
     void shouldRoundTripVersionOneFormat() throws IOException {
         List<String> lines = new ArrayList<>();
-        AuditReader.newestFirst(new AuditFiles(GOLDEN, 1 << 20, 1), line -> {
+        AuditReader.newestFirst(new RotatingAuditWriter(GOLDEN, 1 << 20, 1), line -> {
             lines.add(0, line);
             return true;
         });

@@ -24,101 +24,101 @@ final class AuthenticatorTest {
         String[] parts = GOOD.split("\\.");
         String claims = Tokens.claims("admin", Tokens.FUTURE);
         return Stream.of(
-                bad("one letter", AuthFailure.BAD_TOKEN, "Bearer x"),
-                bad("no token at all", AuthFailure.BAD_TOKEN, "Bearer hello"),
-                bad("another scheme", AuthFailure.BAD_TOKEN, "Basic YWRtaW46YWRtaW4="),
-                bad("no scheme", AuthFailure.BAD_TOKEN, GOOD),
-                bad("two parts", AuthFailure.BAD_TOKEN, "Bearer " + parts[0] + "." + parts[1]),
-                bad("no signature", AuthFailure.BAD_TOKEN, "Bearer " + parts[0] + "." + parts[1] + "."),
-                bad("four parts", AuthFailure.BAD_TOKEN, "Bearer " + GOOD + ".x"),
-                bad("cut signature", AuthFailure.BAD_TOKEN, "Bearer " + GOOD.substring(0, GOOD.length() - 4)),
+                bad("one letter", AuthFailureReason.BAD_TOKEN, "Bearer x"),
+                bad("no token at all", AuthFailureReason.BAD_TOKEN, "Bearer hello"),
+                bad("another scheme", AuthFailureReason.BAD_TOKEN, "Basic YWRtaW46YWRtaW4="),
+                bad("no scheme", AuthFailureReason.BAD_TOKEN, GOOD),
+                bad("two parts", AuthFailureReason.BAD_TOKEN, "Bearer " + parts[0] + "." + parts[1]),
+                bad("no signature", AuthFailureReason.BAD_TOKEN, "Bearer " + parts[0] + "." + parts[1] + "."),
+                bad("four parts", AuthFailureReason.BAD_TOKEN, "Bearer " + GOOD + ".x"),
+                bad("cut signature", AuthFailureReason.BAD_TOKEN, "Bearer " + GOOD.substring(0, GOOD.length() - 4)),
                 bad(
                         "claims changed",
-                        AuthFailure.BAD_TOKEN,
+                        AuthFailureReason.BAD_TOKEN,
                         "Bearer " + parts[0] + "."
                                 + Tokens.encode(Tokens.claims("admin", Tokens.FUTURE + 1)
                                         .getBytes())
                                 + "." + parts[2]),
-                bad("another secret", AuthFailure.BAD_TOKEN, token(HEADER, claims, Tokens.SECRET + "x")),
+                bad("another secret", AuthFailureReason.BAD_TOKEN, token(HEADER, claims, Tokens.SECRET + "x")),
                 bad(
                         "alg none",
-                        AuthFailure.BAD_TOKEN,
+                        AuthFailureReason.BAD_TOKEN,
                         "Bearer " + Tokens.encode("{\"alg\":\"none\"}".getBytes()) + "." + parts[1] + "."),
                 bad(
                         "alg None, signed",
-                        AuthFailure.BAD_TOKEN,
+                        AuthFailureReason.BAD_TOKEN,
                         token("{\"alg\":\"None\",\"typ\":\"JWT\"}", claims, Tokens.SECRET)),
                 bad(
                         "alg HS512",
-                        AuthFailure.BAD_TOKEN,
+                        AuthFailureReason.BAD_TOKEN,
                         "Bearer " + Tokens.signed("{\"alg\":\"HS512\"}", claims, Tokens.SECRET, "HmacSHA512")),
-                bad("alg RS256", AuthFailure.BAD_TOKEN, token("{\"alg\":\"RS256\"}", claims, Tokens.SECRET)),
-                bad("no alg", AuthFailure.BAD_TOKEN, token("{\"typ\":\"JWT\"}", claims, Tokens.SECRET)),
-                bad("header no JSON", AuthFailure.BAD_TOKEN, token("alg", claims, Tokens.SECRET)),
-                bad("claims no JSON", AuthFailure.BAD_TOKEN, token(HEADER, "admin", Tokens.SECRET)),
+                bad("alg RS256", AuthFailureReason.BAD_TOKEN, token("{\"alg\":\"RS256\"}", claims, Tokens.SECRET)),
+                bad("no alg", AuthFailureReason.BAD_TOKEN, token("{\"typ\":\"JWT\"}", claims, Tokens.SECRET)),
+                bad("header no JSON", AuthFailureReason.BAD_TOKEN, token("alg", claims, Tokens.SECRET)),
+                bad("claims no JSON", AuthFailureReason.BAD_TOKEN, token(HEADER, "admin", Tokens.SECRET)),
                 bad(
                         "no expiry",
-                        AuthFailure.BAD_TOKEN,
+                        AuthFailureReason.BAD_TOKEN,
                         token(HEADER, "{\"sub\":\"ann\",\"role\":\"admin\"}", Tokens.SECRET)),
                 bad(
                         "expiry null",
-                        AuthFailure.BAD_TOKEN,
+                        AuthFailureReason.BAD_TOKEN,
                         token(HEADER, "{\"sub\":\"ann\",\"role\":\"admin\",\"exp\":null}", Tokens.SECRET)),
                 bad(
                         "expiry no number",
-                        AuthFailure.BAD_TOKEN,
+                        AuthFailureReason.BAD_TOKEN,
                         token(HEADER, "{\"sub\":\"ann\",\"role\":\"admin\",\"exp\":\"never\"}", Tokens.SECRET)),
                 bad(
                         "expired",
-                        AuthFailure.EXPIRED,
+                        AuthFailureReason.EXPIRED,
                         token(HEADER, Tokens.claims("admin", 1_799_999_999L), Tokens.SECRET)),
                 bad(
                         "not yet valid",
-                        AuthFailure.BAD_TOKEN,
+                        AuthFailureReason.BAD_TOKEN,
                         token(
                                 HEADER,
                                 "{\"sub\":\"ann\",\"role\":\"admin\",\"exp\":1800003600,\"nbf\":1800001800}",
                                 Tokens.SECRET)),
                 bad(
                         "nobody's",
-                        AuthFailure.BAD_TOKEN,
+                        AuthFailureReason.BAD_TOKEN,
                         token(HEADER, "{\"role\":\"admin\",\"exp\":1800003600}", Tokens.SECRET)),
                 bad(
                         "no role",
-                        AuthFailure.FORBIDDEN,
+                        AuthFailureReason.FORBIDDEN,
                         token(HEADER, "{\"sub\":\"ann\",\"exp\":1800003600}", Tokens.SECRET)),
                 bad(
                         "unknown role",
-                        AuthFailure.FORBIDDEN,
+                        AuthFailureReason.FORBIDDEN,
                         token(HEADER, Tokens.claims("root", Tokens.FUTURE), Tokens.SECRET)),
                 bad(
                         "role in capitals",
-                        AuthFailure.FORBIDDEN,
+                        AuthFailureReason.FORBIDDEN,
                         token(HEADER, Tokens.claims("ADMIN", Tokens.FUTURE), Tokens.SECRET)),
                 bad(
                         "role public",
-                        AuthFailure.FORBIDDEN,
+                        AuthFailureReason.FORBIDDEN,
                         token(HEADER, Tokens.claims("public", Tokens.FUTURE), Tokens.SECRET)),
                 bad(
                         "role as a list",
-                        AuthFailure.FORBIDDEN,
+                        AuthFailureReason.FORBIDDEN,
                         token(HEADER, "{\"sub\":\"ann\",\"role\":[\"admin\"],\"exp\":1800003600}", Tokens.SECRET)),
-                bad("endless", AuthFailure.BAD_TOKEN, "Bearer " + GOOD + "A".repeat(10_000)),
-                bad("a key nobody issued", AuthFailure.BAD_TOKEN, "Bearer key-2"),
-                bad("half the cluster token", AuthFailure.BAD_TOKEN, "Bearer the-token-of"));
+                bad("endless", AuthFailureReason.BAD_TOKEN, "Bearer " + GOOD + "A".repeat(10_000)),
+                bad("a key nobody issued", AuthFailureReason.BAD_TOKEN, "Bearer key-2"),
+                bad("half the cluster token", AuthFailureReason.BAD_TOKEN, "Bearer the-token-of"));
     }
 
     private static String token(String header, String claims, String secret) {
         return "Bearer " + Tokens.signed(header, claims, secret);
     }
 
-    private static Arguments bad(String description, AuthFailure failure, String header) {
+    private static Arguments bad(String description, AuthFailureReason failure, String header) {
         return Arguments.of(description, failure, header);
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("bad")
-    void shouldRejectInvalidCredentials(String description, AuthFailure failure, String header) {
+    void shouldRejectInvalidCredentials(String description, AuthFailureReason failure, String header) {
         assertThatThrownBy(() -> authenticator.authenticate(header))
                 .as(description)
                 .isInstanceOfSatisfying(

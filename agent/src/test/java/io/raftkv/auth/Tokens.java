@@ -21,12 +21,12 @@ public final class Tokens {
 
     /** Takes the good tokens of this class, and these from members. */
     public static Authenticator authenticator(String... clusterTokens) {
-        return authenticator(TokenStore.NONE, clusterTokens);
+        return authenticator(TokenLookup.NONE, clusterTokens);
     }
 
-    public static Authenticator authenticator(TokenStore stored, String... clusterTokens) {
+    public static Authenticator authenticator(TokenLookup stored, String... clusterTokens) {
         return Authenticator.create(
-                new Jwts(List.of(SECRET), Optional.empty(), CLOCK), List.of(clusterTokens), stored, CLOCK);
+                new JwtCodec(List.of(SECRET), Optional.empty(), CLOCK), List.of(clusterTokens), stored, CLOCK);
     }
 
     /** A good token. */

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.command.LogPosition;
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.snapshot.ManifestFile;
 import io.raftkv.snapshot.SnapshotManifest;
+import io.raftkv.snapshot.SnapshotManifestCodec;
 import io.raftkv.wal.SegmentInfo;
 import io.raftkv.wal.WalReport;
 import io.raftkv.wal.WalScanner;
@@ -62,7 +62,8 @@ class ArchiveChainTest {
         assertThat(log.verdict()).isEqualTo(new WalVerdict.Whole());
         assertThat(log.lastIndex()).isEqualTo(40);
         assertThat(log.segments()).extracting(SegmentInfo::clusterId).containsOnly(OTHER);
-        SnapshotManifest snapshot = ManifestFile.read(new LocalDisk(), restored.resolve("snapshots/snapshot-20"));
+        SnapshotManifest snapshot =
+                SnapshotManifestCodec.read(new LocalDisk(), restored.resolve("snapshots/snapshot-20"));
         assertThat(snapshot.clusterId()).isEqualTo(OTHER);
         assertThat(snapshot.members()).isEmpty();
     }

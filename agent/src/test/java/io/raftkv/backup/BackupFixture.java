@@ -2,10 +2,10 @@ package io.raftkv.backup;
 
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.snapshot.FileDigest;
-import io.raftkv.snapshot.ManifestFile;
+import io.raftkv.snapshot.FileHasher;
 import io.raftkv.snapshot.SnapshotFileEntry;
 import io.raftkv.snapshot.SnapshotManifest;
+import io.raftkv.snapshot.SnapshotManifestCodec;
 import io.raftkv.snapshot.SnapshotMember;
 import io.raftkv.wal.Wal;
 import io.raftkv.wal.WalEntry;
@@ -79,7 +79,7 @@ final class BackupFixture {
             byte[] content = new byte[1 + random.nextInt(20_000)];
             random.nextBytes(content);
             Files.write(snapshot.resolve(name), content);
-            entries.add(new SnapshotFileEntry(name, content.length, FileDigest.sha256(content)));
+            entries.add(new SnapshotFileEntry(name, content.length, FileHasher.sha256(content)));
         }
         SnapshotManifest manifest = new SnapshotManifest(
                 SnapshotManifest.FORMAT_VERSION_FIRST,
@@ -96,7 +96,7 @@ final class BackupFixture {
                 entries,
                 CREATED.toEpochMilli(),
                 "node1 test");
-        Files.write(snapshot.resolve(SnapshotManifest.FILE_NAME), ManifestFile.encode(manifest));
+        Files.write(snapshot.resolve(SnapshotManifest.FILE_NAME), SnapshotManifestCodec.encode(manifest));
         return snapshot;
     }
 
@@ -109,8 +109,8 @@ final class BackupFixture {
     }
 
     /** As if the state were what its index says. */
-    static ArchivedState stateAt(long index) {
-        return new ArchivedState(index, index * 10, String.format("%032x", index));
+    static ArchivedStateSummary stateAt(long index) {
+        return new ArchivedStateSummary(index, index * 10, String.format("%032x", index));
     }
 
     /** The log after another backup. */
@@ -127,29 +127,29 @@ final class BackupFixture {
     private Written write(BackupSource source, Path archive) throws IOException {
         PreparedBackup backup = PreparedBackup.of(disk, source, CREATED);
         BackupWriter writer = new BackupWriter(disk, Clock.fixed(CREATED, ZoneOffset.UTC));
-        return new Written(writer.write(backup, archive, BackupProgress.NONE), backup.manifest());
+        return new Written(writer.write(backup, archive, BackupProgressListener.NONE), backup.manifest());
     }
 
     /** An archive, and the manifest that was put into it. */
     record Written(WrittenArchive file, BackupManifest manifest) {}
 
     static VerifiedBackup verify(Path archive) throws IOException {
-        return new BackupVerifier(new LocalDisk()).verify(archive, BackupProgress.NONE);
+        return new BackupVerifier(new LocalDisk()).verify(archive, BackupProgressListener.NONE);
     }
 
     static void extract(VerifiedBackup backup, Path target) throws IOException {
         new BackupExtractor(new LocalDisk())
-                .extract(RestorePoint.endOf(backup), target, Optional.empty(), BackupProgress.NONE);
+                .extract(RestorePoint.endOf(backup), target, Optional.empty(), BackupProgressListener.NONE);
     }
 
     /** Verified and unpacked at once, as a restore does it. */
     static RestorePoint restore(Path archive, Path target) throws IOException {
         return new BackupExtractor(new LocalDisk())
-                .extract(List.of(archive), RestoreTarget.LATEST, target, Optional.empty(), BackupProgress.NONE);
+                .extract(List.of(archive), RestoreTarget.LATEST, target, Optional.empty(), BackupProgressListener.NONE);
     }
 
     static void extract(RestorePoint point, Path target, Optional<UUID> newClusterId) throws IOException {
-        new BackupExtractor(new LocalDisk()).extract(point, target, newClusterId, BackupProgress.NONE);
+        new BackupExtractor(new LocalDisk()).extract(point, target, newClusterId, BackupProgressListener.NONE);
     }
 
     /** SHA-256 of every file below, by relative path. */
@@ -157,7 +157,7 @@ final class BackupFixture {
         Map<String, String> digests = new TreeMap<>();
         try (var paths = Files.walk(directory)) {
             for (Path path : paths.filter(Files::isRegularFile).toList()) {
-                digests.put(directory.relativize(path).toString(), FileDigest.sha256(new LocalDisk(), path));
+                digests.put(directory.relativize(path).toString(), FileHasher.sha256(new LocalDisk(), path));
             }
         }
         return digests;

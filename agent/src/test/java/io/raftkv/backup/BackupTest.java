@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.command.LogPosition;
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.snapshot.FileDigest;
-import io.raftkv.snapshot.SnapshotVerification;
+import io.raftkv.snapshot.FileHasher;
+import io.raftkv.snapshot.SnapshotVerificationLevel;
 import io.raftkv.wal.Wal;
 import io.raftkv.wal.WalGapException;
 import io.raftkv.wal.WalListener;
@@ -54,7 +54,7 @@ class BackupTest {
     @Test
     void shouldRestoreSnapshotAndLogUpToTheGivenEntry() throws IOException {
         BackupFixture.Written created = node.write(20, 50, archive);
-        assertThat(created.file().sha256()).isEqualTo(FileDigest.sha256(new LocalDisk(), archive));
+        assertThat(created.file().sha256()).isEqualTo(FileHasher.sha256(new LocalDisk(), archive));
         assertThat(created.file().sizeBytes()).isEqualTo(Files.size(archive));
 
         VerifiedBackup verified = BackupFixture.verify(archive);
@@ -68,7 +68,7 @@ class BackupTest {
         BackupFixture.extract(verified, restored);
         assertThat(BackupFixture.tree(restored.resolve("snapshots")))
                 .isEqualTo(BackupFixture.tree(node.dataDirectory().resolve("snapshots")));
-        SnapshotVerification.FULL.verify(new LocalDisk(), restored.resolve("snapshots/snapshot-20"));
+        SnapshotVerificationLevel.FULL.verify(new LocalDisk(), restored.resolve("snapshots/snapshot-20"));
         requireEntries(restored, 21, 50);
     }
 
@@ -165,7 +165,7 @@ class BackupTest {
                 assertThatThrownBy(earlier::get).hasMessageContaining("another run");
                 assertThat(archive).doesNotExist();
             });
-            assertThat(later.sha256()).isEqualTo(FileDigest.sha256(new LocalDisk(), archive));
+            assertThat(later.sha256()).isEqualTo(FileHasher.sha256(new LocalDisk(), archive));
         } finally {
             thread.shutdownNow();
         }
@@ -182,7 +182,7 @@ class BackupTest {
             }
 
             @Override
-            public void writeTo(OutputStream target, BackupProgress progress) throws IOException {
+            public void writeTo(OutputStream target, BackupProgressListener progress) throws IOException {
                 try {
                     meeting.run();
                 } catch (Exception e) {
@@ -191,7 +191,8 @@ class BackupTest {
                 backup.writeTo(target, progress);
             }
         };
-        return new BackupWriter(new LocalDisk(), Clock.systemUTC()).write(content, archive, BackupProgress.NONE);
+        return new BackupWriter(new LocalDisk(), Clock.systemUTC())
+                .write(content, archive, BackupProgressListener.NONE);
     }
 
     private interface ThrowingRunnable {

@@ -54,7 +54,7 @@ class MaliciousIncrementalArchiveTest {
 
     private void restore() throws IOException {
         RestorePoint end = new RestorePointSearch(new LocalDisk(), Optional.empty())
-                .find(List.of(first, hostile), RestoreTarget.LATEST, BackupProgress.NONE);
+                .find(List.of(first, hostile), RestoreTarget.LATEST, BackupProgressListener.NONE);
         BackupFixture.extract(end, target, Optional.empty());
     }
 

@@ -3,7 +3,7 @@ package io.raftkv.bench;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.command.LogPosition;
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.rocks.DisposableState;
+import io.raftkv.rocks.RebuildableKeySpace;
 import io.raftkv.rocks.RocksOptions;
 import io.raftkv.statemachine.ApplyResult;
 import io.raftkv.statemachine.CommittedEntry;
@@ -41,14 +41,15 @@ public class ApplyBenchmark {
     private final Workload workload = new Workload();
     private final List<CommandGroup> groups = new ArrayList<>();
     private Path directory;
-    private DisposableState state;
+    private RebuildableKeySpace state;
     private KvStateMachine machine;
     private long nextIndex = 1;
 
     @Setup
     public void fill() throws IOException {
         directory = Files.createTempDirectory("apply");
-        state = DisposableState.empty(new LocalDisk(), directory.resolve("state"), RocksOptions.ofBudget(BUDGET_BYTES));
+        state = RebuildableKeySpace.empty(
+                new LocalDisk(), directory.resolve("state"), RocksOptions.ofBudget(BUDGET_BYTES));
         machine = new KvStateMachine(state);
         for (int filled = 0; filled < Workload.KEYS; filled += 100) {
             machine.apply(new LogPosition(1, nextIndex++), workload.group(100));

@@ -120,7 +120,7 @@ class ConfigEncodingTest {
     void shouldReadAnEnvironmentFileWithALatin1Comment() throws Exception {
         Files.writeString(directory.resolve("raftkv.env"), "# geprüft\nA=1\n", StandardCharsets.ISO_8859_1);
 
-        assertThat(EnvironmentFile.serviceEnvironment(Optional.of(directory.resolve("config.yaml")), Map.of()))
+        assertThat(EnvironmentFileReader.serviceEnvironment(Optional.of(directory.resolve("config.yaml")), Map.of()))
                 .containsEntry("A", "1");
     }
 

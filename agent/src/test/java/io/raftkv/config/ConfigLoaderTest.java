@@ -352,7 +352,7 @@ class ConfigLoaderTest {
         Files.writeString(directory.resolve("raftkv.env"), "# secrets\nRAFTKV_JWT_SECRET=\"" + SECRET + "\"\n");
         Map<String, String> own = Map.of("RAFTKV_RAFT__NODE_ID", "node9");
 
-        Map<String, String> all = EnvironmentFile.serviceEnvironment(Optional.of(config), own);
+        Map<String, String> all = EnvironmentFileReader.serviceEnvironment(Optional.of(config), own);
 
         assertThat(all).containsAllEntriesOf(own).containsEntry("RAFTKV_JWT_SECRET", SECRET);
         assertThat(ConfigLoader.load(new ConfigSources(Map.of(), all, Optional.of(config)), host)

@@ -88,17 +88,17 @@ class StartupValidationTest {
         String ca = directory.resolve("server.pem").toString();
         flags.putAll(Map.of("raft.enabled", "true", "server.advertise_http", "https://[::1]:8080", "tls.ca", ca));
         tls("tls", "server.pem", "node.key");
-        assertThat(TlsPorts.validate(load().config())).isEmpty();
+        assertThat(PortTlsFilesResolver.validate(load().config())).isEmpty();
 
         flags.put("tls.client_auth", "true");
-        assertThat(TlsPorts.validate(load().config()))
+        assertThat(PortTlsFilesResolver.validate(load().config()))
                 .singleElement()
                 .asString()
                 .contains("usage clientAuth");
 
         flags.putAll(Map.of("tls.client_auth", "false", "raft.tls.ca", ca));
         tls("raft.tls", "server.pem", "node.key");
-        assertThat(TlsPorts.validate(load().config()))
+        assertThat(PortTlsFilesResolver.validate(load().config()))
                 .singleElement()
                 .asString()
                 .contains("usage clientAuth");
@@ -109,7 +109,7 @@ class StartupValidationTest {
         flags.putAll(Map.of("raft.enabled", "true", "server.advertise_http", "https://kv.corp:8080"));
         tls("tls", "node.pem", "node.key");
 
-        assertThat(String.join("; ", TlsPorts.validate(load().config())))
+        assertThat(String.join("; ", PortTlsFilesResolver.validate(load().config())))
                 .contains("no subject alternative name", "advertised host kv.corp", "the system's trust store");
     }
 

@@ -9,7 +9,7 @@ import io.raftkv.node.bootstrap.StoredIdentity;
 import io.raftkv.offline.OfflineCommand;
 import io.raftkv.raft.TermAndVote;
 import io.raftkv.raft.TermReadResult;
-import io.raftkv.raft.jraft.JraftFiles;
+import io.raftkv.raft.jraft.JraftFileStore;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotManifest;
 import java.io.PrintWriter;
@@ -36,7 +36,7 @@ record DamagedRestartResult(
     /** Any exception but a refusal is a failure of the product. */
     static DamagedRestartResult of(Path data, String... settings) throws Exception {
         try (PreparedNode prepared = new StartingNode(data, StoppedNode.NODE_ID, settings).start()) {
-            TermReadResult term = new JraftFiles(new LocalDisk(), data.resolve("raft")).readTermAndVote();
+            TermReadResult term = new JraftFileStore(new LocalDisk(), data.resolve("raft")).readTermAndVote();
             try (NodeIncarnation nodeIncarnation = new NodeIncarnation(prepared, StoppedNode.TERM)) {
                 return new DamagedRestartResult(
                         Optional.empty(),

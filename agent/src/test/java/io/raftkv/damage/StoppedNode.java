@@ -9,7 +9,7 @@ import io.raftkv.node.bootstrap.StartingNode;
 import io.raftkv.node.bootstrap.StoredIdentity;
 import io.raftkv.raft.PeerAddress;
 import io.raftkv.raft.TermAndVote;
-import io.raftkv.raft.jraft.JraftFiles;
+import io.raftkv.raft.jraft.JraftFileStore;
 import io.raftkv.snapshot.SnapshotManifest;
 import io.raftkv.wal.WalScanner;
 import java.io.IOException;
@@ -68,7 +68,7 @@ final class StoppedNode {
         LocalDisk disk = new LocalDisk();
         Files.delete(data.resolve("LOCK"));
         disk.deleteTree(data.resolve("state"));
-        new JraftFiles(disk, data.resolve("raft")).writeTermAndVote(termAndVote);
+        new JraftFileStore(disk, data.resolve("raft")).writeTermAndVote(termAndVote);
         new WalScanner(disk, data).run((entry, file, offset, length) -> {
             records.add(new Record(entry.index(), file.getFileName(), offset, offset + length));
         });

@@ -151,11 +151,11 @@ final class HistoryFileTest {
 
     @Test
     void shouldRollUpMinutesIntoHourAcrossRewritesAndRestarts() throws IOException {
-        SampleRollup first = new SampleRollup(historyFile, START, reading(0, 0, 0));
+        SampleAggregator first = new SampleAggregator(historyFile, START, reading(0, 0, 0));
         first.write(START.plusSeconds(10), reading(10, 3, 100));
         first.write(minute(1), reading(60, 10, 101));
         first.write(minute(1).plusSeconds(20), reading(80, 15, 102));
-        SampleRollup second = new SampleRollup(historyFile, minute(1).plusSeconds(30), reading(0, 0, 0));
+        SampleAggregator second = new SampleAggregator(historyFile, minute(1).plusSeconds(30), reading(0, 0, 0));
         second.write(minute(2), reading(30, 7, 103));
 
         assertThat(stats(HistoryResolution.MINUTE)).containsExactly(List.of(60L, 10L, 101L), List.of(50L, 12L, 103L));

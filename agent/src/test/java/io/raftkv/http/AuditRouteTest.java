@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.Json;
 import io.raftkv.api.access.AuditEntry;
 import io.raftkv.api.cluster.LeaderResponse;
-import io.raftkv.audit.AuditFiles;
+import io.raftkv.audit.RotatingAuditWriter;
 import io.raftkv.auth.Tokens;
 import io.raftkv.config.AuditConfig;
 import io.raftkv.http.AgentAuditLog.AuditTarget;
@@ -319,6 +319,6 @@ final class AuditRouteTest {
     }
 
     private static Path file(TestServer server) {
-        return server.audit.dir().resolve(AuditFiles.NAME);
+        return server.audit.dir().resolve(RotatingAuditWriter.NAME);
     }
 }

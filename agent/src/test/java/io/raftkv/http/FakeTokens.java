@@ -6,9 +6,9 @@ import io.raftkv.api.access.RotateTokenRequest;
 import io.raftkv.api.access.SecretHash;
 import io.raftkv.api.access.StoredToken;
 import io.raftkv.api.access.TokenChangeResponse;
-import io.raftkv.api.access.TokenSecret;
+import io.raftkv.api.access.TokenSecretFormat;
 import io.raftkv.api.access.TokensResponse;
-import io.raftkv.auth.TokenStore;
+import io.raftkv.auth.TokenLookup;
 import io.raftkv.node.token.TokenService;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Tokens that a test hands out and takes back by itself; requests to change them succeed, and revoke. */
-public final class FakeTokens implements TokenService, TokenStore {
+public final class FakeTokens implements TokenService, TokenLookup {
     private final Map<String, StoredToken> byHash = new ConcurrentHashMap<>();
     private final AtomicLong changes = new AtomicLong();
 
@@ -28,8 +28,8 @@ public final class FakeTokens implements TokenService, TokenStore {
     }
 
     public String issue(String name, Grant... grants) {
-        String secret = TokenSecret.random();
-        String hash = TokenSecret.hash(secret);
+        String secret = TokenSecretFormat.random();
+        String hash = TokenSecretFormat.hash(secret);
         byHash.put(
                 hash,
                 new StoredToken(

@@ -254,7 +254,7 @@ final class ForwardingTest {
     @Test
     void shouldIgnoreForgedForwardingHeader() throws IOException {
         limitTheLeader(Optional.of(MEMBERS_TOKEN), Optional.of(MEMBERS_TOKEN));
-        String ofOthers = ForwardingMark.of(List.of(new Secret("the token of other members")))
+        String ofOthers = ForwardingAuthenticator.of(List.of(new Secret("the token of other members")))
                 .value();
         for (String forged : List.of("1", "true", "", MEMBERS_TOKEN, ofOthers)) {
             try (RawClient client = leader.client()) {

@@ -145,7 +145,7 @@ final class LimitsTest {
 
     @Test
     void shouldBoundTotalRequestBodyMemory() {
-        BodyBudget budget = new BodyBudget(100);
+        BodyMemoryBudget budget = new BodyMemoryBudget(100);
         assertThat(budget.tryAcquire(60)).isTrue();
         assertThat(budget.tryAcquire(60)).isFalse();
         assertThat(budget.usedBytes()).isEqualTo(60);

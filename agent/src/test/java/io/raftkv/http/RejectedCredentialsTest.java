@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.raftkv.auth.AuthFailure;
+import io.raftkv.auth.AuthFailureReason;
 import io.raftkv.http.RequestRecorder.AuthFailureLog;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -24,7 +24,7 @@ final class RejectedCredentialsTest {
         AuthFailureLog rejected = new AuthFailureLog(clock::get);
         try {
             for (int i = 0; i <= 20; i++) {
-                rejected.log(AuthFailure.EXPIRED, "10.0.0." + i);
+                rejected.log(AuthFailureReason.EXPIRED, "10.0.0." + i);
                 clock.addAndGet(TimeUnit.SECONDS.toNanos(1));
             }
         } finally {

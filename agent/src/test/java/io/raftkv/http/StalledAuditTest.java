@@ -2,7 +2,7 @@ package io.raftkv.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.audit.AuditFiles;
+import io.raftkv.audit.RotatingAuditWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -15,7 +15,7 @@ final class StalledAuditTest {
     void shouldRespondAndReportWhileTheAuditTrailIsStalled() throws Exception {
         try (TestServer server = new TestServer().start();
                 RawClient client = server.client()) {
-            Path pipe = Files.createDirectories(server.audit.dir()).resolve(AuditFiles.NAME);
+            Path pipe = Files.createDirectories(server.audit.dir()).resolve(RotatingAuditWriter.NAME);
             assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
                     .isZero();
 

@@ -65,12 +65,12 @@ public final class TestServer implements AutoCloseable {
     /** Empty for no watches. */
     Optional<WatchLimits> watchLimits = Optional.of(WatchLimits.of(1 << 20, 256 << 20));
 
-    private PortCertificates certificates;
+    private PortCertificateMonitor certificates;
     private HttpServer server;
     private HistoryRecorder historyRecorder;
 
     public TestServer start() throws IOException {
-        certificates = PortCertificates.watch(config());
+        certificates = PortCertificateMonitor.watch(config());
         kv.watches = watchLimits.map(chosen -> new WatchHub(kv, kv.revision, chosen));
         historyRecorder = new HistoryRecorder(history.orElse(audit.dir()), Optional.empty());
         server = HttpServer.start(

@@ -3,7 +3,7 @@ package io.raftkv.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.Role;
-import io.raftkv.auth.Jwts;
+import io.raftkv.auth.JwtCodec;
 import io.raftkv.it.cluster.Await;
 import io.raftkv.it.cluster.Http;
 import io.raftkv.it.cluster.TestCluster;
@@ -51,7 +51,7 @@ class AccessMigrationStagesIT {
 
     private final Map<TestNode, Stage> stages = new HashMap<>();
     private final String bearer = "Bearer "
-            + new Jwts(List.of(SECRET), Optional.empty(), Clock.systemUTC())
+            + new JwtCodec(List.of(SECRET), Optional.empty(), Clock.systemUTC())
                     .sign("ada", Role.ADMIN, Duration.ofHours(1));
     private Path ca;
     private Path own;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.backup.BackupExtractor;
 import io.raftkv.backup.BackupInvalidException;
-import io.raftkv.backup.BackupProgress;
+import io.raftkv.backup.BackupProgressListener;
 import io.raftkv.backup.BackupVerifier;
 import io.raftkv.backup.RestorePoint;
 import io.raftkv.backup.VerifiedBackup;
@@ -81,7 +81,7 @@ final class BackupUnderLoadIT {
     }
 
     private static VerifiedBackup verify(Path archive) throws IOException {
-        return new BackupVerifier(new LocalDisk()).verify(archive, BackupProgress.NONE);
+        return new BackupVerifier(new LocalDisk()).verify(archive, BackupProgressListener.NONE);
     }
 
     private void requireOneInstant(
@@ -90,7 +90,7 @@ final class BackupUnderLoadIT {
         VerifiedBackup verified = verify(archive);
         TestNode restored = cluster.newNode(id).set("raft.enabled", "false");
         new BackupExtractor(new LocalDisk())
-                .extract(RestorePoint.endOf(verified), restored.data(), Optional.empty(), BackupProgress.NONE);
+                .extract(RestorePoint.endOf(verified), restored.data(), Optional.empty(), BackupProgressListener.NONE);
         restored.start();
         cluster.awaitReady(restored);
         try {

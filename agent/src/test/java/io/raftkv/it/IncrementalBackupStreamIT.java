@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.backup.BackupExtractor;
 import io.raftkv.backup.BackupFileEntry;
 import io.raftkv.backup.BackupManifest;
-import io.raftkv.backup.BackupProgress;
+import io.raftkv.backup.BackupProgressListener;
 import io.raftkv.backup.BackupVerifier;
 import io.raftkv.backup.RestorePoint;
 import io.raftkv.backup.RestorePointSearch;
@@ -39,7 +39,7 @@ final class IncrementalBackupStreamIT {
     private BackupManifest backUp(String query, Path archive) throws IOException {
         assertThat(StreamedBackup.of(node, query).readTo(archive, 1, () -> {})).isTrue();
         return new BackupVerifier(new LocalDisk())
-                .verify(archive, BackupProgress.NONE)
+                .verify(archive, BackupProgressListener.NONE)
                 .manifest()
                 .orElseThrow();
     }
@@ -71,8 +71,9 @@ final class IncrementalBackupStreamIT {
 
         TestNode restored = cluster.newNode("restored");
         RestorePoint end = new RestorePointSearch(new LocalDisk(), Optional.empty())
-                .find(List.of(first, second), RestoreTarget.LATEST, BackupProgress.NONE);
-        new BackupExtractor(new LocalDisk()).extract(end, restored.data(), Optional.empty(), BackupProgress.NONE);
+                .find(List.of(first, second), RestoreTarget.LATEST, BackupProgressListener.NONE);
+        new BackupExtractor(new LocalDisk())
+                .extract(end, restored.data(), Optional.empty(), BackupProgressListener.NONE);
         assertThat(restored.offline("hash").text()).contains(child.stateHash());
 
         BackupManifest all = backUp("?from=oldest", cluster.home().resolve("all.tar.gz"));

@@ -12,7 +12,7 @@ import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
 import io.raftkv.node.bootstrap.SnapshotOrigin;
 import io.raftkv.node.bootstrap.SnapshotPublisher;
-import io.raftkv.rocks.DisposableState;
+import io.raftkv.rocks.RebuildableKeySpace;
 import io.raftkv.rocks.RocksOptions;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotManifest;
@@ -140,8 +140,8 @@ final class ReplicaHashIT {
         PublishedSnapshot newest = store.newest().orElseThrow();
         SnapshotManifest manifest = newest.manifest();
         Path scratch = data.resolveSibling("scratch");
-        try (DisposableState state =
-                DisposableState.of(disk, scratch, RocksOptions.ofBudget(8 << 20), SnapshotPublisher.source(newest))) {
+        try (RebuildableKeySpace state = RebuildableKeySpace.of(
+                disk, scratch, RocksOptions.ofBudget(8 << 20), SnapshotPublisher.source(newest))) {
             StateHeader header = state.header();
             ChangeSet changeSet = new ChangeSet();
             changeSet.put(KeyNamespace.DATA, Bytes.utf8("key0"), new StoredValue(1, Bytes.utf8("wrong")));

@@ -7,7 +7,7 @@ import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.HealthProblem;
 import io.raftkv.backup.BackupInvalidException;
-import io.raftkv.backup.BackupProgress;
+import io.raftkv.backup.BackupProgressListener;
 import io.raftkv.backup.BackupVerifier;
 import io.raftkv.command.LogPosition;
 import io.raftkv.command.StateHeader;
@@ -16,7 +16,7 @@ import io.raftkv.node.bootstrap.NodeIncarnation;
 import io.raftkv.node.bootstrap.PreparedNode;
 import io.raftkv.node.bootstrap.StartingNode;
 import io.raftkv.node.cluster.LeaderTracker;
-import io.raftkv.node.cluster.MemberDirectory;
+import io.raftkv.node.cluster.MemberRecordCache;
 import io.raftkv.node.cluster.NotServingReason;
 import io.raftkv.node.cluster.ServingGate;
 import io.raftkv.snapshot.PublishedSnapshot;
@@ -52,7 +52,7 @@ final class BackupServiceTest {
     private Path archive;
 
     private Wal wal;
-    private DiskReserve reserve;
+    private DiskReserveGuard reserve;
 
     @BeforeEach
     void start() throws Exception {
@@ -69,14 +69,14 @@ final class BackupServiceTest {
         FakeBackupEngine engine = new FakeBackupEngine(
                 nodeIncarnation.appliedIndex() - UNCOMMITTED, () -> newest = Optional.of(snapshot));
         wal = prepared.wal().wal();
-        reserve = new DiskReserve("node1", new LocalDisk(), directory, Long.MAX_VALUE);
+        reserve = new DiskReserveGuard("node1", new LocalDisk(), directory, Long.MAX_VALUE);
         backups = new BackupService(
                 FakeBackupEngine.parts(directory.resolve("data"), prepared),
                 engine,
                 () -> state.get(),
                 () -> newest,
                 gate,
-                new LeaderTracker(engine, new MemberDirectory()),
+                new LeaderTracker(engine, new MemberRecordCache()),
                 reserve);
     }
 
@@ -96,7 +96,7 @@ final class BackupServiceTest {
         }
         assertThat(last.index()).isEqualTo(nodeIncarnation.appliedIndex() - UNCOMMITTED);
         assertThat(new BackupVerifier(new LocalDisk())
-                        .verify(archive, BackupProgress.NONE)
+                        .verify(archive, BackupProgressListener.NONE)
                         .last())
                 .isEqualTo(last);
     }
@@ -155,7 +155,7 @@ final class BackupServiceTest {
                             refusal -> assertThat(refusal.code()).isEqualTo(ErrorCode.SUPERSEDED));
         }
         Files.write(archive, written.toByteArray());
-        assertThatThrownBy(() -> new BackupVerifier(new LocalDisk()).verify(archive, BackupProgress.NONE))
+        assertThatThrownBy(() -> new BackupVerifier(new LocalDisk()).verify(archive, BackupProgressListener.NONE))
                 .isInstanceOf(BackupInvalidException.class);
     }
 

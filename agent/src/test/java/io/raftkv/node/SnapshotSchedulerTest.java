@@ -11,7 +11,7 @@ import io.raftkv.raft.Membership;
 import io.raftkv.raft.PeerAddress;
 import io.raftkv.raft.PeerProgress;
 import io.raftkv.raft.RaftEngineStub;
-import io.raftkv.raft.ReplicatedState;
+import io.raftkv.raft.ReplicatedStateMachine;
 import io.raftkv.raft.SnapshotPolicy;
 import io.raftkv.snapshot.SnapshotManifest;
 import java.lang.reflect.Proxy;
@@ -121,13 +121,13 @@ final class SnapshotSchedulerTest {
             }
         };
         Disk disk = answering(Disk.class, Map.of("usableBytes", free));
-        DiskReserve reserve = new DiskReserve("node1", disk, Path.of("/data"), RESERVE);
+        DiskReserveGuard reserve = new DiskReserveGuard("node1", disk, Path.of("/data"), RESERVE);
         reserve.measure();
         StateHeader empty = StateHeader.EMPTY;
         StateHeader header =
                 new StateHeader(new LogPosition(entries, entries), operations, 0, empty.epoch(), 0, 0, empty.hash());
-        ReplicatedState state =
-                answering(ReplicatedState.class, Map.of("header", header, "newestSnapshot", Optional.empty()));
+        ReplicatedStateMachine state =
+                answering(ReplicatedStateMachine.class, Map.of("header", header, "newestSnapshot", Optional.empty()));
         SnapshotPolicy policy = new SnapshotPolicy(ENOUGH_OPERATIONS, Duration.ZERO, Duration.ZERO);
         new SnapshotScheduler(
                         engine, state, policy, reserve, () -> deletableLog, index -> deletableLog, NodeListener.NONE)

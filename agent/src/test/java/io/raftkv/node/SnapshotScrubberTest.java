@@ -6,7 +6,7 @@ import io.raftkv.command.LogPosition;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.node.bootstrap.SnapshotOrigin;
 import io.raftkv.node.bootstrap.SnapshotPublisher;
-import io.raftkv.rocks.DisposableState;
+import io.raftkv.rocks.RebuildableKeySpace;
 import io.raftkv.rocks.RocksOptions;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotFileEntry;
@@ -72,8 +72,8 @@ final class SnapshotScrubberTest {
     }
 
     private PublishedSnapshot snapshot(SnapshotStore store) throws Exception {
-        try (DisposableState state =
-                DisposableState.empty(disk, directory.resolve("state"), RocksOptions.ofBudget(8 << 20))) {
+        try (RebuildableKeySpace state =
+                RebuildableKeySpace.empty(disk, directory.resolve("state"), RocksOptions.ofBudget(8 << 20))) {
             new KvStateMachine(state).skip(new LogPosition(1, 1));
             return new SnapshotPublisher(disk, store)
                     .create(state, new SnapshotOrigin(UUID.randomUUID(), 1, "test", view -> List.of()));

@@ -13,22 +13,22 @@ import io.raftkv.node.bootstrap.PeerClient;
 import io.raftkv.node.bootstrap.PreparedNode;
 import io.raftkv.node.bootstrap.StartRefusedException;
 import io.raftkv.node.bootstrap.StoredIdentity;
-import io.raftkv.node.cluster.BootId;
+import io.raftkv.node.cluster.BootIdCodec;
 import io.raftkv.node.cluster.LeaderTracker;
-import io.raftkv.node.cluster.LeaseRecord;
-import io.raftkv.node.cluster.MemberDirectory;
+import io.raftkv.node.cluster.MemberRecordCache;
 import io.raftkv.node.cluster.MembershipWriter;
 import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.node.cluster.NotServingReason;
+import io.raftkv.node.cluster.OperationLeaseCache;
 import io.raftkv.node.cluster.ServingGate;
 import io.raftkv.node.fencing.DivergenceDetector;
 import io.raftkv.node.fencing.HelloSender;
 import io.raftkv.node.fencing.HelloVerifier;
+import io.raftkv.node.fencing.MatchIndexCache;
 import io.raftkv.node.fencing.MatchIndexRecorder;
-import io.raftkv.node.fencing.MatchIndexStore;
 import io.raftkv.node.fencing.NodeFencer;
 import io.raftkv.node.fencing.PeerHelloCache;
-import io.raftkv.node.fencing.PeerUrls;
+import io.raftkv.node.fencing.PeerUrlSupplier;
 import io.raftkv.node.fencing.StartupFenceCheck;
 import io.raftkv.node.fencing.StoppedEngine;
 import io.raftkv.node.member.ClusterView;
@@ -36,17 +36,17 @@ import io.raftkv.node.member.EpochInitializer;
 import io.raftkv.node.member.FakeAgents;
 import io.raftkv.node.member.HelloHandler;
 import io.raftkv.node.member.JoinProcedure;
-import io.raftkv.node.member.LeadershipTransfer;
+import io.raftkv.node.member.LeadershipTransferProcedure;
 import io.raftkv.node.member.MembershipReconciler;
 import io.raftkv.node.member.MembershipService;
 import io.raftkv.node.member.PromoteProcedure;
 import io.raftkv.node.member.RemoveProcedure;
-import io.raftkv.node.write.CommandWriter;
+import io.raftkv.node.write.CommandSubmitter;
 import io.raftkv.raft.EngineListener;
 import io.raftkv.raft.Proposer;
 import io.raftkv.raft.ProposerOptions;
 import io.raftkv.raft.RaftEngine;
-import io.raftkv.raft.ReplicatedState;
+import io.raftkv.raft.ReplicatedStateMachine;
 import io.raftkv.rocks.CheckpointableKeySpace;
 import java.io.IOException;
 import java.time.Duration;
@@ -73,7 +73,7 @@ public final class SteppedNode {
     private final NodeIdentity self;
     private final CheckpointableKeySpace keySpace;
     private final ServingGate gate = new ServingGate();
-    private final MemberDirectory directory = new MemberDirectory();
+    private final MemberRecordCache directory = new MemberRecordCache();
     private final DivergenceDetector hashes;
     private final NodeFencer fence;
     private final RaftEngine engine;
@@ -92,7 +92,7 @@ public final class SteppedNode {
     /** Makes the engine, if the node may take part. */
     @FunctionalInterface
     public interface EngineMaker {
-        RaftEngine make(ReplicatedState state, EngineListener listener);
+        RaftEngine make(ReplicatedStateMachine state, EngineListener listener);
     }
 
     /** @param bootRandom the random part of this life's boot id */
@@ -116,12 +116,12 @@ public final class SteppedNode {
                 identity.clusterId(),
                 identity.epoch(),
                 identity.instanceId(),
-                BootId.of(identity.bootCounter(), bootRandom),
+                BootIdCodec.of(identity.bootCounter(), bootRandom),
                 "simulated");
         LongSupplier clockNanos = () -> clockMillis.getAsLong() * 1_000_000;
         gate.close(NotServingReason.STARTING, new HealthProblem(HealthProblem.STARTING, "this node is starting"));
         directory.load(keySpace);
-        MatchIndexStore matchIndexStore = new MatchIndexStore();
+        MatchIndexCache matchIndexStore = new MatchIndexCache();
         matchIndexStore.load(keySpace);
         matchIndexStore.scanWal(
                 prepared.wal().wal(), keySpace.header().applied().index());
@@ -131,20 +131,20 @@ public final class SteppedNode {
                 self, none, gate, () -> directory.hasRecordOf(self), prepared.identityFile(), fatal, Runnable::run);
         fence.restoreSuspension(identity.ahead());
         hashes = new DivergenceDetector(self.nodeId(), directory::voters, fence::onDivergence, raised -> {});
-        ReplicatedState state = new HashingState(
-                new PersistentReplicatedState(
+        ReplicatedStateMachine state = new HashRecordingStateMachine(
+                new PersistentStateMachine(
                         disk,
                         keySpace,
                         prepared.snapshots(),
-                        SnapshotMembers.origin(self),
+                        SnapshotMemberResolver.origin(self),
                         config.storage().snapshotsKeep()),
                 hashes,
                 HASH_INTERVAL_ENTRIES);
         ReadCache cache = new ReadCache(false, 0, 0, NO_TIME);
         EngineEventDispatcher events = new EngineEventDispatcher(
                 keySpace, cache, List.of(directory, matchIndexStore), Optional.empty(), NodeListener.NONE, fatal);
-        PeerUrls urls =
-                new PeerUrls(self, directory, matchIndexStore, config.raft().joinAddr());
+        PeerUrlSupplier urls = new PeerUrlSupplier(
+                self, directory, matchIndexStore, config.raft().joinAddr());
         StartupFenceCheck inquiry = new StartupFenceCheck(self, keySpace.header(), contacts);
         engine = inquiry.mayParticipate(
                         Optional.ofNullable(identity.fence()),
@@ -164,13 +164,14 @@ public final class SteppedNode {
                 () -> ClockReading.NONE,
                 clockNanos,
                 this::proposeAtOnce);
-        CommandWriter writer = new CommandWriter(proposer, leaderTracker::writeFailure, LONG);
+        CommandSubmitter writer = new CommandSubmitter(proposer, leaderTracker::writeFailure, LONG);
         PeerHelloCache peers = new PeerHelloCache(clockNanos);
-        ClusterView view = new ClusterView(self, engine, directory, peers, new MatchIndexStore(), NO_TIME);
-        LeadershipTransfer transfer = new LeadershipTransfer(engine, view, leaderTracker, NO_TIME, LONG);
+        ClusterView view = new ClusterView(self, engine, directory, peers, new MatchIndexCache(), NO_TIME);
+        LeadershipTransferProcedure transfer =
+                new LeadershipTransferProcedure(engine, view, leaderTracker, NO_TIME, LONG);
         BooleanSupplier upToDate = () -> events.leadsIn(engine.status().term());
         MembershipWriter changes = new MembershipWriter(engine, writer, leaderTracker, upToDate, LONG);
-        epoch = new EpochInitializer(self, engine, keySpace, directory, new LeaseRecord(), List::of, LONG);
+        epoch = new EpochInitializer(self, engine, keySpace, directory, new OperationLeaseCache(), List::of, LONG);
         joining = new JoinProcedure(self, true, directory, changes, new FakeAgents(Optional.empty(), false), Map::of);
         removal = new RemoveProcedure(self, directory, changes, transfer);
         PromoteProcedure promotion = new PromoteProcedure(directory, changes);
@@ -278,7 +279,7 @@ public final class SteppedNode {
         var member = directory.contents().members().get(nodeId);
         return member == null || !instanceId.equals(member.value().instanceId())
                 ? 0
-                : BootId.counter(member.value().bootId());
+                : BootIdCodec.counter(member.value().bootId());
     }
 
     public Set<String> tombstones() {

@@ -1,8 +1,8 @@
 package io.raftkv.offline;
 
-import io.raftkv.backup.ArchivedState;
+import io.raftkv.backup.ArchivedStateSummary;
 import io.raftkv.backup.BackupManifest;
-import io.raftkv.backup.BackupProgress;
+import io.raftkv.backup.BackupProgressListener;
 import io.raftkv.backup.BackupSource;
 import io.raftkv.backup.BackupStart;
 import io.raftkv.backup.BackupWriter;
@@ -33,7 +33,7 @@ final class BackupChain {
     final List<Path> archives = new ArrayList<>();
     final long snapshotIndex;
     final long lastIndex;
-    private final TreeMap<Long, ArchivedState> states = new TreeMap<>();
+    private final TreeMap<Long, ArchivedStateSummary> states = new TreeMap<>();
     private final TreeMap<Long, Long> stamps = new TreeMap<>();
     private final Random random;
 
@@ -70,7 +70,8 @@ final class BackupChain {
 
     private void note(NodeIncarnation nodeIncarnation, long stampMillis) {
         long index = nodeIncarnation.appliedIndex();
-        states.put(index, new ArchivedState(index, nodeIncarnation.content().size(), nodeIncarnation.stateHash()));
+        states.put(
+                index, new ArchivedStateSummary(index, nodeIncarnation.content().size(), nodeIncarnation.stateHash()));
         stamps.put(index, stampMillis);
     }
 
@@ -84,7 +85,7 @@ final class BackupChain {
             BackupSource source = new BackupSource(start, data, states.get(end), "test");
             PreparedBackup backup =
                     PreparedBackup.of(new LocalDisk(), source, Clock.systemUTC().instant());
-            writer.write(backup, archive, BackupProgress.NONE);
+            writer.write(backup, archive, BackupProgressListener.NONE);
             BackupManifest manifest = backup.manifest();
             archives.add(archive);
             start = new BackupStart.Continuation(
@@ -92,7 +93,7 @@ final class BackupChain {
         }
     }
 
-    ArchivedState stateAt(long index) {
+    ArchivedStateSummary stateAt(long index) {
         return states.get(index);
     }
 

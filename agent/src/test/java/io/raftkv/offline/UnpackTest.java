@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.Json;
-import io.raftkv.backup.ArchivedState;
-import io.raftkv.backup.BackupProgress;
+import io.raftkv.backup.ArchivedStateSummary;
+import io.raftkv.backup.BackupProgressListener;
 import io.raftkv.backup.RestorePointSearch;
 import io.raftkv.backup.RestoreTarget;
 import io.raftkv.campaign.Campaign;
@@ -63,7 +63,7 @@ class UnpackTest {
     /** By reading every key of the state that is rebuilt from what was unpacked. */
     private void requireState(long index, String clusterId) throws IOException {
         JsonNode hash = json(run("hash", "-o", "json", "--work-dir", temporary, target()));
-        ArchivedState expected = chain.stateAt(index);
+        ArchivedStateSummary expected = chain.stateAt(index);
         assertThat(hash.path("index").asLong()).isEqualTo(index);
         assertThat(hash.path("key_count").asLong()).isEqualTo(expected.keyCount());
         assertThat(hash.path("state_hash").asText()).isEqualTo(expected.stateHash());
@@ -101,13 +101,14 @@ class UnpackTest {
         RestorePointSearch search = new RestorePointSearch(new LocalDisk(), Optional.empty());
         int met = 0;
         for (int count = 1; count < chain.archives.size(); count++) {
-            long end = search.find(chain.archives.subList(0, count), RestoreTarget.LATEST, BackupProgress.NONE)
+            long end = search.find(chain.archives.subList(0, count), RestoreTarget.LATEST, BackupProgressListener.NONE)
                     .last()
                     .index();
             if (chain.indexAt(chain.stampAt(end)) == end) {
                 RestoreTarget time = new RestoreTarget.AtTime(Instant.ofEpochMilli(chain.stampAt(end)));
-                assertThat(search.find(chain.archives, time, BackupProgress.NONE))
-                        .isEqualTo(search.find(chain.archives, new RestoreTarget.AtIndex(end), BackupProgress.NONE));
+                assertThat(search.find(chain.archives, time, BackupProgressListener.NONE))
+                        .isEqualTo(search.find(
+                                chain.archives, new RestoreTarget.AtIndex(end), BackupProgressListener.NONE));
                 met++;
             }
         }

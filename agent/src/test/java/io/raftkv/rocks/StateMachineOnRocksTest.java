@@ -30,7 +30,7 @@ class StateMachineOnRocksTest {
         LocalDisk disk = new LocalDisk();
         Path checkpoint = directory.resolve("checkpoint");
 
-        try (DisposableState state = DisposableState.empty(disk, directory.resolve("state"), SMALL)) {
+        try (RebuildableKeySpace state = RebuildableKeySpace.empty(disk, directory.resolve("state"), SMALL)) {
             KvStateMachine machine = new KvStateMachine(state);
             assertThat(machine.apply(log.subList(0, 200)).results())
                     .as("seed %s", seed)

@@ -16,7 +16,7 @@ import io.raftkv.raft.ProposalRejectedException;
 import io.raftkv.raft.ProposalRejectionReason;
 import io.raftkv.raft.ProposalResult;
 import io.raftkv.raft.RaftEngineStub;
-import io.raftkv.raft.ReplicatedState;
+import io.raftkv.raft.ReplicatedStateMachine;
 import io.raftkv.raft.jraft.SteppedLog;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotManifest;
@@ -38,7 +38,7 @@ final class IdealEngine extends RaftEngineStub {
     private final IdealGroup group;
     private final PeerAddress self;
     private final SteppedLog log;
-    private final ReplicatedState state;
+    private final ReplicatedStateMachine state;
     private final EngineListener listener;
     private final TreeMap<Long, CompletableFuture<ProposalResult>> proposals = new TreeMap<>();
     private long commitIndex;
@@ -52,7 +52,7 @@ final class IdealEngine extends RaftEngineStub {
             IdealGroup group,
             PeerAddress self,
             SteppedLog log,
-            ReplicatedState state,
+            ReplicatedStateMachine state,
             EngineListener listener) {
         this.machine = machine;
         this.group = group;
@@ -80,7 +80,7 @@ final class IdealEngine extends RaftEngineStub {
         return log;
     }
 
-    ReplicatedState state() {
+    ReplicatedStateMachine state() {
         return state;
     }
 

@@ -14,10 +14,10 @@ import io.raftkv.raft.EngineListener;
 import io.raftkv.raft.LogCompactionPolicy;
 import io.raftkv.raft.Membership;
 import io.raftkv.raft.PeerAddress;
-import io.raftkv.raft.ReplicatedState;
+import io.raftkv.raft.ReplicatedStateMachine;
 import io.raftkv.raft.TermAndVote;
 import io.raftkv.raft.TermReadResult;
-import io.raftkv.raft.jraft.JraftFiles;
+import io.raftkv.raft.jraft.JraftFileStore;
 import io.raftkv.raft.jraft.SteppedLog;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotManifest;
@@ -175,7 +175,7 @@ final class Machine {
         }
     }
 
-    private IdealEngine engine(PreparedNode prepared, ReplicatedState state, EngineListener events) {
+    private IdealEngine engine(PreparedNode prepared, ReplicatedStateMachine state, EngineListener events) {
         SteppedLog log = new SteppedLog(
                 prepared,
                 new LogCompactionPolicy(true, 5),
@@ -254,7 +254,7 @@ final class Machine {
 
     private long termOnDisk() {
         try {
-            TermReadResult reading = new JraftFiles(disk, data.resolve("raft")).readTermAndVote();
+            TermReadResult reading = new JraftFileStore(disk, data.resolve("raft")).readTermAndVote();
             if (reading instanceof TermReadResult.Whole whole) {
                 return whole.value().term();
             }
@@ -282,7 +282,7 @@ final class Machine {
 
     private boolean remember(TermAndVote value) {
         try {
-            new JraftFiles(disk, data.resolve("raft")).writeTermAndVote(value);
+            new JraftFileStore(disk, data.resolve("raft")).writeTermAndVote(value);
             term = value.term();
             return !isPowerCut();
         } catch (IOException e) {

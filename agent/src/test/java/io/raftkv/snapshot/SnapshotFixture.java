@@ -4,7 +4,7 @@ import io.raftkv.command.LogPosition;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.node.bootstrap.SnapshotOrigin;
 import io.raftkv.node.bootstrap.SnapshotPublisher;
-import io.raftkv.rocks.DisposableState;
+import io.raftkv.rocks.RebuildableKeySpace;
 import io.raftkv.rocks.RocksOptions;
 import io.raftkv.statemachine.KvStateMachine;
 import io.raftkv.statemachine.RandomEntries;
@@ -26,7 +26,7 @@ public final class SnapshotFixture implements AutoCloseable {
     public final Path data;
     public final SnapshotStore store;
     public final SnapshotPublisher publisher;
-    public final DisposableState state;
+    public final RebuildableKeySpace state;
     private final RandomEntries log = new RandomEntries(3);
     private long epoch = 1;
 
@@ -34,7 +34,7 @@ public final class SnapshotFixture implements AutoCloseable {
         this.data = Files.createDirectories(data);
         this.store = new SnapshotStore(disk, data);
         this.publisher = new SnapshotPublisher(disk, store);
-        this.state = DisposableState.empty(disk, data.resolve("state"), RocksOptions.ofBudget(8 << 20));
+        this.state = RebuildableKeySpace.empty(disk, data.resolve("state"), RocksOptions.ofBudget(8 << 20));
     }
 
     public SnapshotOrigin origin() {

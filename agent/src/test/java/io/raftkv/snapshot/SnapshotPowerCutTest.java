@@ -103,7 +103,7 @@ class SnapshotPowerCutTest {
                 opened.write(ByteBuffer.wrap(content), 0);
                 opened.sync();
             }
-            return new SnapshotFileEntry(file.getFileName().toString(), content.length, FileDigest.sha256(content));
+            return new SnapshotFileEntry(file.getFileName().toString(), content.length, FileHasher.sha256(content));
         }
 
         private static SnapshotManifest manifest(long index, List<SnapshotFileEntry> files) {
@@ -130,7 +130,7 @@ class SnapshotPowerCutTest {
             List<SnapshotCandidate> found = store.candidates();
             for (SnapshotCandidate snapshot : found) {
                 assertThat(snapshot.problem()).as("%s", snapshot.directory()).isEmpty();
-                assertThat(SnapshotVerification.FULL.problems(disk, snapshot.directory()))
+                assertThat(SnapshotVerificationLevel.FULL.problems(disk, snapshot.directory()))
                         .isEmpty();
                 assertThat(snapshot.broughtIn())
                         .as("%s brought in", snapshot.directory())

@@ -140,7 +140,7 @@ class SnapshotStoreTest {
             Files.setLastModifiedTime(victim, Files.getLastModifiedTime(good.directory()));
         }
 
-        assertThatThrownBy(() -> SnapshotVerification.FULL.verify(node.disk, bad.directory()))
+        assertThatThrownBy(() -> SnapshotVerificationLevel.FULL.verify(node.disk, bad.directory()))
                 .isInstanceOf(SnapshotInvalidException.class)
                 .hasMessageContaining(bad.directory().toString());
         if (corruption != Corruption.FLIPPED_BYTE) {
@@ -172,7 +172,7 @@ class SnapshotStoreTest {
         assertThat(second.directory()).doesNotExist();
         assertThat(third.directory()).exists();
         assertThat(damaged.directory()).exists();
-        assertThat(SnapshotVerification.FULL.verify(node.disk, third.directory()))
+        assertThat(SnapshotVerificationLevel.FULL.verify(node.disk, third.directory()))
                 .isEqualTo(third.manifest());
         assertThatThrownBy(() -> node.store.prune(0)).isInstanceOf(IllegalArgumentException.class);
     }

@@ -182,7 +182,7 @@ final class IntermediateCaTest {
 
     private PortTlsFiles http(String host, List<X509Certificate> authorities) throws IOException {
         Optional<Path> ca = authorities.isEmpty() ? Optional.empty() : Optional.of(caFile(authorities));
-        return new PortTlsFiles(node(), node(), ca, CertificateUsage.http(host, false, false));
+        return new PortTlsFiles(node(), node(), ca, CertificateRequirements.http(host, false, false));
     }
 
     private PortTlsFiles raft(X509Certificate... authorities) throws IOException {

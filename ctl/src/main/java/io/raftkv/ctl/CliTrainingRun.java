@@ -39,7 +39,7 @@ final class CliTrainingRun {
             "health",
             "--version",
             "--help",
-            ShellCompletion.COMMAND_NAME + " kv g");
+            ShellCompleter.COMMAND_NAME + " kv g");
 
     private static final String CONTEXTS = """
             apiVersion: raftkvctl/v1

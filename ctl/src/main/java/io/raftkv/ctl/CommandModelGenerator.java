@@ -30,7 +30,7 @@ import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
 /**
- * Generates the tables for {@link GeneratedCommandModel} from the Picocli annotations at build time. The tables avoid
+ * Generates the tables for {@link CommandModelLoader} from the Picocli annotations at build time. The tables avoid
  * reading annotations at startup; without them, {@code kv get} takes about 50 ms longer.
  *
  * <p>The build fails if a table and the annotations produce different models. In that case, the command uses a Picocli
@@ -70,7 +70,7 @@ public final class CommandModelGenerator {
     }
 
     /**
-     * Writes the source file of {@link GeneratedCommandModel#TABLES}.
+     * Writes the source file of {@link CommandModelLoader#TABLES}.
      *
      * @param arguments the output directory
      */
@@ -82,7 +82,7 @@ public final class CommandModelGenerator {
         StringBuilder cases = new StringBuilder();
         tables.forEach((commandPath, table) ->
                 cases.append("case %s -> %s;\n".formatted(literal(commandPath), literal(table))));
-        Path source = Path.of(arguments[0], GeneratedCommandModel.TABLES.replace('.', '/') + ".java");
+        Path source = Path.of(arguments[0], CommandModelLoader.TABLES.replace('.', '/') + ".java");
         Files.createDirectories(source.getParent());
         Files.writeString(source, """
                 package io.raftkv.ctl;
@@ -132,7 +132,7 @@ public final class CommandModelGenerator {
         String table = writer.table.toString();
 
         List<String> annotated = properties(command);
-        List<String> generated = properties(new GeneratedCommandModel(table).build(object));
+        List<String> generated = properties(new CommandModelLoader(table).build(object));
         Check.invariant(
                 annotated.equals(generated),
                 "the table of '%s' gives another model: it lacks %s and has %s",
@@ -198,7 +198,7 @@ public final class CommandModelGenerator {
 
     private void writeRow(Object... cells) {
         table.append(Arrays.stream(cells)
-                        .map(cell -> cell == null ? GeneratedCommandModel.ABSENT : cell.toString())
+                        .map(cell -> cell == null ? CommandModelLoader.ABSENT : cell.toString())
                         .collect(Collectors.joining("\t")))
                 .append('\n');
     }

@@ -28,7 +28,7 @@ import io.raftkv.ctl.feature.data.DataCommand;
 import io.raftkv.ctl.feature.data.SnapshotCommand;
 import io.raftkv.ctl.feature.doctor.DoctorCommand;
 import io.raftkv.ctl.feature.kv.KvCommand;
-import io.raftkv.ctl.feature.kv.SourceStore;
+import io.raftkv.ctl.feature.kv.SourceStoreKind;
 import io.raftkv.ctl.feature.lock.LockCommand;
 import io.raftkv.ctl.feature.member.ClusterCommand;
 import io.raftkv.ctl.feature.member.ClusterLifecycleOperation;
@@ -45,7 +45,7 @@ import io.raftkv.ctl.feature.node.RollingRestartOperation;
 import io.raftkv.ctl.feature.operation.LeaseCommand;
 import io.raftkv.ctl.feature.operation.OpCommand;
 import io.raftkv.ctl.feature.playground.PlaygroundCommand;
-import io.raftkv.ctl.feature.playground.PlaygroundService;
+import io.raftkv.ctl.feature.playground.PlaygroundHostService;
 import io.raftkv.ctl.feature.report.ReportCommand;
 import io.raftkv.ctl.feature.restore.RecoverCommand;
 import io.raftkv.ctl.feature.restore.RecoverOperation;
@@ -86,7 +86,7 @@ final class CommandTree {
     private static final int DEPTH_MAX = 3;
 
     private static final ExtensionRegistry REGISTRY = new ExtensionRegistry(
-            PlaygroundService::of,
+            PlaygroundHostService::of,
             invocation -> List.of(
                     new RestoreOperation(invocation),
                     new RollingRestartOperation(invocation),
@@ -215,11 +215,11 @@ final class CommandTree {
                     || commandPath.get(depth - 1).contains(" ")) {
                 break;
             }
-            Optional<GeneratedCommandModel> command = GeneratedCommandModel.of(String.join(" ", commandPath));
+            Optional<CommandModelLoader> command = CommandModelLoader.of(String.join(" ", commandPath));
             if (command.isPresent()) {
                 RootCommand program = new RootCommand(REGISTRY, environment, console);
-                CommandLine root = new CommandLine(
-                        GeneratedCommandModel.of("").orElseThrow().build(program));
+                CommandLine root =
+                        new CommandLine(CommandModelLoader.of("").orElseThrow().build(program));
                 CommandLine parent = root;
                 for (String group : commandPath.subList(0, depth - 1)) {
                     CommandLine line = new CommandLine(CommandSpec.create().interpolateVariables(false));
@@ -272,7 +272,7 @@ final class CommandTree {
         line.registerConverter(OutputFormat.class, new EnumConverter<>(OutputFormat.class));
         line.registerConverter(CompletionScript.class, new EnumConverter<>(CompletionScript.class));
         line.registerConverter(WaitCondition.class, new EnumConverter<>(WaitCondition.class));
-        line.registerConverter(SourceStore.class, new EnumConverter<>(SourceStore.class));
+        line.registerConverter(SourceStoreKind.class, new EnumConverter<>(SourceStoreKind.class));
         line.registerConverter(InitialAccess.class, InitialAccess::parse);
         WholeNumberConverter<Long> longs = new WholeNumberConverter<>(Long::valueOf);
         line.registerConverter(long.class, longs);

@@ -39,7 +39,7 @@ final class HelpCommand extends CtlCommand {
                         .map(code -> "%3d  %s\n".formatted(code.value(), code.meaning()))
                         .collect(Collectors.joining());
             case ENVIRONMENT ->
-                EnvironmentVariables.descriptions().entrySet().stream()
+                EnvironmentVariableHelp.descriptions().entrySet().stream()
                         .map(variable -> "%-21s %s\n".formatted(variable.getKey(), variable.getValue()))
                         .collect(Collectors.joining());
             default -> usage(words);

@@ -7,17 +7,17 @@ import io.raftkv.backup.BackupInvalidException;
 import io.raftkv.ctl.base.context.HomeOwnershipRestorer;
 import io.raftkv.ctl.base.output.Console;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.LocalZone;
 import io.raftkv.ctl.base.output.Palette;
 import io.raftkv.ctl.base.output.RemoteStorageException;
 import io.raftkv.ctl.base.output.StdoutWriteException;
 import io.raftkv.ctl.base.output.TerminalEscaper;
 import io.raftkv.ctl.base.output.TextStyle;
-import io.raftkv.ctl.cli.ChildCommand;
+import io.raftkv.ctl.base.output.TimeZoneResolver;
 import io.raftkv.ctl.cli.CtlVersion;
+import io.raftkv.ctl.cli.ExternalCommand;
 import io.raftkv.ctl.cli.RootCommand;
 import io.raftkv.util.ErrorMessages;
-import io.raftkv.util.InvalidUtf8;
+import io.raftkv.util.InvalidUtf8Detector;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -59,7 +59,7 @@ public final class RaftkvCtl {
     public static void main(String[] arguments) {
         String zone = System.getenv("TZ");
         if (zone != null && System.getProperty("user.timezone", "").isEmpty()) {
-            LocalZone.install(zone, System.err);
+            TimeZoneResolver.install(zone, System.err);
         }
         int status = run(List.of(arguments), System.getenv(), Console.system());
         // Since Java 21, System.exit first searches all jars for a logger. Letting the last thread finish avoids that
@@ -92,16 +92,16 @@ public final class RaftkvCtl {
             console.out().flush();
             return ExitCode.OK.value();
         }
-        if (!arguments.isEmpty() && arguments.get(0).equals(ShellCompletion.COMMAND_NAME)) {
-            List<String> words = ShellCompletion.words(arguments);
-            ShellCompletion.candidates(words, environment, console).forEach(console.out()::println);
+        if (!arguments.isEmpty() && arguments.get(0).equals(ShellCompleter.COMMAND_NAME)) {
+            List<String> words = ShellCompleter.words(arguments);
+            ShellCompleter.candidates(words, environment, console).forEach(console.out()::println);
             console.out().flush();
             return ExitCode.OK.value();
         }
         if (arguments.size() == 2 && arguments.get(0).equals(CliTrainingRun.COMMAND_NAME)) {
             return CliTrainingRun.run(Path.of(arguments.get(1)), console);
         }
-        RaftkvCtl program = new RaftkvCtl(ChildCommand.beforeDelimiter(arguments), environment, console);
+        RaftkvCtl program = new RaftkvCtl(ExternalCommand.beforeDelimiter(arguments), environment, console);
         try {
             int status = program.execute(arguments);
             console.out().flush();
@@ -112,7 +112,7 @@ public final class RaftkvCtl {
     }
 
     private int execute(List<String> arguments) {
-        Optional<String> unreadable = InvalidUtf8.checkArguments(arguments);
+        Optional<String> unreadable = InvalidUtf8Detector.checkArguments(arguments);
         if (unreadable.isPresent()) {
             return reportFailure(new CtlException(
                     ExitCode.USAGE,
@@ -151,7 +151,10 @@ public final class RaftkvCtl {
         String message = problem.getMessage();
         if (problem instanceof UnmatchedArgumentException unmatched) {
             message = words(command, unmatched);
-            remedy = Suggestions.of(unmatched).map(text -> text + " See ").orElse("") + remedy;
+            remedy = CorrectionSuggester.of(unmatched)
+                            .map(text -> text + " See ")
+                            .orElse("")
+                    + remedy;
             if (unmatched.isUnknownOption() && command.getCommandName().equals("put")) {
                 remedy += "; a value that begins with - needs -- before it: raftkvctl kv put KEY -- VALUE";
             }

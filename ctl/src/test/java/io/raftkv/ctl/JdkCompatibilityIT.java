@@ -3,7 +3,7 @@ package io.raftkv.ctl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.Json;
-import io.raftkv.disk.TextFile;
+import io.raftkv.disk.TextFileReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -118,7 +118,7 @@ final class JdkCompatibilityIT {
         try (Stream<Path> files = Files.walk(home.resolve("state"))) {
             Path log =
                     files.filter(file -> file.endsWith("agent.log")).findFirst().orElseThrow();
-            assertThat(TextFile.read(log).lines()).allMatch(line -> line.matches("\\d{4}-\\d\\d-\\d\\dT.*"));
+            assertThat(TextFileReader.read(log).lines()).allMatch(line -> line.matches("\\d{4}-\\d\\d-\\d\\dT.*"));
         }
     }
 

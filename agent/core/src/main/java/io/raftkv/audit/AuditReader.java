@@ -38,7 +38,7 @@ public final class AuditReader {
      *
      * @throws IOException if a file cannot be read
      */
-    public static void newestFirst(AuditFiles files, LineConsumer lineConsumer) throws IOException {
+    public static void newestFirst(RotatingAuditWriter files, LineConsumer lineConsumer) throws IOException {
         // All files are opened first, so that one that is renamed in the meantime can still be read.
         List<FileChannel> opened = new ArrayList<>();
         try {

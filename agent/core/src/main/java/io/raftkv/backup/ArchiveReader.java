@@ -29,7 +29,7 @@ public final class ArchiveReader {
 
     private final Path archive;
     private final Optional<BackupKey> key;
-    private final BackupProgress progress;
+    private final BackupProgressListener progress;
     private final Set<String> files = new HashSet<>();
     private final Set<String> directories = new HashSet<>();
 
@@ -38,7 +38,7 @@ public final class ArchiveReader {
      *
      * @param key required only for an encrypted archive
      */
-    ArchiveReader(Path archive, Optional<BackupKey> key, BackupProgress progress) {
+    ArchiveReader(Path archive, Optional<BackupKey> key, BackupProgressListener progress) {
         this.archive = archive;
         this.key = key;
         this.progress = progress;
@@ -111,8 +111,8 @@ public final class ArchiveReader {
 
     /** Detects an uncompressed tar, because some browsers decompress downloads. */
     private static boolean isUncompressedTar(InputStream buffered) throws IOException {
-        buffered.mark(TarHeader.BLOCK_BYTES);
-        String start = new String(buffered.readNBytes(TarHeader.BLOCK_BYTES), StandardCharsets.ISO_8859_1);
+        buffered.mark(TarHeaderEncoder.BLOCK_BYTES);
+        String start = new String(buffered.readNBytes(TarHeaderEncoder.BLOCK_BYTES), StandardCharsets.ISO_8859_1);
         buffered.reset();
         return start.startsWith("ustar", TAR_MAGIC_OFFSET) && !start.startsWith("\037\213");
     }

@@ -43,7 +43,7 @@ final class ArchiveUnpacker implements ArchiveVisitor {
      *
      * @throws BackupInvalidException if the archive has changed since verification
      */
-    void run(BackupProgress progress) throws IOException {
+    void run(BackupProgressListener progress) throws IOException {
         try {
             new ArchiveReader(backup.archive(), key, progress).read(this);
         } finally {

@@ -9,7 +9,7 @@ public interface BackupContent {
     long sizeBytes();
 
     /** Writes the archive and leaves {@code target} open. On failure, the partial output is not a valid archive. */
-    void writeTo(OutputStream target, BackupProgress progress) throws IOException;
+    void writeTo(OutputStream target, BackupProgressListener progress) throws IOException;
 
     /**
      * Checks the received content before the archive is published under its final name.

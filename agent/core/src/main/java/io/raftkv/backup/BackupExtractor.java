@@ -53,14 +53,14 @@ public final class BackupExtractor {
      * @throws TargetNotCoveredException if the archives do not cover the target
      * @throws BackupInvalidException if an archive is invalid or does not continue the previous archive
      * @see RestorePointSearch#find
-     * @see #extract(RestorePoint, Path, Optional, BackupProgress)
+     * @see #extract(RestorePoint, Path, Optional, BackupProgressListener)
      */
     public RestorePoint extract(
             List<Path> archives,
             RestoreTarget wanted,
             Path target,
             Optional<UUID> newClusterId,
-            BackupProgress progress)
+            BackupProgressListener progress)
             throws IOException {
         if (archives.size() == 1 && newClusterId.isEmpty()) {
             Path archive = archives.get(0).toAbsolutePath().normalize();
@@ -82,7 +82,8 @@ public final class BackupExtractor {
      *
      * @throws BackupInvalidException if the archive is corrupt or was created with plain {@code tar}
      */
-    public VerifiedBackup extractVerbatim(Path archive, Path target, BackupProgress progress) throws IOException {
+    public VerifiedBackup extractVerbatim(Path archive, Path target, BackupProgressListener progress)
+            throws IOException {
         Path path = archive.toAbsolutePath().normalize();
         long contentBytes = new BackupVerifier(disk, key)
                 .manifestOf(path)
@@ -91,7 +92,7 @@ public final class BackupExtractor {
         return unpackWhole(path, contentBytes, target, progress);
     }
 
-    private VerifiedBackup unpackWhole(Path archive, long contentBytes, Path target, BackupProgress progress)
+    private VerifiedBackup unpackWhole(Path archive, long contentBytes, Path target, BackupProgressListener progress)
             throws IOException {
         return extractInto(target, contentBytes, () -> new VerifyingUnpacker(archive, target).run(progress));
     }
@@ -106,7 +107,7 @@ public final class BackupExtractor {
      * @throws InsufficientSpaceException before anything is written
      * @throws BackupInvalidException if an archive has changed since verification
      */
-    public void extract(RestorePoint point, Path target, Optional<UUID> newClusterId, BackupProgress progress)
+    public void extract(RestorePoint point, Path target, Optional<UUID> newClusterId, BackupProgressListener progress)
             throws IOException {
         boolean verbatim = point.isWholeArchive() && newClusterId.isEmpty();
         ChainExtractor joined = new ChainExtractor(disk, key, point, target, newClusterId.orElse(point.clusterId()));
@@ -175,7 +176,7 @@ public final class BackupExtractor {
          * @throws BackupInvalidException if the archive is invalid, in which case the target's contents must be
          *     discarded
          */
-        VerifiedBackup run(BackupProgress progress) throws IOException {
+        VerifiedBackup run(BackupProgressListener progress) throws IOException {
             try {
                 new ArchiveReader(archive, key, progress).read(this::file);
             } finally {
@@ -200,7 +201,7 @@ public final class BackupExtractor {
             }
             verifier.requireExpected(entry);
             if (verifier.relativePath(entry).equals(verifier.snapshotManifest())) {
-                ArchiveScan.requireManifestSize(archive, entry);
+                ArchiveScanCollector.requireManifestSize(archive, entry);
             }
             String sha256;
             try (OutputStream file = files.create(target.resolve(verifier.relativePath(entry)))) {

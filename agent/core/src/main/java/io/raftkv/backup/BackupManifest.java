@@ -94,9 +94,9 @@ public record BackupManifest(
     }
 
     /** Returns the state after the last entry, or empty if the manifest describes only the earlier snapshot. */
-    public Optional<ArchivedState> stateAtLast() {
+    public Optional<ArchivedStateSummary> stateAtLast() {
         return formatVersion > FORMAT_VERSION_FIRST || last.equals(follows)
-                ? Optional.of(new ArchivedState(last.index(), keyCount, stateHash))
+                ? Optional.of(new ArchivedStateSummary(last.index(), keyCount, stateHash))
                 : Optional.empty();
     }
 

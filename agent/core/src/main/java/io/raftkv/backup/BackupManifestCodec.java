@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import io.raftkv.api.Json;
-import io.raftkv.snapshot.ManifestFile;
+import io.raftkv.snapshot.SnapshotManifestCodec;
 import io.raftkv.util.InvariantViolation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -38,7 +38,7 @@ final class BackupManifestCodec {
             }
         } catch (IOException e) {
             throw new BackupInvalidException(
-                    archive, "its " + BackupManifest.FILE_NAME + " " + ManifestFile.describeParseFailure(e));
+                    archive, "its " + BackupManifest.FILE_NAME + " " + SnapshotManifestCodec.describeParseFailure(e));
         }
         throw new BackupInvalidException(archive, "its manifest is empty");
     }

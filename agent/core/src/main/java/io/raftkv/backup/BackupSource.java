@@ -11,4 +11,4 @@ import java.nio.file.Path;
  *     state for a snapshot-only backup
  * @param createdBy a human-readable description of the node and binary
  */
-public record BackupSource(BackupStart start, Path walDirectory, ArchivedState end, String createdBy) {}
+public record BackupSource(BackupStart start, Path walDirectory, ArchivedStateSummary end, String createdBy) {}

@@ -64,7 +64,7 @@ public final class BackupVerifier {
      */
     public Optional<BackupManifest> manifestOf(Path archive) throws IOException {
         List<BackupManifest> found = new ArrayList<>();
-        new ArchiveReader(archive, key, BackupProgress.NONE)
+        new ArchiveReader(archive, key, BackupProgressListener.NONE)
                 .readFirst((entry, content) -> NativeArchiveVerifier.begin(archive, entry, content)
                         .ifPresent(nativeArchive -> found.add(nativeArchive.manifest())));
         return found.stream().findFirst();
@@ -77,13 +77,13 @@ public final class BackupVerifier {
      * @throws BackupKeyException if the archive is encrypted and the key is missing or wrong
      * @throws java.nio.file.NoSuchFileException if the archive does not exist
      */
-    public VerifiedBackup verify(Path target, BackupProgress progress) throws IOException {
+    public VerifiedBackup verify(Path target, BackupProgressListener progress) throws IOException {
         return verify(target, progress, (backup, log) -> {});
     }
 
-    VerifiedBackup verify(Path target, BackupProgress progress, ArchivedLogVisitor visitor) throws IOException {
+    VerifiedBackup verify(Path target, BackupProgressListener progress, ArchivedLogVisitor visitor) throws IOException {
         Path archive = target.toAbsolutePath().normalize();
-        try (ArchiveScan scanned = new ArchiveScan(disk, archive)) {
+        try (ArchiveScanCollector scanned = new ArchiveScanCollector(disk, archive)) {
             VerifyingVisitor verifyingVisitor = new VerifyingVisitor(archive, scanned);
             new ArchiveReader(archive, key, progress).read(verifyingVisitor);
             VerifiedBackup backup = verifyingVisitor.nativeArchive.isPresent()
@@ -97,7 +97,7 @@ public final class BackupVerifier {
         }
     }
 
-    private VerifiedBackup finishVerification(NativeArchiveVerifier nativeArchive, ArchiveScan scanned)
+    private VerifiedBackup finishVerification(NativeArchiveVerifier nativeArchive, ArchiveScanCollector scanned)
             throws IOException {
         return nativeArchive.finish(
                 disk,
@@ -108,13 +108,13 @@ public final class BackupVerifier {
     /** Verifies the files in one pass. The first file determines whether the archive is native or plain tar. */
     private static final class VerifyingVisitor implements ArchiveVisitor {
         private final Path archive;
-        private final ArchiveScan scanned;
+        private final ArchiveScanCollector scanned;
         private final long plainBytesMax;
         private Optional<NativeArchiveVerifier> nativeArchive = Optional.empty();
         private boolean started;
         private long bytes;
 
-        VerifyingVisitor(Path archive, ArchiveScan scanned) throws IOException {
+        VerifyingVisitor(Path archive, ArchiveScanCollector scanned) throws IOException {
             this.archive = archive;
             this.scanned = scanned;
             this.plainBytesMax = Math.max(PLAIN_BYTES, Files.size(archive) * PLAIN_RATIO_MAX);

@@ -51,7 +51,7 @@ public final class BackupWriter {
      * @throws io.raftkv.wal.WalCorruptException if the log is corrupt at or before {@code upToIndex}
      * @throws io.raftkv.wal.WalGapException if the log does not cover the range from the snapshot to {@code upToIndex}
      */
-    public WrittenArchive write(BackupSource source, Path target, BackupProgress progress) throws IOException {
+    public WrittenArchive write(BackupSource source, Path target, BackupProgressListener progress) throws IOException {
         requireAbsent(target);
         return write(PreparedBackup.of(disk, source, clock.instant()), target, progress);
     }
@@ -60,7 +60,8 @@ public final class BackupWriter {
      * Writes a backup from any source. If two runs write the same target, the later run continues and the earlier run
      * fails.
      */
-    public WrittenArchive write(BackupContent content, Path target, BackupProgress progress) throws IOException {
+    public WrittenArchive write(BackupContent content, Path target, BackupProgressListener progress)
+            throws IOException {
         Path archive = requireAbsent(target);
         try (StagedArchive unfinished = StagedArchive.of(disk, archive)) {
             WrittenArchive written = writeFile(content, unfinished.file(), progress);
@@ -77,7 +78,8 @@ public final class BackupWriter {
      * @param file a new file in an existing directory
      * @throws InsufficientSpaceException before anything is written
      */
-    public WrittenArchive writeFile(BackupContent content, Path file, BackupProgress progress) throws IOException {
+    public WrittenArchive writeFile(BackupContent content, Path file, BackupProgressListener progress)
+            throws IOException {
         InsufficientSpaceException.requireSpace(disk, file.toAbsolutePath().getParent(), content.sizeBytes());
         try (ArchiveFile archive = ArchiveFile.create(file, key)) {
             content.writeTo(archive.content(), progress);

@@ -2,8 +2,8 @@ package io.raftkv.backup;
 
 import io.raftkv.command.LogPosition;
 import io.raftkv.disk.Disk;
-import io.raftkv.snapshot.ManifestFile;
 import io.raftkv.snapshot.SnapshotManifest;
+import io.raftkv.snapshot.SnapshotManifestCodec;
 import io.raftkv.wal.ExportedLog;
 import io.raftkv.wal.FileSegmentSink;
 import io.raftkv.wal.WalConcatenator;
@@ -46,7 +46,7 @@ final class ChainExtractor {
         return point.sizeBytes() + largestLog;
     }
 
-    void run(BackupProgress progress) throws IOException {
+    void run(BackupProgressListener progress) throws IOException {
         SnapshotManifest snapshot = point.snapshot();
         Path staging = target.resolve(STAGING_DIRECTORY);
         long totalBytes = 0;
@@ -102,7 +102,7 @@ final class ChainExtractor {
      */
     private void writeManifest(SnapshotManifest manifest) throws IOException {
         Path directory = target.resolve("snapshots/snapshot-" + manifest.index());
-        ManifestFile.write(disk, directory, ManifestFile.encode(manifest));
+        SnapshotManifestCodec.write(disk, directory, SnapshotManifestCodec.encode(manifest));
         disk.syncDirectory(directory);
     }
 }

@@ -2,10 +2,10 @@ package io.raftkv.backup;
 
 import io.raftkv.command.LogPosition;
 import io.raftkv.disk.Disk;
-import io.raftkv.snapshot.ManifestFile;
 import io.raftkv.snapshot.SnapshotFileEntry;
 import io.raftkv.snapshot.SnapshotInvalidException;
 import io.raftkv.snapshot.SnapshotManifest;
+import io.raftkv.snapshot.SnapshotManifestCodec;
 import io.raftkv.wal.SegmentInfo;
 import io.raftkv.wal.WalReport;
 import io.raftkv.wal.WalScanner;
@@ -49,11 +49,11 @@ final class NativeArchiveVerifier {
         if (!isManifest(first.path())) {
             return Optional.empty();
         }
-        ArchiveScan.requireManifestSize(archive, first);
+        ArchiveScanCollector.requireManifestSize(archive, first);
         ByteArrayOutputStream json = new ByteArrayOutputStream();
         content.copyTo(json);
         BackupManifest manifest = BackupManifestCodec.decode(archive, json.toByteArray());
-        return Optional.of(new NativeArchiveVerifier(archive, ArchiveScan.parent(first.path()), manifest));
+        return Optional.of(new NativeArchiveVerifier(archive, ArchiveScanCollector.parent(first.path()), manifest));
     }
 
     /** Returns whether the path is a manifest directly under the top-level directory. */
@@ -154,7 +154,7 @@ final class NativeArchiveVerifier {
 
     private SnapshotManifest decode(byte[] json) throws BackupInvalidException {
         try {
-            return ManifestFile.decode(archive, json);
+            return SnapshotManifestCodec.decode(archive, json);
         } catch (SnapshotInvalidException e) {
             throw invalid("its snapshot is not valid: " + e.reason());
         }

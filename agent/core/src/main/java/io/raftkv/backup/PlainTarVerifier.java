@@ -2,10 +2,10 @@ package io.raftkv.backup;
 
 import io.raftkv.command.LogPosition;
 import io.raftkv.disk.Disk;
-import io.raftkv.snapshot.ManifestFile;
 import io.raftkv.snapshot.SnapshotFileEntry;
 import io.raftkv.snapshot.SnapshotInvalidException;
 import io.raftkv.snapshot.SnapshotManifest;
+import io.raftkv.snapshot.SnapshotManifestCodec;
 import io.raftkv.wal.SegmentInfo;
 import io.raftkv.wal.WalReport;
 import io.raftkv.wal.WalScanner;
@@ -40,11 +40,11 @@ final class PlainTarVerifier {
 
     private final Disk disk;
     private final Path archive;
-    private final ArchiveScan scanned;
+    private final ArchiveScanCollector scanned;
     private final List<String> warnings = new ArrayList<>();
     private long highestUnusable = -1;
 
-    PlainTarVerifier(Disk disk, Path archive, ArchiveScan scanned) {
+    PlainTarVerifier(Disk disk, Path archive, ArchiveScanCollector scanned) {
         this.disk = disk;
         this.archive = archive;
         this.scanned = scanned;
@@ -77,7 +77,7 @@ final class PlainTarVerifier {
                 snapshot.position(),
                 last,
                 usesLog ? Math.max(snapshot.stampMillis(), log.lastStampMillis()) : snapshot.stampMillis(),
-                last.equals(snapshot.position()) ? Optional.of(ArchivedState.of(snapshot)) : Optional.empty(),
+                last.equals(snapshot.position()) ? Optional.of(ArchivedStateSummary.of(snapshot)) : Optional.empty(),
                 files,
                 warnings);
     }
@@ -117,7 +117,7 @@ final class PlainTarVerifier {
     private Optional<Candidate> candidate(Matcher matcher, byte[] json) {
         String directory = matcher.group(1) + "snapshots/snapshot-" + matcher.group(2) + "/";
         try {
-            SnapshotManifest manifest = ManifestFile.decode(archive, json);
+            SnapshotManifest manifest = SnapshotManifestCodec.decode(archive, json);
             if (!String.valueOf(manifest.index()).equals(matcher.group(2))) {
                 throw new SnapshotInvalidException(archive, "its manifest is for index " + manifest.index());
             }

@@ -51,12 +51,12 @@ public final class PreparedBackup implements BackupContent {
      *     entry
      */
     public static PreparedBackup of(Disk disk, BackupSource source, Instant created) throws IOException {
-        BackupBase base = BackupBase.of(disk, source.start());
+        BackupStartMetadata base = BackupStartMetadata.of(disk, source.start());
         boolean incremental = base.parent().isPresent() && base.position().index() > 0;
         if (incremental) {
             requireContinuable(disk, source, (BackupStart.Continuation) source.start());
         }
-        ArchivedState end = source.end().index() > base.position().index()
+        ArchivedStateSummary end = source.end().index() > base.position().index()
                 ? source.end()
                 : base.state().orElse(source.end());
         SegmentDigester segments = new SegmentDigester();
@@ -131,7 +131,7 @@ public final class PreparedBackup implements BackupContent {
      * @throws BackupInvalidException if a file no longer matches the manifest
      */
     @Override
-    public void writeTo(OutputStream target, BackupProgress progress) throws IOException {
+    public void writeTo(OutputStream target, BackupProgressListener progress) throws IOException {
         TarWriter tar = new TarWriter(target, name(), created, manifest.sizeBytes(), progress);
         tar.writeManifest(BackupManifestCodec.encode(manifest));
         List<BackupFileEntry> segments = new ArrayList<>();
@@ -224,7 +224,7 @@ public final class PreparedBackup implements BackupContent {
         private static final int LEVEL_STORED = 0;
         private static final int LEVEL_FAST = 1;
         /** Two blocks of zeros. */
-        private static final int END_MARK_BYTES = 2 * TarHeader.BLOCK_BYTES;
+        private static final int END_MARK_BYTES = 2 * TarHeaderEncoder.BLOCK_BYTES;
 
         private final MultiMemberGzipStream compressed;
         /**
@@ -234,7 +234,7 @@ public final class PreparedBackup implements BackupContent {
 
         private final String root;
         private final Instant created;
-        private final BackupProgress progress;
+        private final BackupProgressListener progress;
         private final long totalBytes;
         private final byte[] buffer = new byte[BUFFER_BYTES];
         private String snapshotDirectory = "";
@@ -249,7 +249,7 @@ public final class PreparedBackup implements BackupContent {
          *
          * @param totalBytes the size of all files, for progress reporting
          */
-        TarWriter(OutputStream target, String root, Instant created, long totalBytes, BackupProgress progress) {
+        TarWriter(OutputStream target, String root, Instant created, long totalBytes, BackupProgressListener progress) {
             this.compressed = new MultiMemberGzipStream(target);
             this.tar = new BufferedOutputStream(compressed, BUFFER_BYTES);
             this.root = root;
@@ -261,7 +261,7 @@ public final class PreparedBackup implements BackupContent {
         void writeManifest(byte[] encoded) throws IOException {
             compressed.level(LEVEL_FAST);
             directory("");
-            tar.write(TarHeader.file(root + "/" + BackupManifest.FILE_NAME, encoded.length, created));
+            tar.write(TarHeaderEncoder.file(root + "/" + BackupManifest.FILE_NAME, encoded.length, created));
             tar.write(encoded);
             pad(encoded.length);
         }
@@ -289,7 +289,7 @@ public final class PreparedBackup implements BackupContent {
             }
             tar.flush();
             compressed.level(BackupFileNames.isSstFile(file.path()) ? LEVEL_STORED : LEVEL_FAST);
-            tar.write(TarHeader.file(root + "/" + file.path(), file.sizeBytes(), created));
+            tar.write(TarHeaderEncoder.file(root + "/" + file.path(), file.sizeBytes(), created));
             entry = file;
             digest = new Sha256();
             entryBytes = 0;
@@ -331,11 +331,11 @@ public final class PreparedBackup implements BackupContent {
         }
 
         private void directory(String path) throws IOException {
-            tar.write(TarHeader.directory(root + "/" + path, created));
+            tar.write(TarHeaderEncoder.directory(root + "/" + path, created));
         }
 
         private void pad(long sizeBytes) throws IOException {
-            tar.write(new byte[TarHeader.paddingBytes(sizeBytes)]);
+            tar.write(new byte[TarHeaderEncoder.paddingBytes(sizeBytes)]);
         }
 
         /** Writes the end-of-archive marker, without which readers reject the archive as incomplete. */

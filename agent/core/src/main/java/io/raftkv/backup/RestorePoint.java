@@ -53,9 +53,9 @@ public record RestorePoint(List<VerifiedBackup> archives, LogPosition last, long
     }
 
     /** Returns the restored state, or empty if no archive records the state after this entry. */
-    public Optional<ArchivedState> state() {
+    public Optional<ArchivedStateSummary> state() {
         if (last.equals(snapshot().position())) {
-            return Optional.of(ArchivedState.of(snapshot()));
+            return Optional.of(ArchivedStateSummary.of(snapshot()));
         }
         return end().state().filter(state -> state.index() == last.index());
     }

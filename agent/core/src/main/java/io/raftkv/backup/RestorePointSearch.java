@@ -35,7 +35,8 @@ public final class RestorePointSearch {
      * @throws BackupInvalidException if an archive is invalid or does not continue the previous one
      * @throws BackupKeyException if an archive is encrypted and the key is missing or wrong
      */
-    public RestorePoint find(List<Path> archives, RestoreTarget target, BackupProgress progress) throws IOException {
+    public RestorePoint find(List<Path> archives, RestoreTarget target, BackupProgressListener progress)
+            throws IOException {
         long totalBytes = 0;
         for (Path archive : archives) {
             totalBytes += Files.size(archive);

@@ -23,7 +23,7 @@ final class TarReader {
 
     private final Path archive;
     private final InputStream input;
-    private final byte[] block = new byte[TarHeader.BLOCK_BYTES];
+    private final byte[] block = new byte[TarHeaderEncoder.BLOCK_BYTES];
     private long remaining;
     private long padding;
 
@@ -101,7 +101,7 @@ final class TarReader {
             throw invalid("entry " + name + " has size " + size);
         }
         remaining = size;
-        padding = TarHeader.paddingBytes(size);
+        padding = TarHeaderEncoder.paddingBytes(size);
         return new TarEntry(EntryPath.normalize(archive, name), directory, size, Optional.empty());
     }
 
@@ -114,7 +114,7 @@ final class TarReader {
             throw new EOFException("the archive ends inside a header");
         }
         remaining = 0;
-        padding = TarHeader.paddingBytes(size);
+        padding = TarHeaderEncoder.paddingBytes(size);
         return content;
     }
 
@@ -137,8 +137,8 @@ final class TarReader {
     }
 
     private boolean readBlock() throws IOException {
-        int count = input.readNBytes(block, 0, TarHeader.BLOCK_BYTES);
-        if (count != 0 && count != TarHeader.BLOCK_BYTES) {
+        int count = input.readNBytes(block, 0, TarHeaderEncoder.BLOCK_BYTES);
+        if (count != 0 && count != TarHeaderEncoder.BLOCK_BYTES) {
             throw invalid("it is incomplete: it ends inside a header");
         }
         return count != 0;
@@ -163,7 +163,8 @@ final class TarReader {
     }
 
     private void requireChecksum() throws BackupInvalidException {
-        if (TarHeader.checksum(block) != parseNumber(TarHeader.CHECKSUM_OFFSET, TarHeader.CHECKSUM_BYTES)) {
+        if (TarHeaderEncoder.checksum(block)
+                != parseNumber(TarHeaderEncoder.CHECKSUM_OFFSET, TarHeaderEncoder.CHECKSUM_BYTES)) {
             throw invalid("a header is corrupt");
         }
     }

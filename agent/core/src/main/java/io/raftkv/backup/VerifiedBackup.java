@@ -29,7 +29,7 @@ public record VerifiedBackup(
         LogPosition follows,
         LogPosition last,
         long lastStampMillis,
-        Optional<ArchivedState> state,
+        Optional<ArchivedStateSummary> state,
         List<ArchivedFile> files,
         List<String> warnings) {
     public VerifiedBackup {
@@ -43,8 +43,8 @@ public record VerifiedBackup(
     }
 
     /** Returns the state after the last entry if it is known, and otherwise the snapshot's state. */
-    public ArchivedState knownState() {
-        return state.orElseGet(() -> ArchivedState.of(snapshot.orElseThrow()));
+    public ArchivedStateSummary knownState() {
+        return state.orElseGet(() -> ArchivedStateSummary.of(snapshot.orElseThrow()));
     }
 
     /** Returns the parent backup's name. */
@@ -72,7 +72,7 @@ public record VerifiedBackup(
     Optional<String> segmentsInArchive() {
         return files.stream()
                 .filter(file -> file.entry().isSegment())
-                .map(file -> ArchiveScan.parent(file.pathInArchive()))
+                .map(file -> ArchiveScanCollector.parent(file.pathInArchive()))
                 .findFirst();
     }
 

@@ -13,11 +13,11 @@ import java.util.regex.Pattern;
 final class AddressResolver {
     private static final Set<String> WILDCARDS = Set.of("", "0.0.0.0", "[::]");
 
-    private final Settings settings;
+    private final SettingsParser settings;
     private final HostInfo host;
     private final List<String> warnings;
 
-    AddressResolver(Settings settings, HostInfo host, List<String> warnings) {
+    AddressResolver(SettingsParser settings, HostInfo host, List<String> warnings) {
         this.settings = settings;
         this.host = host;
         this.warnings = warnings;

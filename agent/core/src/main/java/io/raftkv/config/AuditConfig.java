@@ -12,7 +12,7 @@ import java.nio.file.Path;
  * @param keep the maximum number of files, including the current file
  */
 public record AuditConfig(boolean enabled, Path dir, long maxSizeBytes, int keep) {
-    static AuditConfig of(Settings settings, Path dataDir) {
+    static AuditConfig of(SettingsParser settings, Path dataDir) {
         return new AuditConfig(
                 settings.value(AUDIT_ENABLED),
                 settings.optional(AUDIT_DIR)

@@ -10,7 +10,7 @@ import java.time.Duration;
  * @param ttl zero for no expiry
  */
 public record CacheConfig(boolean enabled, long maxSize, Duration ttl, long maxBytes) {
-    static CacheConfig of(Settings settings) {
+    static CacheConfig of(SettingsParser settings) {
         return new CacheConfig(
                 settings.value(CACHE_ENABLED),
                 settings.value(CACHE_MAX_SIZE),

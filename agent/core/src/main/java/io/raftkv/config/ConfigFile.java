@@ -1,6 +1,6 @@
 package io.raftkv.config;
 
-import io.raftkv.disk.TextFile;
+import io.raftkv.disk.TextFileReader;
 import java.io.ByteArrayInputStream;
 import java.io.Reader;
 import java.util.ArrayList;
@@ -45,10 +45,10 @@ public record ConfigFile(List<EffectiveSetting> settings, Set<String> notKnown, 
      * Parses a file's bytes.
      *
      * @param name the file name to use in messages
-     * @param content the raw content, in any encoding that {@link TextFile} supports
+     * @param content the raw content, in any encoding that {@link TextFileReader} supports
      */
     public static ConfigFile read(String name, byte[] content) {
-        return read(name, TextFile.reader(name, new ByteArrayInputStream(content)));
+        return read(name, TextFileReader.reader(name, new ByteArrayInputStream(content)));
     }
 
     /**
@@ -58,7 +58,7 @@ public record ConfigFile(List<EffectiveSetting> settings, Set<String> notKnown, 
      */
     public static ConfigFile read(String name, Reader text) {
         List<ConfigProblem> problems = new ArrayList<>();
-        YamlSettings read = YamlSettings.written(name, text, problems);
+        YamlSettingsReader read = YamlSettingsReader.written(name, text, problems);
         Map<String, RawSetting> known = new HashMap<>(read.settings());
         Set<String> notKnown = new HashSet<>(new TreeSet<>(read.unexpanded()));
         known.keySet().removeAll(notKnown);
@@ -68,13 +68,13 @@ public record ConfigFile(List<EffectiveSetting> settings, Set<String> notKnown, 
                 if (setting != null
                         && !ConfigKeys.LISTS.contains(key.name())
                         && !setting.values().isEmpty()) {
-                    SettingFormat.of(key, setting.values().get(0));
+                    SettingValueFormatter.of(key, setting.values().get(0));
                 }
             } catch (IllegalArgumentException e) {
                 problems.add(new ConfigProblem(setting.origin(), key.name(), e.getMessage()));
                 known.remove(key.name());
             }
         }
-        return new ConfigFile(EffectiveSettings.of(known, Map.of()), notKnown, problems);
+        return new ConfigFile(EffectiveSettingsResolver.of(known, Map.of()), notKnown, problems);
     }
 }

@@ -29,7 +29,7 @@ public final class ConfigLoader {
     private final List<ConfigProblem> ambiguities = new ArrayList<>();
 
     private final List<String> warnings = new ArrayList<>();
-    private Settings settings;
+    private SettingsParser settings;
 
     private ConfigLoader(HostInfo host) {
         this.host = host;
@@ -78,7 +78,7 @@ public final class ConfigLoader {
         ambiguities.forEach(ambiguity -> warnings.add(
                 ambiguity + ". Until you correct it, the value is interpreted as in versions 1.0 and 1.1"));
         throwIfInvalid();
-        warnings.addAll(AuthSettings.securityWarnings(config));
+        warnings.addAll(AuthConfigReader.securityWarnings(config));
         if (config.limits().rateLimitPerSecond() > 0
                 && config.raft().enabled()
                 && config.auth().clusterToken().isEmpty()) {
@@ -91,15 +91,15 @@ public final class ConfigLoader {
                 warnings,
                 ambiguities.stream().map(ConfigProblem::toString).toList(),
                 sources.file(),
-                EffectiveSettings.of(byKey, EffectiveSettings.derived(config)));
+                EffectiveSettingsResolver.of(byKey, EffectiveSettingsResolver.derived(config)));
     }
 
     private Map<String, RawSetting> read(ConfigSources sources) {
         Map<String, RawSetting> byKey = new HashMap<>();
-        sources.file().ifPresent(file -> byKey.putAll(YamlSettings.read(file, sources.environment(), problems)));
-        byKey.putAll(EnvironmentSettings.read(sources.environment(), problems, ambiguities));
+        sources.file().ifPresent(file -> byKey.putAll(YamlSettingsReader.read(file, sources.environment(), problems)));
+        byKey.putAll(EnvironmentSettingsReader.read(sources.environment(), problems, ambiguities));
         byKey.putAll(flags(sources));
-        settings = new Settings(byKey, problems);
+        settings = new SettingsParser(byKey, problems);
         checkTildePaths(byKey);
         checkAmbiguousSizes(byKey);
         return byKey;
@@ -148,7 +148,7 @@ public final class ConfigLoader {
 
     private AgentConfig config() {
         AddressResolver addressResolver = new AddressResolver(settings, host, warnings);
-        TlsConfig tls = TlsSettings.HTTP.read(settings);
+        TlsConfig tls = TlsConfigReader.HTTP.read(settings);
         String scheme = tls.scheme();
         ListenAddress httpAddr = addressResolver.listenAddress(HTTP_ADDR);
         String advertiseHttp = addressResolver.advertisedHttp(httpAddr, scheme);
@@ -159,7 +159,7 @@ public final class ConfigLoader {
                 WalConfig.of(settings),
                 CacheConfig.of(settings),
                 raft(addressResolver, httpAddr, advertiseHttp, scheme),
-                new AuthSettings(settings, warnings).read(),
+                new AuthConfigReader(settings, warnings).read(),
                 tls,
                 limits(),
                 WatchConfig.of(settings),
@@ -235,8 +235,8 @@ public final class ConfigLoader {
                 settings.value(BOOTSTRAP),
                 settings.value(SNAPSHOT_BANDWIDTH),
                 settings.value(ELECTION_TIMEOUT),
-                TlsSettings.RAFT.read(settings),
-                TlsSettings.peerName(settings, advertised));
+                TlsConfigReader.RAFT.read(settings),
+                TlsConfigReader.peerName(settings, advertised));
         if (listen.port() == 0) {
             settings.addProblem(RAFT_ADDR, "needs a fixed port, because members store it");
         }

@@ -1,6 +1,6 @@
 package io.raftkv.config;
 
-import io.raftkv.util.InvisibleCharacters;
+import io.raftkv.util.InvisibleCharacterDetector;
 
 /**
  * One error in a configuration.
@@ -11,6 +11,6 @@ import io.raftkv.util.InvisibleCharacters;
 public record ConfigProblem(String origin, String key, String message) {
     @Override
     public String toString() {
-        return origin + ": " + InvisibleCharacters.reveal((key.isEmpty() ? "" : key + ": ") + message);
+        return origin + ": " + InvisibleCharacterDetector.reveal((key.isEmpty() ? "" : key + ": ") + message);
     }
 }

@@ -10,7 +10,7 @@ import java.time.Duration;
  * @param access whether to log one line per request
  */
 public record LoggingConfig(String level, String format, Duration slowThreshold, boolean access) {
-    static LoggingConfig of(Settings settings) {
+    static LoggingConfig of(SettingsParser settings) {
         return new LoggingConfig(
                 settings.value(LOG_LEVEL),
                 settings.value(LOG_FORMAT),

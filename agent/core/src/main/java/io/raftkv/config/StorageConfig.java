@@ -12,7 +12,7 @@ import java.time.Duration;
  */
 public record StorageConfig(
         Path dataDir, long snapshotEvery, Duration snapshotMinInterval, int snapshotsKeep, long reserveBytes) {
-    static StorageConfig of(Settings settings, Path dataDir) {
+    static StorageConfig of(SettingsParser settings, Path dataDir) {
         return new StorageConfig(
                 dataDir,
                 settings.value(SNAPSHOT_EVERY),

@@ -13,7 +13,7 @@ public record WalConfig(
         long segmentSizeBytes,
         boolean compactionEnabled,
         long compactionMargin) {
-    static WalConfig of(Settings settings) {
+    static WalConfig of(SettingsParser settings) {
         return new WalConfig(
                 settings.value(BATCH_ENABLED),
                 settings.value(BATCH_SIZE),

@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param historyBytes the watch buffer's size; 0 disables watches
  */
 public record WatchConfig(Optional<Integer> maxStreams, long historyBytes) {
-    static WatchConfig of(Settings settings) {
+    static WatchConfig of(SettingsParser settings) {
         return new WatchConfig(settings.optional(WATCH_MAX_STREAMS), settings.value(WATCH_HISTORY));
     }
 }

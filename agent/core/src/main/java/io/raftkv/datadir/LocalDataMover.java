@@ -17,13 +17,13 @@ public final class LocalDataMover {
     private final LocalFiles files;
     private final DataLocation location;
     private final MovableDataDirectory state;
-    private final DataDirectorySlot slot;
+    private final DataMoveStrategy slot;
 
     private LocalDataMover(LocalFiles files, DataLocation location) {
         this.files = files;
         this.location = location;
         this.state = new MovableDataDirectory(files, of(files), location);
-        this.slot = DataDirectorySlot.of(files, state);
+        this.slot = DataMoveStrategy.of(files, state);
     }
 
     public static DataMover of(LocalFiles files) {

@@ -7,6 +7,6 @@
  * only by writing a temporary file and renaming it ({@link io.raftkv.disk.AtomicFile}). The package depends only on
  * {@code util}.
  *
- * <p>Both the agent and {@code raftkvctl} read user-supplied text with {@link io.raftkv.disk.TextFile}.
+ * <p>Both the agent and {@code raftkvctl} read user-supplied text with {@link io.raftkv.disk.TextFileReader}.
  */
 package io.raftkv.disk;

@@ -99,7 +99,7 @@ public final class SnapshotStore {
 
     /**
      * Verifies the snapshot selected for startup: fully if an operator imported it, and otherwise at the level of
-     * {@link SnapshotVerification#START}.
+     * {@link SnapshotVerificationLevel#START}.
      *
      * @return the candidate, or a rejected copy with the reason
      */
@@ -108,7 +108,7 @@ public final class SnapshotStore {
             return candidate;
         }
         try {
-            (candidate.broughtIn() ? SnapshotVerification.FULL : SnapshotVerification.START)
+            (candidate.broughtIn() ? SnapshotVerificationLevel.FULL : SnapshotVerificationLevel.START)
                     .verify(disk, candidate.directory());
             return candidate;
         } catch (SnapshotInvalidException e) {
@@ -196,16 +196,16 @@ public final class SnapshotStore {
         if (fsyncFailure != null) {
             throw new IOException("an earlier change in " + directory + " was not synced to disk", fsyncFailure);
         }
-        byte[] encoded = ManifestFile.encode(manifest);
+        byte[] encoded = SnapshotManifestCodec.encode(manifest);
         Path target = directory.resolve(PREFIX + manifest.index());
         if (disk.exists(target)) {
             PublishedSnapshot existing = requireSameState(target, manifest);
             disk.deleteTree(staging);
             return existing;
         }
-        ManifestFile.write(disk, staging, encoded);
+        SnapshotManifestCodec.write(disk, staging, encoded);
         disk.syncDirectory(staging);
-        PublishedSnapshot published = new PublishedSnapshot(target, manifest, FileDigest.sha256(encoded));
+        PublishedSnapshot published = new PublishedSnapshot(target, manifest, FileHasher.sha256(encoded));
         // Write the marker before the rename, so that a crash in between cannot make this snapshot look imported.
         markerFile.write(Stream.concat(usable(), Stream.of(published)).toList());
         disk.rename(staging, target);
@@ -281,12 +281,12 @@ public final class SnapshotStore {
 
     private SnapshotCandidate inspect(Path path, PublishedMarker published) throws IOException {
         try {
-            SnapshotManifest manifest = SnapshotVerification.QUICK.verify(disk, path);
+            SnapshotManifest manifest = SnapshotVerificationLevel.QUICK.verify(disk, path);
             if (!path.getFileName().toString().equals(PREFIX + manifest.index())) {
                 throw new SnapshotInvalidException(path, "its manifest is for index " + manifest.index());
             }
-            PublishedSnapshot snapshot =
-                    new PublishedSnapshot(path, manifest, FileDigest.sha256(ManifestFile.readBytes(disk, path)));
+            PublishedSnapshot snapshot = new PublishedSnapshot(
+                    path, manifest, FileHasher.sha256(SnapshotManifestCodec.readBytes(disk, path)));
             return new SnapshotCandidate(path, Optional.of(snapshot), "", published.isImported(snapshot));
         } catch (SnapshotInvalidException e) {
             return new SnapshotCandidate(path, Optional.empty(), e.reason(), published.isModifiedAfterMarker(path));
@@ -294,12 +294,13 @@ public final class SnapshotStore {
     }
 
     private PublishedSnapshot requireSameState(Path target, SnapshotManifest manifest) throws IOException {
-        SnapshotManifest existing = SnapshotVerification.QUICK.verify(disk, target);
+        SnapshotManifest existing = SnapshotVerificationLevel.QUICK.verify(disk, target);
         if (!existing.position().equals(manifest.position())
                 || !existing.clusterId().equals(manifest.clusterId())
                 || !existing.stateHash().equals(manifest.stateHash())) {
             throw new SnapshotInvalidException(target, "there is already another snapshot with the same index");
         }
-        return new PublishedSnapshot(target, existing, FileDigest.sha256(ManifestFile.readBytes(disk, target)));
+        return new PublishedSnapshot(
+                target, existing, FileHasher.sha256(SnapshotManifestCodec.readBytes(disk, target)));
     }
 }

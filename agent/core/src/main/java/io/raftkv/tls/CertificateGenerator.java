@@ -1,8 +1,8 @@
 package io.raftkv.tls;
 
-import static io.raftkv.tls.Der.element;
-import static io.raftkv.tls.Der.octets;
-import static io.raftkv.tls.Der.sequence;
+import static io.raftkv.tls.DerEncoder.element;
+import static io.raftkv.tls.DerEncoder.octets;
+import static io.raftkv.tls.DerEncoder.sequence;
 
 import io.raftkv.util.Check;
 import io.raftkv.util.InvariantViolation;

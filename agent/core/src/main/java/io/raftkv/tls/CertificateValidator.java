@@ -24,7 +24,7 @@ public final class CertificateValidator {
     private static final String AUTH_TYPE = "UNKNOWN";
 
     private final PortTlsFiles files;
-    private final CertificateUsage usage;
+    private final CertificateRequirements usage;
     private final CertificateChain chain;
     private final List<X509Certificate> trusted;
     private final List<X509Certificate> path;

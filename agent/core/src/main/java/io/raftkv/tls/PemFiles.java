@@ -1,7 +1,7 @@
 package io.raftkv.tls;
 
 import io.raftkv.disk.TextEncodingException;
-import io.raftkv.disk.TextFile;
+import io.raftkv.disk.TextFileReader;
 import io.raftkv.util.InvariantViolation;
 import io.raftkv.util.Sha256;
 import java.io.ByteArrayInputStream;
@@ -38,7 +38,7 @@ public final class PemFiles {
 
     /** Returns a file's certificates in the file's order. {@link CertificateChain} sorts them. */
     public static List<X509Certificate> certificates(Path file) throws IOException {
-        return certificates(file, TextFile.bytes(file));
+        return certificates(file, TextFileReader.bytes(file));
     }
 
     /**
@@ -50,7 +50,7 @@ public final class PemFiles {
         List<Block> blocks = blocks(file, content);
         List<X509Certificate> certificates = new ArrayList<>();
         try {
-            if (blocks.isEmpty() && content.length > 0 && content[0] == Der.SEQUENCE) {
+            if (blocks.isEmpty() && content.length > 0 && content[0] == DerEncoder.SEQUENCE) {
                 certificates.addAll(parseCertificates(content));
             }
             for (Block block : blocks) {
@@ -78,7 +78,7 @@ public final class PemFiles {
 
     /** Reads the file's first private key, in PKCS #8 or the legacy RSA (PKCS #1) or EC (SEC 1) format. */
     public static PrivateKey privateKey(Path file) throws IOException {
-        for (Block block : blocks(file, TextFile.bytes(file))) {
+        for (Block block : blocks(file, TextFileReader.bytes(file))) {
             if (!block.label().endsWith("PRIVATE KEY")) {
                 continue;
             }
@@ -91,8 +91,8 @@ public final class PemFiles {
                 return decodePrivateKey(
                         file,
                         switch (block.label()) {
-                            case "RSA PRIVATE KEY" -> Pkcs8.ofRsa(key);
-                            case "EC PRIVATE KEY" -> Pkcs8.ofEc(key);
+                            case "RSA PRIVATE KEY" -> Pkcs8Converter.ofRsa(key);
+                            case "EC PRIVATE KEY" -> Pkcs8Converter.ofEc(key);
                             default -> key;
                         });
             } catch (IllegalArgumentException e) {
@@ -104,7 +104,7 @@ public final class PemFiles {
 
     /** Returns a message if a block has no END line. The methods above skip such a block. */
     static Optional<String> truncation(Path file) throws IOException {
-        String text = new String(TextFile.bytes(file), StandardCharsets.ISO_8859_1);
+        String text = new String(TextFileReader.bytes(file), StandardCharsets.ISO_8859_1);
         return BLOCK.matcher(text).replaceAll("").contains("-----BEGIN")
                 ? Optional.of(file + " is not complete: a block in it has no END line")
                 : Optional.empty();
@@ -195,7 +195,7 @@ public final class PemFiles {
         NonPemFormatDetector.reject(file, content);
         String text;
         try {
-            text = TextFile.decode(file.toString(), content);
+            text = TextFileReader.decode(file.toString(), content);
         } catch (TextEncodingException e) {
             // PEM blocks are ASCII. Only the surrounding text can have another encoding, and it is ignored.
             text = new String(content, StandardCharsets.ISO_8859_1);

@@ -11,13 +11,13 @@ import java.util.stream.Stream;
  * @param certificate the node's certificate and its intermediates, in any order
  * @param key may be the same file
  */
-public record PortTlsFiles(Path certificate, Path key, Optional<Path> ca, CertificateUsage usage) {
+public record PortTlsFiles(Path certificate, Path key, Optional<Path> ca, CertificateRequirements usage) {
     public static PortTlsFiles ofHttp(Path certificate, Path key, Optional<Path> ca) {
-        return new PortTlsFiles(certificate, key, ca, CertificateUsage.http());
+        return new PortTlsFiles(certificate, key, ca, CertificateRequirements.http());
     }
 
     public static PortTlsFiles ofRaft(Path certificate, Path key, Path ca, Optional<PeerName> peerName) {
-        return new PortTlsFiles(certificate, key, Optional.of(ca), CertificateUsage.raft(peerName));
+        return new PortTlsFiles(certificate, key, Optional.of(ca), CertificateRequirements.raft(peerName));
     }
 
     List<Path> all() {

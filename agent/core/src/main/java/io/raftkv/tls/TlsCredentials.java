@@ -85,7 +85,7 @@ public record TlsCredentials(
     }
 
     private static TrustManager[] trustManagers(
-            CertificateUsage usage, CertificateChain chain, List<X509Certificate> authorities)
+            CertificateRequirements usage, CertificateChain chain, List<X509Certificate> authorities)
             throws GeneralSecurityException, IOException {
         List<X509Certificate> trusted = new ArrayList<>(authorities);
         if (usage.raftPort()) {

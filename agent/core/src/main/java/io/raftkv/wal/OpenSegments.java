@@ -70,7 +70,7 @@ final class OpenSegments implements Closeable {
     private OpenSegment openOne(Disk disk, Path file, SegmentName name) throws IOException {
         DiskFile opened = disk.openForReading(file);
         try {
-            FileWindow window = new FileWindow(opened);
+            WindowedFileReader window = new WindowedFileReader(opened);
             SegmentHeader header = SegmentHeader.decode(
                     window.read(0, SegmentHeader.SIZE_BYTES).slice());
             window.release();

@@ -5,8 +5,8 @@ package io.raftkv.wal;
  *
  * @param lastBatchOffset the offset of the last fsync batch, or {@code endOffset} if there are no records
  * @param endOffset the offset just after the last valid record
- * @param garbageEnd for {@link SegmentEnd#TORN}, the offset of the file's trailing zeros
- * @param reason for {@link SegmentEnd#DAMAGED}, a description of the damage
+ * @param garbageEnd for {@link SegmentEndKind#TORN}, the offset of the file's trailing zeros
+ * @param reason for {@link SegmentEndKind#DAMAGED}, a description of the damage
  */
 record SegmentScanResult(
         long lastIndex,
@@ -15,5 +15,5 @@ record SegmentScanResult(
         long lastBatchOffset,
         long endOffset,
         long garbageEnd,
-        SegmentEnd end,
+        SegmentEndKind end,
         String reason) {}

@@ -19,7 +19,7 @@ final class SegmentScanner {
         boolean record(RecordHeader header, long offset, ByteBuffer record) throws IOException;
     }
 
-    private final FileWindow window;
+    private final WindowedFileReader window;
     private final int seed;
     private long offset = SegmentHeader.SIZE_BYTES;
     private long lastBatchOffset = SegmentHeader.SIZE_BYTES;
@@ -27,7 +27,7 @@ final class SegmentScanner {
     private long lastTerm;
     private long lastStampMillis;
 
-    SegmentScanner(FileWindow window, SegmentHeader header) {
+    SegmentScanner(WindowedFileReader window, SegmentHeader header) {
         this.window = window;
         this.seed = header.seed();
         this.lastIndex = header.firstIndex() - 1;
@@ -42,17 +42,17 @@ final class SegmentScanner {
             }
             if (record.index() != lastIndex + 1 || record.term() < lastTerm) {
                 return result(
-                        SegmentEnd.DAMAGED,
+                        SegmentEndKind.DAMAGED,
                         offset,
                         String.format(
                                 "entry %d of term %d follows entry %d of term %d",
                                 record.index(), record.term(), lastIndex, lastTerm));
             }
             if (record.isSeal()) {
-                return result(SegmentEnd.SEALED, offset, "");
+                return result(SegmentEndKind.SEALED, offset, "");
             }
             if (!sink.record(record, offset, window.read(offset, (int) record.recordBytes()))) {
-                return result(SegmentEnd.STOPPED, offset, "");
+                return result(SegmentEndKind.STOPPED, offset, "");
             }
             if (record.batchPosition() == 0) {
                 lastBatchOffset = offset;
@@ -102,7 +102,7 @@ final class SegmentScanner {
             RecordHeader later = validRecordAt(position);
             if (later != null && later.batchFirstIndex() > lastIndex + 1) {
                 return result(
-                        SegmentEnd.DAMAGED,
+                        SegmentEndKind.DAMAGED,
                         garbageEnd,
                         String.format(
                                 "entry %d is corrupt, but the later entry %d is intact at byte %d, so"
@@ -112,7 +112,7 @@ final class SegmentScanner {
             position += later == null ? RecordHeader.ALIGNMENT_BYTES : later.recordBytes();
             garbageEnd = Math.min(position, window.size());
         }
-        return result(garbageEnd == offset ? SegmentEnd.CLEAN : SegmentEnd.TORN, garbageEnd, "");
+        return result(garbageEnd == offset ? SegmentEndKind.CLEAN : SegmentEndKind.TORN, garbageEnd, "");
     }
 
     private static int countLeadingZeros(ByteBuffer bytes) {
@@ -126,7 +126,7 @@ final class SegmentScanner {
         return position - bytes.position();
     }
 
-    private SegmentScanResult result(SegmentEnd end, long garbageEnd, String reason) {
+    private SegmentScanResult result(SegmentEndKind end, long garbageEnd, String reason) {
         return new SegmentScanResult(
                 lastIndex, lastTerm, lastStampMillis, lastBatchOffset, offset, garbageEnd, end, reason);
     }

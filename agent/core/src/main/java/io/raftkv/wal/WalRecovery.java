@@ -104,7 +104,7 @@ public final class WalRecovery {
         disk.syncDirectory(directory);
         List<ScannedSegment> segments = scan.segments();
         for (int position = 0; position + 1 < segments.size(); position++) {
-            if (segments.get(position).result().end() != SegmentEnd.SEALED) {
+            if (segments.get(position).result().end() != SegmentEndKind.SEALED) {
                 seal(disk, segments.get(position));
             }
         }
@@ -132,7 +132,7 @@ public final class WalRecovery {
      */
     private static long repairTail(Disk disk, ScannedSegment last) throws IOException {
         SegmentScanResult result = last.result();
-        long tornBytes = result.end() == SegmentEnd.TORN ? result.garbageEnd() - result.endOffset() : 0;
+        long tornBytes = result.end() == SegmentEndKind.TORN ? result.garbageEnd() - result.endOffset() : 0;
         try (DiskFile file = disk.openForWriting(last.file())) {
             if (tornBytes > 0) {
                 LOG.warn(

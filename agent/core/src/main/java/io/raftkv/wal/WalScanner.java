@@ -104,7 +104,7 @@ public final class WalScanner {
                 scanned.add(new ScannedSegment(
                         segment.file(), segment.header(), segment.window().size(), result));
                 fault = checkSegment(segment, result, successor);
-                if (fault.isPresent() || result.end() == SegmentEnd.STOPPED || result.lastIndex() >= upTo) {
+                if (fault.isPresent() || result.end() == SegmentEndKind.STOPPED || result.lastIndex() >= upTo) {
                     break;
                 }
             }
@@ -124,10 +124,10 @@ public final class WalScanner {
 
     private Optional<WalVerdict> checkSegment(
             OpenSegment segment, SegmentScanResult result, Optional<SegmentHeader> successor) {
-        if (result.end() == SegmentEnd.STOPPED || result.lastIndex() >= upTo) {
+        if (result.end() == SegmentEndKind.STOPPED || result.lastIndex() >= upTo) {
             return Optional.empty();
         }
-        if (result.end() == SegmentEnd.DAMAGED) {
+        if (result.end() == SegmentEndKind.DAMAGED) {
             return Optional.of(new WalVerdict.Damaged(segment.file(), result.endOffset(), result.reason()));
         }
         return successor.isPresent()
@@ -159,7 +159,7 @@ public final class WalScanner {
                             result.lastTerm(), successor.termBefore())));
         }
         boolean tornSeal = result.garbageEnd() <= result.endOffset() + RecordHeader.SIZE_BYTES;
-        if (result.end() == SegmentEnd.TORN && !tornSeal) {
+        if (result.end() == SegmentEndKind.TORN && !tornSeal) {
             return Optional.of(new WalVerdict.Damaged(
                     segment.file(), result.endOffset(), "there is invalid data before the next segment"));
         }

@@ -65,7 +65,7 @@ public final class WalVerifier implements Closeable {
         try {
             DiskFile data = disk.openForReading(file);
             opened.add(data);
-            FileWindow window = new FileWindow(data);
+            WindowedFileReader window = new WindowedFileReader(data);
             SegmentHeader header = SegmentHeader.decode(
                     window.read(0, SegmentHeader.SIZE_BYTES).slice());
             window.release();
@@ -111,7 +111,7 @@ public final class WalVerifier implements Closeable {
             SegmentScanResult result =
                     new SegmentScanner(segment.window(), segment.header()).run((header, offset, record) -> true);
             segment.window().release();
-            if (result.end() == SegmentEnd.DAMAGED) {
+            if (result.end() == SegmentEndKind.DAMAGED) {
                 verdicts.add(new WalVerdict.Damaged(segment.file(), result.endOffset(), result.reason()));
             } else if (position + 1 == segments.size()) {
                 WalScanner.checkTail(segment, result).ifPresent(verdicts::add);

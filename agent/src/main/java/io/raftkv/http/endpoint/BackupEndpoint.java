@@ -107,7 +107,7 @@ public final class BackupEndpoint implements AutoCloseable {
     }
 
     private Source source(Exchange exchange) {
-        ReadConsistency consistency = ConsistencyParameter.parse(exchange);
+        ReadConsistency consistency = ConsistencyParameterParser.parse(exchange);
         Optional<ParentBackup> parent = IncrementalBackupParameters.of(exchange.parameters());
         Optional<String> from = exchange.parameters().text(FROM);
         if (from.isEmpty()) {

@@ -110,8 +110,8 @@ public final class BatchEndpoint {
             if (operation == null || operation.op() == null) {
                 throw badRequest(field + ".op is missing: put or delete");
             }
-            Bytes key = BatchFields.key(operation.key(), operation.keyEncoding(), field, keySizeBytesMax);
-            ExpiryPolicy ttl = TtlParameters.of(
+            Bytes key = BatchFieldDecoder.key(operation.key(), operation.keyEncoding(), field, keySizeBytesMax);
+            ExpiryPolicy ttl = ExpiryParameterParser.of(
                     Optional.ofNullable(operation.ttl()), Optional.ofNullable(operation.session()), field + ".%s");
             switch (operation.op()) {
                 case "put" -> mutations.add(new Mutation.Put(key, value(operation, field), ttl));
@@ -134,7 +134,7 @@ public final class BatchEndpoint {
         if (operation.value() == null) {
             throw badRequest(field + ".value is missing");
         }
-        return BatchFields.bytes(operation.value(), operation.encoding(), field + ".value");
+        return BatchFieldDecoder.bytes(operation.value(), operation.encoding(), field + ".value");
     }
 
     private static ApiException badRequest(String message) {

@@ -1,9 +1,9 @@
 package io.raftkv.http.endpoint;
 
 import io.raftkv.api.node.DrainResponse;
-import io.raftkv.http.DelayedPoll;
 import io.raftkv.http.Exchange;
 import io.raftkv.http.InFlightRequests;
+import io.raftkv.http.OnDemandPoller;
 import io.raftkv.node.NodeService;
 import io.raftkv.node.member.ClusterService;
 import java.time.Duration;
@@ -24,7 +24,7 @@ public final class DrainEndpoints {
     private final ClusterService cluster;
     private final InFlightRequests inFlight;
     private final Queue<DrainWaiter> waiters = new ConcurrentLinkedQueue<>();
-    private final DelayedPoll nextPoll;
+    private final OnDemandPoller nextPoll;
     private volatile ActiveDrain activeDrain;
 
     public DrainEndpoints(
@@ -32,7 +32,7 @@ public final class DrainEndpoints {
         this.node = node;
         this.cluster = cluster;
         this.inFlight = inFlight;
-        this.nextPoll = new DelayedPoll(timer, this::poll);
+        this.nextPoll = new OnDemandPoller(timer, this::poll);
     }
 
     /**

@@ -46,7 +46,7 @@ public final class KeyEndpoints {
 
     void get(Exchange exchange) {
         Bytes key = key(exchange);
-        ReadConsistency consistency = ConsistencyParameter.parse(exchange);
+        ReadConsistency consistency = ConsistencyParameterParser.parse(exchange);
         Preconditions preconditions = Preconditions.of(exchange.request().getHeaders());
         HttpField type = contentType(exchange);
         Optional<Duration> waitTimeout = exchange.parameters().waitTimeout();
@@ -103,7 +103,8 @@ public final class KeyEndpoints {
         }
         requirePlainBody(exchange);
         Bytes key = key(exchange);
-        Mutation put = new Mutation.Put(key, Bytes.wrap(exchange.body()), TtlParameters.of(exchange.parameters()));
+        Mutation put =
+                new Mutation.Put(key, Bytes.wrap(exchange.body()), ExpiryParameterParser.of(exchange.parameters()));
         Runnable write = () -> write(
                 exchange,
                 key,
@@ -244,7 +245,7 @@ public final class KeyEndpoints {
         if (key.isEmpty()) {
             throw new ApiException(ErrorCode.BAD_REQUEST, "the key is empty: /keys/{key}");
         }
-        KeySizeLimit.check(key, keySizeBytesMax);
+        KeySizeValidator.check(key, keySizeBytesMax);
         return key;
     }
 

@@ -4,7 +4,7 @@ import io.raftkv.api.ErrorCode;
 import io.raftkv.command.Bytes;
 import io.raftkv.http.Exchange;
 import io.raftkv.node.ReadConsistency;
-import io.raftkv.node.watch.WatchDelivery;
+import io.raftkv.node.watch.EncodedWatchResponse;
 import io.raftkv.node.watch.WatchEncoder;
 import io.raftkv.node.watch.WatchRequest;
 import io.raftkv.node.watch.WatchResponse;
@@ -114,7 +114,7 @@ final class KeyLongPoll implements WatchSink {
      * round has confirmed that nothing changed.
      */
     @Override
-    public void send(WatchDelivery delivery, WatchSubscription subscription) {
+    public void send(EncodedWatchResponse delivery, WatchSubscription subscription) {
         subscription.close();
         writeScheduler.execute(exchange, () -> read(ReadConsistency.STALE));
     }

@@ -41,7 +41,7 @@ public final class ListEndpoint {
         boolean values = parameters.flag("values");
         int limit = parameters.integer("limit", LIMIT_DEFAULT, 1, LIMIT_MAX);
         KeyRange range = range(parameters, reverse);
-        ReadConsistency consistency = ConsistencyParameter.parse(exchange);
+        ReadConsistency consistency = ConsistencyParameterParser.parse(exchange);
         if (range.end() != null && range.start().compareTo(range.end()) >= 0) {
             exchange.respond(200, Exchange.JSON, page(new ListPage(List.of(), false, 0), reverse, values));
             return;
@@ -129,7 +129,7 @@ public final class ListEndpoint {
 
     /** @return whether the key is text; other keys are percent-encoded */
     private static boolean writeKey(JsonGenerator json, Bytes key) throws IOException {
-        Optional<String> text = TextEncoding.text(key);
+        Optional<String> text = TextOrBase64Codec.text(key);
         json.writeString(text.isPresent() ? text.get() : PercentEncoding.encode(key));
         return text.isPresent();
     }
@@ -147,14 +147,14 @@ public final class ListEndpoint {
 
     private static void writeItem(JsonGenerator json, ListItem item, AuthorizingKvService kv) throws IOException {
         json.writeStartObject();
-        Optional<String> key = TextEncoding.text(item.key());
-        json.writeStringField("key", key.isPresent() ? key.get() : TextEncoding.base64(item.key()));
+        Optional<String> key = TextOrBase64Codec.text(item.key());
+        json.writeStringField("key", key.isPresent() ? key.get() : TextOrBase64Codec.base64(item.key()));
         if (key.isEmpty()) {
-            json.writeStringField("key_encoding", TextEncoding.BASE64);
+            json.writeStringField("key_encoding", TextOrBase64Codec.BASE64);
         }
-        Optional<String> value = TextEncoding.text(item.value());
-        json.writeStringField("value", value.isPresent() ? value.get() : TextEncoding.base64(item.value()));
-        json.writeStringField("encoding", value.isPresent() ? TextEncoding.UTF8 : TextEncoding.BASE64);
+        Optional<String> value = TextOrBase64Codec.text(item.value());
+        json.writeStringField("value", value.isPresent() ? value.get() : TextOrBase64Codec.base64(item.value()));
+        json.writeStringField("encoding", value.isPresent() ? TextOrBase64Codec.UTF8 : TextOrBase64Codec.BASE64);
         json.writeNumberField("revision", item.revision());
         if (item.expiry() != null && item.expiry().kind() == ExpiryKind.DEADLINE) {
             json.writeNumberField("expires_in_ms", kv.millisUntil(item.expiry().number()));

@@ -4,9 +4,9 @@ import io.raftkv.api.ErrorCode;
 import io.raftkv.auth.AuthException;
 import io.raftkv.command.Bytes;
 import io.raftkv.http.Exchange;
-import io.raftkv.http.WaitingWrite;
+import io.raftkv.http.RetryableConditionalWrite;
 import io.raftkv.node.ReadConsistency;
-import io.raftkv.node.watch.WatchDelivery;
+import io.raftkv.node.watch.EncodedWatchResponse;
 import io.raftkv.node.watch.WatchSink;
 import io.raftkv.node.watch.WatchSubscription;
 import io.raftkv.node.watch.WatchTermination;
@@ -98,7 +98,7 @@ final class LockWaitQueue {
      * A queued lock request. All callbacks run on the connection's selector thread, to which the mutable state is
      * confined.
      */
-    private final class Waiter implements WaitingWrite, WatchSink {
+    private final class Waiter implements RetryableConditionalWrite, WatchSink {
         private final Exchange exchange;
         private final Bytes key;
         private final long deadlineNanos;
@@ -125,7 +125,8 @@ final class LockWaitQueue {
             this.key = key;
             this.deadlineNanos = exchange.startNanos() + timeout.toNanos();
             this.write = write;
-            this.contender = TtlParameters.session(exchange.parameters()).map(session -> new Contender(key, session));
+            this.contender =
+                    ExpiryParameterParser.session(exchange.parameters()).map(session -> new Contender(key, session));
             this.checkedRevision = checkedRevision;
         }
 
@@ -255,7 +256,7 @@ final class LockWaitQueue {
         }
 
         @Override
-        public void send(WatchDelivery delivery, WatchSubscription subscription) {
+        public void send(EncodedWatchResponse delivery, WatchSubscription subscription) {
             subscription.close();
             handleEvent(() -> {});
         }

@@ -4,7 +4,7 @@ import io.raftkv.http.Exchange;
 import io.raftkv.metrics.SnapshotMetrics;
 import io.raftkv.metrics.SnapshotTrigger;
 import io.raftkv.node.NodeService;
-import io.raftkv.util.ThreadDump;
+import io.raftkv.util.ThreadDumper;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.http.MimeTypes;
@@ -40,7 +40,7 @@ public final class NodeEndpoints {
     }
 
     public static void threads(Exchange exchange) {
-        String lines = String.join("\n", ThreadDump.capture()) + "\n";
+        String lines = String.join("\n", ThreadDumper.capture()) + "\n";
         exchange.respond(
                 200, MimeTypes.Type.TEXT_PLAIN_UTF_8.getContentTypeField(), lines.getBytes(StandardCharsets.UTF_8));
     }

@@ -1,7 +1,7 @@
 package io.raftkv.http.endpoint;
 
-import static io.raftkv.http.EndpointExecution.IN_POOL;
-import static io.raftkv.http.EndpointExecution.PROBE;
+import static io.raftkv.http.EndpointExecutionMode.IN_POOL;
+import static io.raftkv.http.EndpointExecutionMode.PROBE;
 
 import io.raftkv.api.Role;
 import io.raftkv.config.AuthConfig;

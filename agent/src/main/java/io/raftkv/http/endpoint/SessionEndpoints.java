@@ -42,7 +42,7 @@ public final class SessionEndpoints {
         if (exchange.body().length > 0) {
             throw QueryParameters.badRequest("this route accepts no body: use POST /sessions?ttl=30s&name=NAME");
         }
-        Duration ttl = TtlParameters.sessionTtl(exchange.parameters());
+        Duration ttl = ExpiryParameterParser.sessionTtl(exchange.parameters());
         String name = name(exchange.parameters().bytes("name").orElse(Bytes.EMPTY));
         if (exchange.tryMarkSubmitted()) {
             exchange.respondWhen(
@@ -52,7 +52,7 @@ public final class SessionEndpoints {
     }
 
     private static String name(Bytes name) {
-        return TextEncoding.text(name)
+        return TextOrBase64Codec.text(name)
                 .filter(text -> name.length() <= SessionApi.NAME_BYTES_MAX
                         && text.chars().noneMatch(Character::isISOControl))
                 .orElseThrow(
@@ -79,7 +79,7 @@ public final class SessionEndpoints {
 
     void show(Exchange exchange) {
         QueryParameters query = exchange.parameters();
-        Optional<Long> id = TtlParameters.session(query);
+        Optional<Long> id = ExpiryParameterParser.session(query);
         if (id.isPresent()) {
             exchange.respondWhen(
                     sessions.describe(exchange.caller(), id.get(), KEYS_MAX + 1),
@@ -98,7 +98,7 @@ public final class SessionEndpoints {
     }
 
     private static long id(Exchange exchange) {
-        return TtlParameters.session(exchange.parameters())
+        return ExpiryParameterParser.session(exchange.parameters())
                 .orElseThrow(() -> QueryParameters.badRequest("query parameter 'session' is missing"));
     }
 
@@ -110,7 +110,7 @@ public final class SessionEndpoints {
         List<String> keys = sessionWithKeys.keys().stream()
                 .limit(KEYS_MAX)
                 .filter(key -> AuthorizingKvService.permits(caller, Role.READ, key))
-                .map(key -> TextEncoding.text(key).orElseGet(() -> PercentEncoding.encode(key)))
+                .map(key -> TextOrBase64Codec.text(key).orElseGet(() -> PercentEncoding.encode(key)))
                 .toList();
         return fullResponse(
                 sessionWithKeys.session(), keys, sessionWithKeys.keys().size() > KEYS_MAX);

@@ -5,7 +5,7 @@ import io.raftkv.command.Bytes;
 import io.raftkv.http.Exchange;
 import io.raftkv.http.QueryParameters;
 import io.raftkv.metrics.WatchMetrics;
-import io.raftkv.node.watch.WatchDelivery;
+import io.raftkv.node.watch.EncodedWatchResponse;
 import io.raftkv.node.watch.WatchRequest;
 import io.raftkv.node.watch.WatchSink;
 import io.raftkv.node.watch.WatchSpec;
@@ -44,7 +44,7 @@ public final class WatchEndpoint {
                 new WatchSpec(
                         range(parameters),
                         values,
-                        waitTimeout.isPresent() ? WatchJsonFormat.OBJECT : WatchJsonFormat.LINES),
+                        waitTimeout.isPresent() ? JsonWatchEncoder.OBJECT : JsonWatchEncoder.LINES),
                 parameters.nonNegativeLong("after"),
                 parameters.flag("initial"),
                 waitTimeout);
@@ -75,7 +75,7 @@ public final class WatchEndpoint {
         if (key.get().isEmpty()) {
             throw QueryParameters.badRequest("query parameter 'key' is empty; leave it out to watch every key");
         }
-        KeySizeLimit.check(key.get(), keySizeBytesMax);
+        KeySizeValidator.check(key.get(), keySizeBytesMax);
         return KeyRange.only(key.get());
     }
 
@@ -93,7 +93,7 @@ public final class WatchEndpoint {
         }
 
         @Override
-        public void send(WatchDelivery delivery, WatchSubscription subscription) {
+        public void send(EncodedWatchResponse delivery, WatchSubscription subscription) {
             writeScheduler.execute(exchange, () -> {
                 exchange.respond(200, Exchange.JSON, delivery.bytes());
                 metrics.sent(delivery.changes(), delivery.dueNanos());

@@ -4,7 +4,7 @@ import io.raftkv.api.ErrorCode;
 import io.raftkv.http.Exchange;
 import io.raftkv.metrics.StreamEndReason;
 import io.raftkv.metrics.WatchMetrics;
-import io.raftkv.node.watch.WatchDelivery;
+import io.raftkv.node.watch.EncodedWatchResponse;
 import io.raftkv.node.watch.WatchSink;
 import io.raftkv.node.watch.WatchSubscription;
 import io.raftkv.node.watch.WatchTermination;
@@ -63,7 +63,7 @@ final class WatchStream implements WatchSink {
     }
 
     @Override
-    public void send(WatchDelivery delivery, WatchSubscription subscription) {
+    public void send(EncodedWatchResponse delivery, WatchSubscription subscription) {
         writeScheduler.execute(exchange, () -> {
             if (finished.get() || (response == null && !begin())) {
                 subscription.close();
@@ -104,7 +104,7 @@ final class WatchStream implements WatchSink {
                 subscription.close();
                 return;
             }
-            write(true, WatchJsonFormat.finalLines(watchTermination), subscription, () -> {
+            write(true, JsonWatchEncoder.finalLines(watchTermination), subscription, () -> {
                 if (finish(reason(watchTermination.code()))) {
                     exchange.succeeded();
                 }

@@ -2,7 +2,7 @@ package io.raftkv.http.server;
 
 import io.raftkv.auth.Authenticator;
 import io.raftkv.config.LoadedConfig;
-import io.raftkv.http.PortCertificates;
+import io.raftkv.http.PortCertificateMonitor;
 import io.raftkv.metrics.Metrics;
 import java.io.IOException;
 import java.util.List;
@@ -35,7 +35,7 @@ public final class HttpServer implements AutoCloseable {
             LoadedConfig loaded,
             EndpointServices services,
             Authenticator authenticator,
-            PortCertificates certificates,
+            PortCertificateMonitor certificates,
             Metrics metrics)
             throws IOException {
         QueuedThreadPool pool = JettySetup.threadPool();

@@ -4,7 +4,7 @@ import io.raftkv.api.HealthProblem;
 import io.raftkv.api.access.AccessResponse;
 import io.raftkv.api.cluster.NodeView;
 import io.raftkv.api.node.HealthResponse;
-import io.raftkv.auth.AuthFailure;
+import io.raftkv.auth.AuthFailureReason;
 import io.raftkv.auth.Authenticator;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.LimitsConfig;
@@ -13,8 +13,8 @@ import io.raftkv.http.AccessControl;
 import io.raftkv.http.AdmissionControl;
 import io.raftkv.http.AgentAuditLog;
 import io.raftkv.http.ClientRateLimiter;
-import io.raftkv.http.ConnectionLimit;
-import io.raftkv.http.ForwardingMark;
+import io.raftkv.http.ConnectionLimiter;
+import io.raftkv.http.ForwardingAuthenticator;
 import io.raftkv.http.InFlightRequests;
 import io.raftkv.http.InsecureClientLog;
 import io.raftkv.http.JettyTls;
@@ -22,7 +22,7 @@ import io.raftkv.http.JsonErrorHandler;
 import io.raftkv.http.LeaderClient;
 import io.raftkv.http.LeaderForwarder;
 import io.raftkv.http.OriginCheck;
-import io.raftkv.http.PortCertificates;
+import io.raftkv.http.PortCertificateMonitor;
 import io.raftkv.http.RequestDispatcher;
 import io.raftkv.http.RequestRecorder;
 import io.raftkv.http.Route;
@@ -99,20 +99,20 @@ final class HttpServerAssembler {
     private final TokenEndpoints tokens;
     private final NodeService node;
     private final HistoryEndpoint history;
-    private final PortCertificates certificates;
+    private final PortCertificateMonitor certificates;
     private final Metrics metrics;
     private final List<AutoCloseable> components = new ArrayList<>();
     private final ScheduledThreadPoolExecutor timer = timer();
     private final InFlightRequests inFlight;
     private final DrainEndpoints drain;
     private final SlowOperationLog slow;
-    private final ForwardingMark mark;
+    private final ForwardingAuthenticator mark;
     private final AgentAuditLog audit;
     private final WriteFailureDetector writeFailureDetector;
     private final InsecureClientLog insecureClients;
 
     HttpServerAssembler(
-            LoadedConfig loaded, EndpointServices services, PortCertificates certificates, Metrics metrics) {
+            LoadedConfig loaded, EndpointServices services, PortCertificateMonitor certificates, Metrics metrics) {
         this.config = loaded.config();
         this.configuration = new ConfigEndpoint(loaded);
         this.kv = services.kv();
@@ -132,7 +132,7 @@ final class HttpServerAssembler {
         this.writeFailureDetector =
                 new WriteFailureDetector(() -> node.ready().status().equals("ready"));
         this.slow = new SlowOperationLog(config.log().slowThreshold());
-        this.mark = ForwardingMark.of(config.auth().clusterTokens());
+        this.mark = ForwardingAuthenticator.of(config.auth().clusterTokens());
         this.insecureClients = new InsecureClientLog(config, System::nanoTime);
         this.audit = config.audit().enabled()
                 ? new AgentAuditLog(config.audit(), node.nodeId(), mark, metrics, System::nanoTime)
@@ -175,8 +175,8 @@ final class HttpServerAssembler {
 
         ServerConnector connector = JettySetup.connector(server, config, certificates.http(), 1);
         int socketsMax = JettySetup.socketsMax(limits.maxConnections(), watches.isPresent() ? streamsMax : 0);
-        ConnectionLimit connections =
-                new ConnectionLimit(limits.maxConnections(), socketsMax, inFlight, connector.getConnectedEndPoints());
+        ConnectionLimiter connections =
+                new ConnectionLimiter(limits.maxConnections(), socketsMax, inFlight, connector.getConnectedEndPoints());
         connections.register(metrics);
         connector.addBean(connections);
         connector.addBean(insecureClients);
@@ -278,7 +278,7 @@ final class HttpServerAssembler {
                 inFlight,
                 slow,
                 config.log().access(),
-                new HttpMetrics(metrics, inFlight::count, AuthFailure.labels()),
+                new HttpMetrics(metrics, inFlight::count, AuthFailureReason.labels()),
                 metrics.usage(),
                 audit,
                 writeFailureDetector,
@@ -297,7 +297,7 @@ final class HttpServerAssembler {
         return new ScheduledThreadPoolExecutor(1, threads, new ThreadPoolExecutor.DiscardPolicy());
     }
 
-    private void startTimer(ConnectionLimit connections) {
+    private void startTimer(ConnectionLimiter connections) {
         schedulePeriodic(SWEEP_MILLIS, inFlight::sweep);
         schedulePeriodic(
                 CONNECTION_CHECK_MILLIS,

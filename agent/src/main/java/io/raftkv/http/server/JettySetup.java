@@ -5,9 +5,9 @@ import io.raftkv.config.AgentConfig;
 import io.raftkv.config.ListenAddress;
 import io.raftkv.config.WatchConfig;
 import io.raftkv.http.AdmissionControl;
-import io.raftkv.http.BodyBudget;
+import io.raftkv.http.BodyMemoryBudget;
 import io.raftkv.http.ClientSocket;
-import io.raftkv.http.ConnectionLimit;
+import io.raftkv.http.ConnectionLimiter;
 import io.raftkv.http.JettyTls;
 import io.raftkv.http.PlaintextRejectorFactory;
 import io.raftkv.http.RawTargetConnectionFactory;
@@ -64,17 +64,18 @@ public final class JettySetup {
      * Returns the budget shared by all request bodies. It shrinks if single bodies may be large, to leave space for
      * their copies.
      */
-    static BodyBudget bodyBudget(long bodyBytesMax, long heapBytes) {
-        return new BodyBudget(Math.min(Math.max(BODY_BYTES_MIN, heapBytes / 8), heapBytes / 4 - 2 * bodyBytesMax));
+    static BodyMemoryBudget bodyBudget(long bodyBytesMax, long heapBytes) {
+        return new BodyMemoryBudget(
+                Math.min(Math.max(BODY_BYTES_MIN, heapBytes / 8), heapBytes / 4 - 2 * bodyBytesMax));
     }
 
     /**
      * Returns the budget shared by responses that clients have not yet read. The largest such response is a listing
      * page.
      */
-    static BodyBudget responseBudget(long requestBytesMax) {
+    static BodyMemoryBudget responseBudget(long requestBytesMax) {
         long share = Runtime.getRuntime().maxMemory() / 8;
-        return new BodyBudget(Math.max(share, 4 * Math.max(requestBytesMax, ListEndpoint.PAGE_BYTES_MAX)));
+        return new BodyMemoryBudget(Math.max(share, 4 * Math.max(requestBytesMax, ListEndpoint.PAGE_BYTES_MAX)));
     }
 
     /**
@@ -91,7 +92,7 @@ public final class JettySetup {
         long desired = (long) connectionsMax
                 + streamsMax
                 + AdmissionControl.RESERVED_FOR_MEMBERS
-                + ConnectionLimit.RESERVED_FOR_OPERATIONS;
+                + ConnectionLimiter.RESERVED_FOR_OPERATIONS;
         return (int) Math.min(Math.min(desired, Integer.MAX_VALUE), openFilesMax() / 4 * 3);
     }
 

@@ -55,7 +55,7 @@ final class BootstrapCheck {
     /** Returns the URLs to query: {@code join_addr} and the other members in the chosen snapshot and the log. */
     static Set<String> targets(AgentConfig config, DataDirectoryScan inspection) {
         Set<String> urls = new LinkedHashSet<>(config.raft().joinAddr());
-        urls.addAll(MembersOnDisk.urls(config, inspection));
+        urls.addAll(StoredMemberUrlResolver.urls(config, inspection));
         urls.remove(config.server().advertiseHttp());
         return urls;
     }

@@ -58,12 +58,12 @@ public record DataDirectoryReport(
     }
 
     private static DataDirectoryReport of(Disk disk, Path dataDirectory, SnapshotStore store) throws IOException {
-        DataDirectory directory = new DataDirectory(dataDirectory);
+        DataDirectoryLayout directory = new DataDirectoryLayout(dataDirectory);
         return of(directory, store.candidates(), DataDirectoryScan.of(disk, directory, store, Optional.empty()));
     }
 
     static DataDirectoryReport of(
-            DataDirectory directory, List<SnapshotCandidate> snapshots, DataDirectoryScan inspected) {
+            DataDirectoryLayout directory, List<SnapshotCandidate> snapshots, DataDirectoryScan inspected) {
         Optional<SnapshotManifest> manifest = inspected.snapshot().map(PublishedSnapshot::manifest);
         return new DataDirectoryReport(
                 directory.path(),
@@ -75,10 +75,10 @@ public record DataDirectoryReport(
                 usable(snapshots, inspected),
                 inspected.log().map(WalSummary::report),
                 inspected.log().map(WalSummary::termStarts).orElseGet(TreeMap::new),
-                inspected.identity().map(identity -> StoredMembership.of(identity, inspected.log(), manifest)),
+                inspected.identity().map(identity -> StoredMembershipReader.of(identity, inspected.log(), manifest)),
                 inspected
                         .identity()
-                        .map(identity -> StoredMembership.isSoleVoter(identity, inspected.log(), manifest))
+                        .map(identity -> StoredMembershipReader.isSoleVoter(identity, inspected.log(), manifest))
                         .orElse(false),
                 refusal(inspected));
     }

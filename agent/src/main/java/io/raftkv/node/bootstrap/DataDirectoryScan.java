@@ -4,7 +4,7 @@ import io.raftkv.config.RaftConfig;
 import io.raftkv.disk.Disk;
 import io.raftkv.raft.TermAndVote;
 import io.raftkv.raft.TermReadResult;
-import io.raftkv.raft.jraft.JraftFiles;
+import io.raftkv.raft.jraft.JraftFileStore;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotCandidate;
 import io.raftkv.snapshot.SnapshotManifest;
@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * @param log present if there are {@code *.wal} files
  */
 record DataDirectoryScan(
-        DataDirectoryStatus files,
+        DataDirectoryFindings files,
         Optional<StoredIdentity> identity,
         Optional<TermAndVote> termAndVote,
         Optional<PublishedSnapshot> snapshot,
@@ -75,17 +75,17 @@ record DataDirectoryScan(
      * @param raftConfig the node's current configuration, or empty to assume that it is unchanged since the last start
      */
     static DataDirectoryScan of(
-            Disk disk, DataDirectory directory, SnapshotStore store, Optional<RaftConfig> raftConfig)
+            Disk disk, DataDirectoryLayout directory, SnapshotStore store, Optional<RaftConfig> raftConfig)
             throws IOException {
         RaftDirScan raft = RaftDirScan.of(disk, directory);
         Optional<WalSummary> log =
                 directory.hasLog(disk) ? Optional.of(WalSummary.scan(disk, directory.path())) : Optional.empty();
         SnapshotSelection choice = StartupSnapshotSelector.choose(store, raft.identity, log);
         Optional<SnapshotManifest> manifest = choice.chosen().map(PublishedSnapshot::manifest);
-        IdentityChange identityChange = raft.identity
+        IdentityChangeKind identityChange = raft.identity
                 .flatMap(identity -> raftConfig.map(configured -> identityChange(identity, configured, log, manifest)))
-                .orElse(IdentityChange.UNCHANGED);
-        DataDirectoryStatus files = new DataDirectoryStatus(
+                .orElse(IdentityChangeKind.UNCHANGED);
+        DataDirectoryFindings files = new DataDirectoryFindings(
                 raft.found,
                 raft.text(raftConfig, identityChange),
                 wal(log, manifest, raft.identity),
@@ -106,7 +106,7 @@ record DataDirectoryScan(
     /** The contents of {@code raft/}. */
     private record RaftDirScan(
             RaftDirStatus found, String problem, Optional<StoredIdentity> identity, Optional<TermAndVote> termAndVote) {
-        static RaftDirScan of(Disk disk, DataDirectory directory) throws IOException {
+        static RaftDirScan of(Disk disk, DataDirectoryLayout directory) throws IOException {
             if (!disk.exists(directory.raft())) {
                 return new RaftDirScan(RaftDirStatus.ABSENT, "no raft/", Optional.empty(), Optional.empty());
             }
@@ -119,7 +119,7 @@ record DataDirectoryScan(
             if (identity.isEmpty()) {
                 return corrupt("raft/" + IdentityFile.FILE_NAME + " is missing");
             }
-            TermReadResult reading = new JraftFiles(disk, directory.raft()).readTermAndVote();
+            TermReadResult reading = new JraftFileStore(disk, directory.raft()).readTermAndVote();
             if (reading instanceof TermReadResult.Whole whole) {
                 return new RaftDirScan(RaftDirStatus.WHOLE, "", identity, Optional.of(whole.value()));
             }
@@ -131,14 +131,14 @@ record DataDirectoryScan(
             return new RaftDirScan(RaftDirStatus.DAMAGED, problem, Optional.empty(), Optional.empty());
         }
 
-        String text(Optional<RaftConfig> configured, IdentityChange identityChange) {
+        String text(Optional<RaftConfig> configured, IdentityChangeKind identityChange) {
             if (identity.isEmpty()) {
                 return problem;
             }
             StoredIdentity stored = identity.get();
             String description = stored.nodeId() + " at " + stored.address() + " of cluster " + stored.clusterId()
                     + " epoch " + stored.epoch();
-            if (identityChange == IdentityChange.UNCHANGED) {
+            if (identityChange == IdentityChangeKind.UNCHANGED) {
                 return description;
             }
             RaftConfig raftConfig = configured.orElseThrow();
@@ -148,7 +148,7 @@ record DataDirectoryScan(
         }
     }
 
-    private static IdentityChange identityChange(
+    private static IdentityChangeKind identityChange(
             StoredIdentity stored,
             RaftConfig raftConfig,
             Optional<WalSummary> log,
@@ -157,11 +157,11 @@ record DataDirectoryScan(
                 && stored.address().equals(raftConfig.advertiseAddr())
                 && stored.nodeId().equals(raftConfig.nodeId());
         if (same || stored.fence() != null) {
-            return IdentityChange.UNCHANGED;
+            return IdentityChangeKind.UNCHANGED;
         }
-        return StoredMembership.isSoleVoter(stored, log, manifest)
-                ? IdentityChange.CHANGED_ALONE
-                : IdentityChange.CHANGED_AMONG_OTHERS;
+        return StoredMembershipReader.isSoleVoter(stored, log, manifest)
+                ? IdentityChangeKind.CHANGED_ALONE
+                : IdentityChangeKind.CHANGED_AMONG_OTHERS;
     }
 
     private static WalFilesStatus wal(

@@ -1,7 +1,7 @@
 package io.raftkv.node.bootstrap;
 
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.util.ServiceSandbox;
+import io.raftkv.util.SystemdSandboxDiagnostics;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -50,7 +50,8 @@ public final class DirectoryLock implements AutoCloseable {
         } catch (IOException e) {
             throw new StartRefusedException(
                     "cannot write to the data directory " + dataDirectory + ": " + e.getMessage(),
-                    ServiceSandbox.remedy(dataDirectory, e).orElse("check the disk that holds it (dmesg, df, mount)"));
+                    SystemdSandboxDiagnostics.remedy(dataDirectory, e)
+                            .orElse("check the disk that holds it (dmesg, df, mount)"));
         }
     }
 

@@ -2,7 +2,7 @@ package io.raftkv.node.bootstrap;
 
 import io.raftkv.disk.Disk;
 import io.raftkv.raft.TermAndVote;
-import io.raftkv.raft.jraft.JraftFiles;
+import io.raftkv.raft.jraft.JraftFileStore;
 import java.io.IOException;
 import java.time.Instant;
 
@@ -12,11 +12,11 @@ import java.time.Instant;
  */
 record EpochTransition(StoredIdentity next, long term) {
 
-    /** @param now the time from which the epoch is derived; see {@link Epochs} */
+    /** @param now the time from which the epoch is derived; see {@link EpochGenerator} */
     static EpochTransition of(
             DataDirectoryScan inspection, String nodeId, String address, boolean raftEnabled, Instant now) {
         StoredIdentity previous = inspection.identity().orElseThrow();
-        long epoch = Epochs.next(Math.max(previous.epoch(), inspection.highestEpoch()), now);
+        long epoch = EpochGenerator.next(Math.max(previous.epoch(), inspection.highestEpoch()), now);
         StoredIdentity next =
                 previous.withNewEpoch(nodeId, address, raftEnabled, new BootstrapRecord(epoch, inspection.lastIndex()));
         // The old group's vote is irrelevant to the new group. Use a term above any in which this node voted, so that a
@@ -25,8 +25,8 @@ record EpochTransition(StoredIdentity next, long term) {
     }
 
     /** Writes the change durably. The identity is written last, because it is the commit point. */
-    void write(Disk disk, DataDirectory directory) throws IOException {
-        new JraftFiles(disk, directory.raft()).writeTermAndVote(TermAndVote.withoutVote(term));
+    void write(Disk disk, DataDirectoryLayout directory) throws IOException {
+        new JraftFileStore(disk, directory.raft()).writeTermAndVote(TermAndVote.withoutVote(term));
         new IdentityFile(disk, directory.raft()).write(next);
     }
 }

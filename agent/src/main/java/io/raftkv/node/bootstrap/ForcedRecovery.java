@@ -20,7 +20,7 @@ import java.util.Optional;
  */
 public final class ForcedRecovery {
     private final Disk disk;
-    private final DataDirectory directory;
+    private final DataDirectoryLayout directory;
     private final DataDirectoryReport report;
     private final Optional<EpochTransition> transition;
     private final LogPosition lastPosition;
@@ -28,7 +28,7 @@ public final class ForcedRecovery {
 
     private ForcedRecovery(
             Disk disk,
-            DataDirectory directory,
+            DataDirectoryLayout directory,
             DataDirectoryReport report,
             Optional<EpochTransition> transition,
             LogPosition lastPosition,
@@ -48,7 +48,7 @@ public final class ForcedRecovery {
      */
     public static ForcedRecovery of(Disk disk, Path dataDirectory, Instant now)
             throws StartRefusedException, IOException {
-        DataDirectory directory = new DataDirectory(dataDirectory);
+        DataDirectoryLayout directory = new DataDirectoryLayout(dataDirectory);
         SnapshotStore store = new SnapshotStore(disk, dataDirectory);
         DataDirectoryScan inspection = DataDirectoryScan.of(disk, directory, store, Optional.empty());
         DataDirectoryReport report = DataDirectoryReport.of(directory, store.candidates(), inspection);

@@ -62,7 +62,7 @@ public final class NodeStartup {
     private static PreparedNode prepare(StartupContext context, DirectoryLock lock)
             throws StartRefusedException, IOException, InterruptedException {
         Disk disk = context.disk();
-        DataDirectory directory = context.directory();
+        DataDirectoryLayout directory = context.directory();
         SnapshotStore snapshots = new SnapshotStore(disk, directory.path());
         snapshots.removeLeftovers();
         disk.deleteTree(directory.raftStaging());
@@ -112,8 +112,8 @@ public final class NodeStartup {
      * Persists the incremented boot counter before any peer is contacted, so that the directory records every start
      * that members have seen.
      */
-    private static StoredIdentity incrementBootCounter(Disk disk, DataDirectory directory, StoredIdentity identity)
-            throws IOException {
+    private static StoredIdentity incrementBootCounter(
+            Disk disk, DataDirectoryLayout directory, StoredIdentity identity) throws IOException {
         StoredIdentity updated = identity.withNextBoot();
         new IdentityFile(disk, directory.raft()).write(updated);
         return updated;

@@ -3,7 +3,7 @@ package io.raftkv.node.bootstrap;
 import io.raftkv.disk.Disk;
 import io.raftkv.raft.Membership;
 import io.raftkv.raft.PeerAddress;
-import io.raftkv.rocks.DisposableState;
+import io.raftkv.rocks.RebuildableKeySpace;
 import io.raftkv.rocks.RocksOptions;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotStore;
@@ -48,14 +48,14 @@ public record PreparedNode(
      * @param directory the state directory; existing contents are deleted
      * @throws StartRefusedException if the snapshot's key space is incomplete or does not match its manifest
      */
-    public DisposableState openState(Disk disk, Path directory, RocksOptions options)
+    public RebuildableKeySpace openState(Disk disk, Path directory, RocksOptions options)
             throws StartRefusedException, IOException {
         if (snapshot.isEmpty()) {
-            return DisposableState.empty(disk, directory, options);
+            return RebuildableKeySpace.empty(disk, directory, options);
         }
-        DisposableState openState;
+        RebuildableKeySpace openState;
         try {
-            openState = DisposableState.of(disk, directory, options, SnapshotPublisher.source(snapshot.get()));
+            openState = RebuildableKeySpace.of(disk, directory, options, SnapshotPublisher.source(snapshot.get()));
         } catch (KeySpaceException e) {
             throw unusableSnapshot(e.getMessage());
         }

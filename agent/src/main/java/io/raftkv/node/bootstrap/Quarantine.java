@@ -18,10 +18,10 @@ final class Quarantine {
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss-SSS").withZone(ZoneOffset.UTC);
 
     private final Disk disk;
-    private final DataDirectory directory;
+    private final DataDirectoryLayout directory;
     private final Path target;
 
-    Quarantine(Disk disk, DataDirectory directory, Instant now) {
+    Quarantine(Disk disk, DataDirectoryLayout directory, Instant now) {
         this.disk = disk;
         this.directory = directory;
         this.target = directory.setAside().resolve(NAME.format(now));

@@ -31,7 +31,7 @@ public final class RecoveryRollback {
      * @throws StartRefusedException if the directory is not in the state that a recovery leaves
      */
     public static RecoveryRollback of(Disk disk, Path dataDirectory) throws StartRefusedException, IOException {
-        DataDirectory directory = new DataDirectory(dataDirectory);
+        DataDirectoryLayout directory = new DataDirectoryLayout(dataDirectory);
         IdentityFile file = new IdentityFile(disk, directory.raft());
         StoredIdentity current = read(file)
                 .orElseThrow(() -> new StartRefusedException(
@@ -61,7 +61,7 @@ public final class RecoveryRollback {
                         .equals(current);
     }
 
-    private static List<StoredIdentity> saved(Disk disk, DataDirectory directory) throws IOException {
+    private static List<StoredIdentity> saved(Disk disk, DataDirectoryLayout directory) throws IOException {
         List<StoredIdentity> saved = new ArrayList<>();
         if (!disk.exists(directory.setAside())) {
             return saved;

@@ -5,13 +5,13 @@ import io.raftkv.disk.Disk;
 import io.raftkv.disk.DiskFile;
 import io.raftkv.rocks.CheckpointFiles;
 import io.raftkv.rocks.CheckpointableKeySpace;
-import io.raftkv.snapshot.FileDigest;
+import io.raftkv.snapshot.FileHasher;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotFileEntry;
 import io.raftkv.snapshot.SnapshotInvalidException;
 import io.raftkv.snapshot.SnapshotManifest;
 import io.raftkv.snapshot.SnapshotStore;
-import io.raftkv.snapshot.SnapshotVerification;
+import io.raftkv.snapshot.SnapshotVerificationLevel;
 import io.raftkv.statemachine.ClockRecord;
 import io.raftkv.statemachine.KeySpaceException;
 import io.raftkv.statemachine.KeySpaceView;
@@ -84,7 +84,7 @@ public final class SnapshotPublisher {
      * @throws SnapshotInvalidException if the snapshot does not match its manifest, in which case nothing is published
      */
     public synchronized PublishedSnapshot adopt(CheckpointableKeySpace keySpace, Path received) throws IOException {
-        SnapshotManifest manifest = SnapshotVerification.QUICK.verify(disk, received);
+        SnapshotManifest manifest = SnapshotVerificationLevel.QUICK.verify(disk, received);
         PublishedSnapshot published = withStagingDirectory(staging -> adopt(keySpace, received, manifest, staging));
         log.info("snapshot adopted path={} index={}", published.directory(), manifest.index());
         return published;
@@ -97,7 +97,7 @@ public final class SnapshotPublisher {
         for (SnapshotFileEntry entry : manifest.files()) {
             CheckpointFiles.transfer(disk, received, staging, entry.name());
             fsync(staging.resolve(entry.name()));
-            if (!FileDigest.sha256(disk, staging.resolve(entry.name())).equals(entry.sha256())) {
+            if (!FileHasher.sha256(disk, staging.resolve(entry.name())).equals(entry.sha256())) {
                 throw new SnapshotInvalidException(
                         received, "file " + entry.name() + " is corrupt: its SHA-256 differs from the manifest");
             }
@@ -176,7 +176,7 @@ public final class SnapshotPublisher {
             // Shared files were fsynced and hashed for the previous snapshot, so only changed files cost time.
             boolean shared = entry != null
                     && disk.isSameFile(file, previous.orElseThrow().directory().resolve(name));
-            files.add(shared ? entry : new SnapshotFileEntry(name, fsync(file), FileDigest.sha256(disk, file)));
+            files.add(shared ? entry : new SnapshotFileEntry(name, fsync(file), FileHasher.sha256(disk, file)));
         }
         return files;
     }

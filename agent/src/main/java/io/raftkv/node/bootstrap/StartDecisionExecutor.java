@@ -12,7 +12,7 @@ import io.raftkv.node.bootstrap.StartDecision.Resume;
 import io.raftkv.raft.Membership;
 import io.raftkv.raft.PeerAddress;
 import io.raftkv.raft.TermAndVote;
-import io.raftkv.raft.jraft.JraftFiles;
+import io.raftkv.raft.jraft.JraftFileStore;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotCandidate;
 import io.raftkv.snapshot.SnapshotManifest;
@@ -41,7 +41,7 @@ final class StartDecisionExecutor implements StartDecision.Visitor<PreparedNode>
     private final AgentConfig config;
     private final StartEnvironment environment;
     private final Disk disk;
-    private final DataDirectory directory;
+    private final DataDirectoryLayout directory;
     private final DirectoryLock lock;
     private final SnapshotStore snapshots;
     private final DataDirectoryScan found;
@@ -95,7 +95,7 @@ final class StartDecisionExecutor implements StartDecision.Visitor<PreparedNode>
                 .or(() -> log.flatMap(WalSummary::clusterId))
                 .orElseGet(environment::newId);
         boolean hasExistingData = snapshot.isPresent() || log.isPresent();
-        long epoch = hasExistingData ? Epochs.next(found.highestEpoch(), now) : Epochs.FIRST;
+        long epoch = hasExistingData ? EpochGenerator.next(found.highestEpoch(), now) : EpochGenerator.FIRST;
         long snapshotIndex = snapshot.map(chosen -> chosen.manifest().index()).orElse(0L);
         long lastIndex = Math.max(snapshotIndex, log.map(WalSummary::lastIndex).orElse(0L));
         long term = Math.max(
@@ -159,12 +159,12 @@ final class StartDecisionExecutor implements StartDecision.Visitor<PreparedNode>
 
     private PreparedNode prepareMember(StoredIdentity identity) throws IOException {
         setAsideUnusedSnapshots("a member does not start from it; the cluster has the current data");
-        JraftFiles files = new JraftFiles(disk, directory.raft());
+        JraftFileStore files = new JraftFileStore(disk, directory.raft());
         installSnapshot(files, identity, found.snapshot());
         RecoveredWal wal = openLog(
                 identity,
                 found.snapshot().map(chosen -> chosen.manifest().index()).orElse(0L));
-        return prepared(identity, found.snapshot(), wal, MembersOnDisk.urls(config, found));
+        return prepared(identity, found.snapshot(), wal, StoredMemberUrlResolver.urls(config, found));
     }
 
     /** Builds {@code raft/} under a temporary name and renames it atomically. */
@@ -172,7 +172,7 @@ final class StartDecisionExecutor implements StartDecision.Visitor<PreparedNode>
             StoredIdentity identity, Optional<PublishedSnapshot> snapshot, RecoveredWal wal, long term)
             throws IOException {
         Path staging = directory.raftStaging();
-        JraftFiles files = new JraftFiles(disk, staging);
+        JraftFileStore files = new JraftFileStore(disk, staging);
         files.writeTermAndVote(TermAndVote.withoutVote(term));
         installSnapshot(files, identity, snapshot);
         new IdentityFile(disk, staging).write(identity);
@@ -201,8 +201,8 @@ final class StartDecisionExecutor implements StartDecision.Visitor<PreparedNode>
                 membersOnDisk);
     }
 
-    private static void installSnapshot(JraftFiles files, StoredIdentity identity, Optional<PublishedSnapshot> snapshot)
-            throws IOException {
+    private static void installSnapshot(
+            JraftFileStore files, StoredIdentity identity, Optional<PublishedSnapshot> snapshot) throws IOException {
         if (snapshot.isEmpty()) {
             files.clearSnapshot();
             return;

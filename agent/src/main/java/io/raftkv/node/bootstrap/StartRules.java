@@ -15,13 +15,13 @@ import java.nio.file.Path;
  * and only the chosen snapshot is considered here.
  */
 final class StartRules {
-    private final DataDirectoryStatus files;
+    private final DataDirectoryFindings files;
     private final StartSettings settings;
     private final BootstrapCheckResult peerCheck;
     private final String nodeId;
 
     private StartRules(
-            DataDirectoryStatus files, StartSettings settings, BootstrapCheckResult peerCheck, String nodeId) {
+            DataDirectoryFindings files, StartSettings settings, BootstrapCheckResult peerCheck, String nodeId) {
         this.files = files;
         this.settings = settings;
         this.peerCheck = peerCheck;
@@ -30,7 +30,7 @@ final class StartRules {
 
     /** @param nodeId the node ID to use in remedy commands */
     static StartDecision decide(
-            DataDirectoryStatus files, StartSettings settings, BootstrapCheckResult peerCheck, String nodeId) {
+            DataDirectoryFindings files, StartSettings settings, BootstrapCheckResult peerCheck, String nodeId) {
         return new StartRules(files, settings, peerCheck, nodeId).decision();
     }
 

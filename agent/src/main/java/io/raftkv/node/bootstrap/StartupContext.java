@@ -13,7 +13,7 @@ record StartupContext(
         String version,
         WalListener walListener,
         StartupWaitListener waiting) {
-    DataDirectory directory() {
-        return new DataDirectory(config.storage().dataDir());
+    DataDirectoryLayout directory() {
+        return new DataDirectoryLayout(config.storage().dataDir());
     }
 }

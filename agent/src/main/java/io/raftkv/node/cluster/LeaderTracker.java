@@ -18,10 +18,10 @@ import java.util.concurrent.TimeoutException;
 /** Tracks the leader known to this node and translates engine failures into client errors. */
 public final class LeaderTracker {
     private final RaftEngine engine;
-    private final MemberDirectory members;
+    private final MemberRecordCache members;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
-    public LeaderTracker(RaftEngine engine, MemberDirectory members) {
+    public LeaderTracker(RaftEngine engine, MemberRecordCache members) {
         this.engine = engine;
         this.members = members;
     }

@@ -7,7 +7,7 @@ import io.raftkv.command.CommandResult;
 import io.raftkv.command.Condition;
 import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.Mutation;
-import io.raftkv.node.write.CommandWriter;
+import io.raftkv.node.write.CommandSubmitter;
 import io.raftkv.raft.MembershipChangeException;
 import io.raftkv.raft.RaftEngine;
 import java.time.Duration;
@@ -24,7 +24,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class MembershipWriter {
     private final RaftEngine engine;
-    private final CommandWriter writer;
+    private final CommandSubmitter writer;
     private final LeaderTracker leaderTracker;
     private final BooleanSupplier upToDate;
     private final Duration timeout;
@@ -32,7 +32,7 @@ public final class MembershipWriter {
     /** @param upToDate whether this node is the leader and has applied all entries from earlier terms */
     public MembershipWriter(
             RaftEngine engine,
-            CommandWriter writer,
+            CommandSubmitter writer,
             LeaderTracker leaderTracker,
             BooleanSupplier upToDate,
             Duration timeout) {
@@ -68,7 +68,7 @@ public final class MembershipWriter {
                         "this node was just elected and is still applying entries from earlier leaders: nothing was changed;"
                                 + " try again");
             }
-            LeaderPolling.pause();
+            EnginePollPacer.pause();
             requireLeadership();
         }
     }

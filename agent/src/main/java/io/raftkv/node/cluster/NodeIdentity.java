@@ -10,7 +10,7 @@ import java.util.UUID;
  *
  * @param http the base URL at which other nodes reach this node
  * @param instanceId the data directory's ID
- * @param bootId the ID of this run of the process; see {@code BootId}
+ * @param bootId the ID of this run of the process; see {@code BootIdCodec}
  */
 public record NodeIdentity(
         String nodeId,

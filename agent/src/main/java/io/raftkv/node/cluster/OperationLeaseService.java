@@ -28,7 +28,7 @@ public final class OperationLeaseService implements LeaseService {
     private static final Logger log = LoggerFactory.getLogger(OperationLeaseService.class);
     private static final int TEXT_MAX = 200;
 
-    private final LeaseRecord record;
+    private final OperationLeaseCache record;
     private final MembershipWriter changes;
     private final LeaderExecutor executor;
     private final ServingGate gate;
@@ -38,7 +38,7 @@ public final class OperationLeaseService implements LeaseService {
     private long seenNanos;
 
     public OperationLeaseService(
-            LeaseRecord record,
+            OperationLeaseCache record,
             MembershipWriter changes,
             LeaderExecutor executor,
             ServingGate gate,
@@ -185,7 +185,7 @@ public final class OperationLeaseService implements LeaseService {
     }
 
     private void write(VersionedRecord<OperationLease> from, OperationLease to) {
-        changes.write(List.of(LeaseRecord.unchanged(from)), LeaseRecord.put(to));
+        changes.write(List.of(OperationLeaseCache.unchanged(from)), OperationLeaseCache.put(to));
     }
 
     private <T> CompletableFuture<T> onLeader(Callable<T> request) {

@@ -20,7 +20,7 @@ public final class TtlFeatureGate {
     private static final Logger log = LoggerFactory.getLogger(TtlFeatureGate.class);
 
     private final BooleanSupplier inUse;
-    private final MemberDirectory members;
+    private final MemberRecordCache members;
     private final MembershipWriter changes;
     private final OperationLeaseService leases;
     private final LeaderExecutor executor;
@@ -31,7 +31,7 @@ public final class TtlFeatureGate {
     /** @param inUse whether this node has applied an entry in format version 2 */
     public TtlFeatureGate(
             BooleanSupplier inUse,
-            MemberDirectory members,
+            MemberRecordCache members,
             MembershipWriter changes,
             OperationLeaseService leases,
             LeaderExecutor executor,
@@ -51,7 +51,7 @@ public final class TtlFeatureGate {
     public Optional<ApiException> rejection() {
         List<String> outdated = inUse.getAsBoolean()
                 ? List.of()
-                : FormatNegotiation.incompatibleMembers(AgentFormats.WITH_TTL, members);
+                : FormatCompatibilityChecker.incompatibleMembers(AgentFormats.WITH_TTL, members);
         return outdated.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new ApiException(

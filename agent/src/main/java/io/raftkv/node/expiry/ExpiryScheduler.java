@@ -33,7 +33,7 @@ public final class ExpiryScheduler implements AutoCloseable {
     /** The ratio of pause time to expiry work, so that clients keep most of the write capacity. */
     private static final int PAUSE_FACTOR = 2;
 
-    private final ExpiryState expiryState;
+    private final ExpiryTracker expiryState;
     private final LeaderOperations node;
     private final LongSupplier nanoClock;
     private final LongAdder expiredSessions = new LongAdder();
@@ -45,7 +45,7 @@ public final class ExpiryScheduler implements AutoCloseable {
     private boolean started;
     private String lastFailure = "";
 
-    public ExpiryScheduler(ExpiryState expiryState, LeaderOperations node, LongSupplier nanoClock) {
+    public ExpiryScheduler(ExpiryTracker expiryState, LeaderOperations node, LongSupplier nanoClock) {
         this.expiryState = expiryState;
         this.node = node;
         this.nanoClock = nanoClock;

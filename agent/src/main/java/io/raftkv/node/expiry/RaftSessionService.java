@@ -35,7 +35,7 @@ public final class RaftSessionService implements SessionService {
     /** Limited because every node keeps all sessions in memory. */
     static final int MAX_SESSIONS = 100_000;
 
-    private final ExpiryState expiryState;
+    private final ExpiryTracker expiryState;
     private final LeaderOperations node;
     private final ExpiryScheduler expiry;
     private final KeySpaceReader state;
@@ -46,7 +46,7 @@ public final class RaftSessionService implements SessionService {
 
     /** @param readers runs reads that are slow or may block on disk I/O */
     public RaftSessionService(
-            ExpiryState expiryState,
+            ExpiryTracker expiryState,
             LeaderOperations node,
             ExpiryScheduler expiry,
             KeySpaceReader state,

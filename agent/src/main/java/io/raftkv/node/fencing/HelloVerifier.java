@@ -2,8 +2,8 @@ package io.raftkv.node.fencing;
 
 import io.raftkv.api.cluster.PeerHello;
 import io.raftkv.node.bootstrap.PeerClient;
-import io.raftkv.node.cluster.MemberDirectory;
 import io.raftkv.node.cluster.MemberRecord;
+import io.raftkv.node.cluster.MemberRecordCache;
 import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.node.cluster.VersionedRecord;
 import io.raftkv.raft.PeerAddress;
@@ -28,7 +28,7 @@ public final class HelloVerifier {
 
     private final NodeIdentity self;
     private final boolean acceptsPlaintext;
-    private final MemberDirectory directory;
+    private final MemberRecordCache directory;
     private final PeerClient client;
     private final Supplier<PeerHello> localHello;
     private final Consumer<PeerHello> responseHandler;
@@ -43,7 +43,7 @@ public final class HelloVerifier {
     public HelloVerifier(
             NodeIdentity self,
             boolean acceptsPlaintext,
-            MemberDirectory directory,
+            MemberRecordCache directory,
             PeerClient client,
             Supplier<PeerHello> localHello,
             Consumer<PeerHello> responseHandler,

@@ -1,7 +1,7 @@
 package io.raftkv.node.fencing;
 
-import io.raftkv.node.cluster.MemberDirectory;
 import io.raftkv.node.cluster.MemberRecord;
+import io.raftkv.node.cluster.MemberRecordCache;
 import io.raftkv.node.cluster.MembershipWriter;
 import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.node.cluster.VersionedRecord;
@@ -34,8 +34,8 @@ public final class MatchIndexRecorder {
     private final NodeIdentity self;
     private final RaftEngine engine;
     private final Wal wal;
-    private final MemberDirectory directory;
-    private final MatchIndexStore record;
+    private final MemberRecordCache directory;
+    private final MatchIndexCache record;
     private final MembershipWriter changes;
     private final BooleanSupplier isLeader;
     private final LongSupplier revision;
@@ -52,8 +52,8 @@ public final class MatchIndexRecorder {
             NodeIdentity self,
             RaftEngine engine,
             Wal wal,
-            MemberDirectory directory,
-            MatchIndexStore record,
+            MemberRecordCache directory,
+            MatchIndexCache record,
             MembershipWriter changes,
             BooleanSupplier isLeader,
             LongSupplier revision,
@@ -87,7 +87,7 @@ public final class MatchIndexRecorder {
         VersionedRecord<MatchIndexes> last = record.current();
         MatchIndexes now = measure(status);
         if (shouldWrite(last.value(), now, revision.getAsLong() != last.revision())) {
-            changes.write(List.of(), MatchIndexStore.put(now));
+            changes.write(List.of(), MatchIndexCache.put(now));
         }
     }
 

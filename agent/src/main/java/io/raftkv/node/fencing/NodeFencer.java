@@ -8,7 +8,7 @@ import io.raftkv.node.bootstrap.FenceRecord;
 import io.raftkv.node.bootstrap.FenceStore;
 import io.raftkv.node.bootstrap.HigherEpochMember;
 import io.raftkv.node.bootstrap.ReplaceRemedy;
-import io.raftkv.node.cluster.BootId;
+import io.raftkv.node.cluster.BootIdCodec;
 import io.raftkv.node.cluster.MemberRecords;
 import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.node.cluster.NotServingReason;
@@ -405,7 +405,7 @@ public final class NodeFencer {
             // A record can only lag and boot IDs only increase, so this is conclusive from any peer.
             if (sameInstance
                     && recorded.bootId() != null
-                    && BootId.indicatesStaleDataDir(recorded.bootId(), self.bootId())) {
+                    && BootIdCodec.indicatesStaleDataDir(recorded.bootId(), self.bootId())) {
                 return Verdict.OLD_COPY;
             }
             if (recorded.reached() != null

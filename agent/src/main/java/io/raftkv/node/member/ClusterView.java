@@ -6,13 +6,13 @@ import io.raftkv.api.cluster.NodeView;
 import io.raftkv.api.cluster.NodesResponse;
 import io.raftkv.api.cluster.PeerHello;
 import io.raftkv.api.cluster.PeerStorageStatus;
-import io.raftkv.node.cluster.MemberDirectory;
 import io.raftkv.node.cluster.MemberIntent;
 import io.raftkv.node.cluster.MemberRecord;
+import io.raftkv.node.cluster.MemberRecordCache;
 import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.node.cluster.VersionedRecord;
 import io.raftkv.node.fencing.HelloSender;
-import io.raftkv.node.fencing.MatchIndexStore;
+import io.raftkv.node.fencing.MatchIndexCache;
 import io.raftkv.node.fencing.PeerHelloCache;
 import io.raftkv.raft.EngineRole;
 import io.raftkv.raft.EngineStatus;
@@ -39,18 +39,18 @@ public final class ClusterView {
 
     private final NodeIdentity self;
     private final RaftEngine engine;
-    private final MemberDirectory directory;
+    private final MemberRecordCache directory;
     private final PeerHelloCache peers;
-    private final MatchIndexStore matchIndexes;
+    private final MatchIndexCache matchIndexes;
     private final Duration contactWindow;
 
     /** @param contactWindow the time without a response after which a member counts as down */
     public ClusterView(
             NodeIdentity self,
             RaftEngine engine,
-            MemberDirectory directory,
+            MemberRecordCache directory,
             PeerHelloCache peers,
-            MatchIndexStore matchIndexes,
+            MatchIndexCache matchIndexes,
             Duration contactWindow) {
         this.self = self;
         this.engine = engine;

@@ -6,11 +6,11 @@ import io.raftkv.command.Command;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.Mutation;
-import io.raftkv.node.cluster.LeaseRecord;
-import io.raftkv.node.cluster.MemberDirectory;
 import io.raftkv.node.cluster.MemberIntent;
 import io.raftkv.node.cluster.MemberRecord;
+import io.raftkv.node.cluster.MemberRecordCache;
 import io.raftkv.node.cluster.NodeIdentity;
+import io.raftkv.node.cluster.OperationLeaseCache;
 import io.raftkv.node.token.ReplicatedTokenStore;
 import io.raftkv.raft.RaftEngine;
 import io.raftkv.statemachine.KeySpaceReader;
@@ -35,8 +35,8 @@ public final class EpochInitializer {
     private final NodeIdentity self;
     private final RaftEngine engine;
     private final KeySpaceReader state;
-    private final MemberDirectory directory;
-    private final LeaseRecord lease;
+    private final MemberRecordCache directory;
+    private final OperationLeaseCache lease;
     private final Supplier<List<Mutation>> tokenChanges;
     private final Duration timeout;
 
@@ -45,8 +45,8 @@ public final class EpochInitializer {
             NodeIdentity self,
             RaftEngine engine,
             KeySpaceReader state,
-            MemberDirectory directory,
-            LeaseRecord lease,
+            MemberRecordCache directory,
+            OperationLeaseCache lease,
             Supplier<List<Mutation>> tokenChanges,
             Duration timeout) {
         this.self = self;
@@ -82,11 +82,11 @@ public final class EpochInitializer {
     /** Returns the commands in the epoch's first entry. */
     public List<Command> commands() {
         List<Mutation> mutations = new ArrayList<>(tokenChanges.get());
-        directory.contents().members().keySet().forEach(id -> mutations.add(MemberDirectory.delete(id)));
-        directory.contents().tombstones().keySet().forEach(id -> mutations.add(MemberDirectory.deleteTombstone(id)));
-        mutations.add(MemberDirectory.put(new MemberRecord(self.description(), MemberIntent.VOTER)));
+        directory.contents().members().keySet().forEach(id -> mutations.add(MemberRecordCache.delete(id)));
+        directory.contents().tombstones().keySet().forEach(id -> mutations.add(MemberRecordCache.deleteTombstone(id)));
+        mutations.add(MemberRecordCache.put(new MemberRecord(self.description(), MemberIntent.VOTER)));
         if (self.epoch() > 1) {
-            mutations.add(LeaseRecord.put(lease.current().value().inNextEpoch()));
+            mutations.add(OperationLeaseCache.put(lease.current().value().inNextEpoch()));
         }
         return List.of(
                 new Command.OpenEpoch(self.epoch()), new Command.Write(KeyNamespace.SYSTEM, List.of(), mutations));

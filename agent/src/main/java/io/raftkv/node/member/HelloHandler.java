@@ -4,8 +4,8 @@ import io.raftkv.api.cluster.PeerHello;
 import io.raftkv.api.cluster.PeerStorageStatus;
 import io.raftkv.api.cluster.RecordedMatchIndex;
 import io.raftkv.api.cluster.RecordedPeerState;
-import io.raftkv.node.cluster.MemberDirectory;
 import io.raftkv.node.cluster.MemberRecord;
+import io.raftkv.node.cluster.MemberRecordCache;
 import io.raftkv.node.cluster.MemberRecords;
 import io.raftkv.node.cluster.MemberTombstone;
 import io.raftkv.node.cluster.NodeIdentity;
@@ -14,7 +14,7 @@ import io.raftkv.node.cluster.ServingGate;
 import io.raftkv.node.cluster.VersionedRecord;
 import io.raftkv.node.fencing.DivergenceDetector;
 import io.raftkv.node.fencing.HelloVerifier;
-import io.raftkv.node.fencing.MatchIndexStore;
+import io.raftkv.node.fencing.MatchIndexCache;
 import io.raftkv.node.fencing.NodeFencer;
 import io.raftkv.node.fencing.PeerHelloCache;
 import io.raftkv.node.fencing.StateHashSample;
@@ -33,10 +33,10 @@ import java.util.function.Supplier;
 public final class HelloHandler {
     private final NodeIdentity self;
     private final RaftEngine engine;
-    private final MemberDirectory directory;
+    private final MemberRecordCache directory;
     private final ServingGate gate;
     private final DivergenceDetector divergenceDetector;
-    private final MatchIndexStore matchIndexes;
+    private final MatchIndexCache matchIndexes;
     private final PeerHelloCache peers;
     private final NodeFencer fence;
     private final MembershipReconciler reconciler;
@@ -46,10 +46,10 @@ public final class HelloHandler {
     public HelloHandler(
             NodeIdentity self,
             RaftEngine engine,
-            MemberDirectory directory,
+            MemberRecordCache directory,
             ServingGate gate,
             DivergenceDetector divergenceDetector,
-            MatchIndexStore matchIndexes,
+            MatchIndexCache matchIndexes,
             PeerHelloCache peers,
             NodeFencer fence,
             MembershipReconciler reconciler,

@@ -9,10 +9,10 @@ import io.raftkv.api.node.NodeDescription;
 import io.raftkv.api.node.VersionResponse;
 import io.raftkv.command.Condition;
 import io.raftkv.node.bootstrap.ReplaceRemedy;
-import io.raftkv.node.cluster.FormatNegotiation;
-import io.raftkv.node.cluster.MemberDirectory;
+import io.raftkv.node.cluster.FormatCompatibilityChecker;
 import io.raftkv.node.cluster.MemberIntent;
 import io.raftkv.node.cluster.MemberRecord;
+import io.raftkv.node.cluster.MemberRecordCache;
 import io.raftkv.node.cluster.MemberRecords;
 import io.raftkv.node.cluster.MembershipWriter;
 import io.raftkv.node.cluster.NodeIdentity;
@@ -42,7 +42,7 @@ public final class JoinProcedure {
 
     private final NodeIdentity self;
     private final boolean raftEnabled;
-    private final MemberDirectory directory;
+    private final MemberRecordCache directory;
     private final MembershipWriter changes;
     private final PeerProbe probe;
     private final Supplier<Map<String, Integer>> writtenFormats;
@@ -56,7 +56,7 @@ public final class JoinProcedure {
     public JoinProcedure(
             NodeIdentity self,
             boolean raftEnabled,
-            MemberDirectory directory,
+            MemberRecordCache directory,
             MembershipWriter changes,
             PeerProbe probe,
             Supplier<Map<String, Integer>> writtenFormats) {
@@ -106,7 +106,8 @@ public final class JoinProcedure {
         SupportedFormats reads = request.reads() == null ? SupportedFormats.NOT_ANNOUNCED : request.reads();
         // An operator cannot know the formats; the node sends its own request later.
         if (Boolean.TRUE.equals(request.auto())) {
-            FormatNegotiation.requireCompatible(writtenFormats.get(), request.nodeId(), request.version(), reads);
+            FormatCompatibilityChecker.requireCompatible(
+                    writtenFormats.get(), request.nodeId(), request.version(), reads);
         }
         String warning =
                 memberRecords.members().containsKey(request.nodeId()) ? null : rejectForeignNode(request, address);
@@ -355,15 +356,15 @@ public final class JoinProcedure {
     private void writeRecord(MemberRecord desiredRecord, VersionedRecord<MemberRecord> existing, boolean hasTombstone) {
         List<Condition> conditions = new ArrayList<>();
         conditions.add(new Condition.RevisionIs(
-                MemberDirectory.memberKey(desiredRecord.nodeId()), existing == null ? 0 : existing.revision()));
+                MemberRecordCache.memberKey(desiredRecord.nodeId()), existing == null ? 0 : existing.revision()));
         if (hasTombstone) {
             log.info("tombstone removed by an operator's join node_id={}", desiredRecord.nodeId());
             changes.write(
                     conditions,
-                    MemberDirectory.put(desiredRecord),
-                    MemberDirectory.deleteTombstone(desiredRecord.nodeId()));
+                    MemberRecordCache.put(desiredRecord),
+                    MemberRecordCache.deleteTombstone(desiredRecord.nodeId()));
         } else {
-            changes.write(conditions, MemberDirectory.put(desiredRecord));
+            changes.write(conditions, MemberRecordCache.put(desiredRecord));
         }
     }
 

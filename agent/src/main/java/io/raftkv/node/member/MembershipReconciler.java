@@ -3,10 +3,10 @@ package io.raftkv.node.member;
 import io.raftkv.api.ApiException;
 import io.raftkv.api.cluster.PeerHello;
 import io.raftkv.command.Condition;
-import io.raftkv.node.cluster.BootId;
-import io.raftkv.node.cluster.MemberDirectory;
+import io.raftkv.node.cluster.BootIdCodec;
 import io.raftkv.node.cluster.MemberIntent;
 import io.raftkv.node.cluster.MemberRecord;
+import io.raftkv.node.cluster.MemberRecordCache;
 import io.raftkv.node.cluster.MemberRecords;
 import io.raftkv.node.cluster.MembershipWriter;
 import io.raftkv.node.cluster.NodeIdentity;
@@ -29,7 +29,7 @@ public final class MembershipReconciler {
     private static final Logger log = LoggerFactory.getLogger(MembershipReconciler.class);
 
     private final NodeIdentity self;
-    private final MemberDirectory directory;
+    private final MemberRecordCache directory;
     private final MembershipWriter changes;
     private final EpochInitializer epoch;
     private final PromoteProcedure promotion;
@@ -39,7 +39,7 @@ public final class MembershipReconciler {
 
     public MembershipReconciler(
             NodeIdentity self,
-            MemberDirectory directory,
+            MemberRecordCache directory,
             MembershipWriter changes,
             EpochInitializer epoch,
             PromoteProcedure promotion,
@@ -127,8 +127,8 @@ public final class MembershipReconciler {
         }
         changes.write(
                 List.of(new Condition.RevisionIs(
-                        MemberDirectory.memberKey(self.nodeId()), existing == null ? 0 : existing.revision())),
-                MemberDirectory.put(desired));
+                        MemberRecordCache.memberKey(self.nodeId()), existing == null ? 0 : existing.revision())),
+                MemberRecordCache.put(desired));
     }
 
     private void updateFromHello(PeerHello hello) {
@@ -146,12 +146,13 @@ public final class MembershipReconciler {
         MemberRecord desired = member.updatedFrom(hello);
         if (!desired.equals(member)) {
             changes.write(
-                    List.of(new Condition.RevisionIs(MemberDirectory.memberKey(member.nodeId()), existing.revision())),
-                    MemberDirectory.put(desired));
+                    List.of(new Condition.RevisionIs(
+                            MemberRecordCache.memberKey(member.nodeId()), existing.revision())),
+                    MemberRecordCache.put(desired));
             log.info(
                     "member record updated node_id={} start={} version={}",
                     member.nodeId(),
-                    BootId.counter(hello.bootId()),
+                    BootIdCodec.counter(hello.bootId()),
                     hello.version());
         }
     }

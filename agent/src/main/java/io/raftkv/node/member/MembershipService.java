@@ -35,7 +35,7 @@ public final class MembershipService implements ClusterService {
     private final JoinProcedure joinProcedure;
     private final RemoveProcedure removal;
     private final PromoteProcedure promotion;
-    private final LeadershipTransfer transfer;
+    private final LeadershipTransferProcedure transfer;
     private final HelloHandler helloHandler;
     private final HelloVerifier verifier;
     private final OperationLeaseService leases;
@@ -48,7 +48,7 @@ public final class MembershipService implements ClusterService {
             JoinProcedure joinProcedure,
             RemoveProcedure removal,
             PromoteProcedure promotion,
-            LeadershipTransfer transfer,
+            LeadershipTransferProcedure transfer,
             HelloHandler helloHandler,
             HelloVerifier verifier,
             OperationLeaseService leases) {

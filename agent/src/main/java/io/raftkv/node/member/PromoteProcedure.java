@@ -5,9 +5,9 @@ import io.raftkv.api.ErrorCode;
 import io.raftkv.api.cluster.PromoteRequest;
 import io.raftkv.api.cluster.PromoteResponse;
 import io.raftkv.command.Condition;
-import io.raftkv.node.cluster.MemberDirectory;
 import io.raftkv.node.cluster.MemberIntent;
 import io.raftkv.node.cluster.MemberRecord;
+import io.raftkv.node.cluster.MemberRecordCache;
 import io.raftkv.node.cluster.MembershipWriter;
 import io.raftkv.node.cluster.VersionedRecord;
 import io.raftkv.raft.EngineStatus;
@@ -26,10 +26,10 @@ public final class PromoteProcedure {
 
     private static final Logger log = LoggerFactory.getLogger(PromoteProcedure.class);
 
-    private final MemberDirectory directory;
+    private final MemberRecordCache directory;
     private final MembershipWriter changes;
 
-    public PromoteProcedure(MemberDirectory directory, MembershipWriter changes) {
+    public PromoteProcedure(MemberRecordCache directory, MembershipWriter changes) {
         this.directory = directory;
         this.changes = changes;
     }
@@ -88,8 +88,8 @@ public final class PromoteProcedure {
     private void writeIntent(VersionedRecord<MemberRecord> record, MemberIntent intent) {
         MemberRecord member = record.value();
         changes.write(
-                List.of(new Condition.RevisionIs(MemberDirectory.memberKey(member.nodeId()), record.revision())),
-                MemberDirectory.put(member.withIntent(intent)));
+                List.of(new Condition.RevisionIs(MemberRecordCache.memberKey(member.nodeId()), record.revision())),
+                MemberRecordCache.put(member.withIntent(intent)));
     }
 
     private boolean isVoter(PeerAddress address) {

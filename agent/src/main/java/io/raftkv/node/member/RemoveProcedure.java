@@ -6,9 +6,9 @@ import io.raftkv.api.Quorum;
 import io.raftkv.api.cluster.RemoveRequest;
 import io.raftkv.api.cluster.RemoveResponse;
 import io.raftkv.command.Condition;
-import io.raftkv.node.cluster.MemberDirectory;
 import io.raftkv.node.cluster.MemberIntent;
 import io.raftkv.node.cluster.MemberRecord;
+import io.raftkv.node.cluster.MemberRecordCache;
 import io.raftkv.node.cluster.MemberRecords;
 import io.raftkv.node.cluster.MemberTombstone;
 import io.raftkv.node.cluster.MembershipWriter;
@@ -29,12 +29,15 @@ public final class RemoveProcedure {
     private static final Logger log = LoggerFactory.getLogger(RemoveProcedure.class);
 
     private final NodeIdentity self;
-    private final MemberDirectory directory;
+    private final MemberRecordCache directory;
     private final MembershipWriter changes;
-    private final LeadershipTransfer transfer;
+    private final LeadershipTransferProcedure transfer;
 
     public RemoveProcedure(
-            NodeIdentity self, MemberDirectory directory, MembershipWriter changes, LeadershipTransfer transfer) {
+            NodeIdentity self,
+            MemberRecordCache directory,
+            MembershipWriter changes,
+            LeadershipTransferProcedure transfer) {
         this.self = self;
         this.directory = directory;
         this.changes = changes;
@@ -99,8 +102,8 @@ public final class RemoveProcedure {
         log.info("removing member from the configuration node_id={} address={}", nodeId, address);
         changes.await("removing " + nodeId, changes.engine().remove(address));
         changes.write(
-                List.of(new Condition.RevisionIs(MemberDirectory.memberKey(nodeId), record.revision())),
-                MemberDirectory.delete(nodeId));
+                List.of(new Condition.RevisionIs(MemberRecordCache.memberKey(nodeId), record.revision())),
+                MemberRecordCache.delete(nodeId));
         log.info("member removed node_id={} address={}", nodeId, address);
     }
 
@@ -136,9 +139,9 @@ public final class RemoveProcedure {
         MemberTombstone tombstone = new MemberTombstone(
                 member.nodeId(), member.address(), member.http(), member.instanceId(), System.currentTimeMillis());
         changes.write(
-                List.of(new Condition.RevisionIs(MemberDirectory.memberKey(member.nodeId()), stored.revision())),
-                MemberDirectory.put(member.withIntent(MemberIntent.LEAVING)),
-                MemberDirectory.put(tombstone));
+                List.of(new Condition.RevisionIs(MemberRecordCache.memberKey(member.nodeId()), stored.revision())),
+                MemberRecordCache.put(member.withIntent(MemberIntent.LEAVING)),
+                MemberRecordCache.put(tombstone));
     }
 
     private RemoveResponse handleNonMember(RemoveRequest request, MemberRecords memberRecords) {

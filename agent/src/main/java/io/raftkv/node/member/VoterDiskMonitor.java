@@ -34,7 +34,7 @@ public final class VoterDiskMonitor {
     private final Supplier<PeerStorageStatus> localStorage;
     private final RaftEngine engine;
     private final ClusterView view;
-    private final LeadershipTransfer transfer;
+    private final LeadershipTransferProcedure transfer;
     private final LongSupplier nanoClock;
     private long nextTryNanos;
     private volatile String shortage;
@@ -44,7 +44,7 @@ public final class VoterDiskMonitor {
             Supplier<PeerStorageStatus> localStorage,
             RaftEngine engine,
             ClusterView view,
-            LeadershipTransfer transfer,
+            LeadershipTransferProcedure transfer,
             LongSupplier nanoClock) {
         this.self = self;
         this.localStorage = localStorage;

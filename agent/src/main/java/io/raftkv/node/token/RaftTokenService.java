@@ -13,9 +13,9 @@ import io.raftkv.api.access.TokenApi;
 import io.raftkv.api.access.TokenChangeResponse;
 import io.raftkv.api.access.TokensResponse;
 import io.raftkv.command.Mutation;
-import io.raftkv.node.cluster.FormatNegotiation;
+import io.raftkv.node.cluster.FormatCompatibilityChecker;
 import io.raftkv.node.cluster.LeaderExecutor;
-import io.raftkv.node.cluster.MemberDirectory;
+import io.raftkv.node.cluster.MemberRecordCache;
 import io.raftkv.node.cluster.MembershipWriter;
 import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.node.cluster.NotServingReason;
@@ -45,7 +45,7 @@ public final class RaftTokenService implements TokenService {
 
     private final NodeIdentity self;
     private final ReplicatedTokenStore tokenStore;
-    private final MemberDirectory members;
+    private final MemberRecordCache members;
     private final MembershipWriter changes;
     private final LeaderExecutor executor;
     private final ServingGate gate;
@@ -56,7 +56,7 @@ public final class RaftTokenService implements TokenService {
     public RaftTokenService(
             NodeIdentity self,
             ReplicatedTokenStore tokenStore,
-            MemberDirectory members,
+            MemberRecordCache members,
             MembershipWriter changes,
             LeaderExecutor executor,
             ServingGate gate,
@@ -188,8 +188,8 @@ public final class RaftTokenService implements TokenService {
      * revoked JWT.
      */
     private void requireSupportAndCapacity() {
-        List<String> outdated =
-                FormatNegotiation.incompatibleMembers(Map.of(TokenApi.FORMAT, TokenApi.FORMAT_VERSION), members);
+        List<String> outdated = FormatCompatibilityChecker.incompatibleMembers(
+                Map.of(TokenApi.FORMAT, TokenApi.FORMAT_VERSION), members);
         if (!outdated.isEmpty()) {
             throw conflict("the agent on " + String.join(", ", outdated) + " is too old for tokens. Remedy: upgrade it"
                     + " (raftkvctl runbook show upgrade); JWTs work with all versions");

@@ -3,7 +3,7 @@ package io.raftkv.node.token;
 import io.raftkv.api.access.JwtRevocation;
 import io.raftkv.api.access.StoredToken;
 import io.raftkv.api.access.TokensResponse;
-import io.raftkv.auth.TokenStore;
+import io.raftkv.auth.TokenLookup;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.Mutation;
@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * Indexes the tokens and JWT revocations in this node's applied state. Reads never block, and only the apply thread
  * writes.
  */
-public final class ReplicatedTokenStore implements SystemRecordCache, TokenStore {
+public final class ReplicatedTokenStore implements SystemRecordCache, TokenLookup {
     private static final String TOKEN_PREFIX = "token/";
     private static final String DENIAL_PREFIX = "denied/";
     /** Limits writes of a token's last-used time, which all threads read. */

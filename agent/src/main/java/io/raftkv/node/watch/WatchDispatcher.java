@@ -39,7 +39,7 @@ final class WatchDispatcher {
     private final WatchBuffer buffer;
     private final LongSupplier nanoClock;
     private final long maxHeldBytes;
-    private final WatchIndex watchIndex = new WatchIndex();
+    private final WatchedRangeIndex watchIndex = new WatchedRangeIndex();
     private final InitialStateLoader initialStateLoader;
     /** Holds each watcher at most once, so {@code watch.max_streams} bounds it. */
     private final Queue<Watcher> readyQueue = new ArrayDeque<>();
@@ -279,7 +279,7 @@ final class WatchDispatcher {
         } else if (watcher.initialState != null) {
             byte[] part = watcher.initialState.parts.get(watcher.nextPart++);
             beginWrite(watcher, 0, true);
-            watcher.watchSink.send(new WatchDelivery(part, 0, 0), watcher.subscription);
+            watcher.watchSink.send(new EncodedWatchResponse(part, 0, 0), watcher.subscription);
         } else if (watcher.isBehind()) {
             sendChanges(watcher, cached);
         } else if (watcher.bookmarkPending) {
@@ -289,7 +289,7 @@ final class WatchDispatcher {
                     .subject()
                     .encode(new WatchResponse(false, List.of(), Optional.of(watcher.position)));
             beginWrite(watcher, 0, false);
-            watcher.watchSink.send(new WatchDelivery(bookmark, 0, 0), watcher.subscription);
+            watcher.watchSink.send(new EncodedWatchResponse(bookmark, 0, 0), watcher.subscription);
         }
     }
 
@@ -310,7 +310,7 @@ final class WatchDispatcher {
         long committed = changes.get(0).committedNanos();
         long dueNanos = committed - watcher.openedNanos > 0 ? committed : watcher.openedNanos;
         beginWrite(watcher, next.bytes().length, watcher.isBehind() || watcher.bookmarkPending);
-        watcher.watchSink.send(new WatchDelivery(next.bytes(), changes.size(), dueNanos), watcher.subscription);
+        watcher.watchSink.send(new EncodedWatchResponse(next.bytes(), changes.size(), dueNanos), watcher.subscription);
     }
 
     /** @return the response, or {@code null} if the position is no longer buffered */

@@ -8,7 +8,7 @@ public interface WatchSink {
     boolean isAuthorized();
 
     /** Starts a write. Nothing more is delivered until {@link WatchSubscription#sent} is called. */
-    void send(WatchDelivery delivery, WatchSubscription subscription);
+    void send(EncodedWatchResponse delivery, WatchSubscription subscription);
 
     /** Starts writing the termination reason, and calls {@link WatchSubscription#close} when it is written. */
     void end(WatchTermination watchTermination, WatchSubscription subscription);

@@ -56,7 +56,7 @@ import org.slf4j.LoggerFactory;
 /** Implements {@link RaftEngine} with SOFAJRaft. */
 public final class JraftEngine implements RaftEngine {
     static {
-        EngineProperties.apply();
+        EngineLibraryConfigurer.apply();
     }
 
     /** Maximum number of reads that may wait while a round is in flight. */
@@ -83,7 +83,7 @@ public final class JraftEngine implements RaftEngine {
     private final AtomicBoolean stopping = new AtomicBoolean();
     private final CountDownLatch closed = new CountDownLatch(1);
     private final ConfigurationHistory history;
-    private final FsyncTimes fsyncTimes = new FsyncTimes();
+    private final FsyncLatencyRecorder fsyncTimes = new FsyncLatencyRecorder();
     private final AtomicLong voteGrantedNanos = new AtomicLong(System.nanoTime());
     private final DiskOperationTracker diskOperationTracker;
     private final JraftTermStorage term;
@@ -102,8 +102,8 @@ public final class JraftEngine implements RaftEngine {
     private RaftGroupService service;
     private volatile NodeImpl node;
     private DirectAppender proposals;
-    private MembershipChanges changes;
-    private ReplicationProgress progress;
+    private MembershipChanger changes;
+    private ReplicationProgressReader progress;
     private PeerTrafficRecorder traffic;
     private LeaderFailureDetector leaderFailureDetector;
     private Watchdog watchdog;
@@ -156,7 +156,7 @@ public final class JraftEngine implements RaftEngine {
             EngineOptions options, Optional<CertificateReloader> credentials, PlaintextMode plain) throws IOException {
         JraftEngine engine = new JraftEngine(options);
         try {
-            engine.initialize(credentials.map(files -> new PeerTls(files, plain)));
+            engine.initialize(credentials.map(files -> new PeerTlsHandlerFactory(files, plain)));
             return engine;
         } catch (IOException | RuntimeException e) {
             engine.close();
@@ -164,9 +164,9 @@ public final class JraftEngine implements RaftEngine {
         }
     }
 
-    private void initialize(Optional<PeerTls> tls) throws IOException {
+    private void initialize(Optional<PeerTlsHandlerFactory> tls) throws IOException {
         term.load();
-        Optional<SnapshotMeta> snapshot = new JraftFiles(options.disk(), options.raftDirectory()).placedSnapshot();
+        Optional<SnapshotMeta> snapshot = new JraftFileStore(options.disk(), options.raftDirectory()).placedSnapshot();
         JraftOptionsFactory.checkLogMatchesSnapshot(options.wal().wal(), snapshot);
         if (tls.isPresent()) {
             // Versions 1.0 and 1.1 kept a copy of the private key there.
@@ -174,7 +174,7 @@ public final class JraftEngine implements RaftEngine {
             tls.get().warmUp();
         }
         RpcServer port = options.bind().isPresent()
-                ? RaftPort.open(
+                ? RaftRpcServerFactory.open(
                         options.bind().get(), tls, threads, diskOperationTracker, this::lastEntry, voteGrantedNanos)
                 : null;
         String groupId = JraftOptionsFactory.groupId(options);
@@ -191,11 +191,11 @@ public final class JraftEngine implements RaftEngine {
         if (!node.getCurrentConf().isEmpty()) {
             ElectionTimer.start(node);
         }
-        changes = new MembershipChanges(
+        changes = new MembershipChanger(
                 node,
                 () -> new Membership(
                         PeerConverter.fromEngine(node.listPeers()), PeerConverter.fromEngine(node.listLearners())));
-        progress = new ReplicationProgress(node, groupId);
+        progress = new ReplicationProgressReader(node, groupId);
         AbstractClientService clientService = (AbstractClientService) node.getRpcService();
         traffic = ((AsyncConnectRpcClient) clientService.getRpcClient())
                 .traffic(); // saved here because the engine releases its client on close

@@ -35,7 +35,7 @@ final class JraftLogStorage implements LogStorage {
     private final LogCompactionPolicy compaction;
     private final LongSupplier newestSnapshotIndex;
     private final ConfigurationHistory history;
-    private final FsyncTimes fsyncTimes;
+    private final FsyncLatencyRecorder fsyncTimes;
     private final DiskOperationTracker diskOperationTracker;
     private final LongConsumer onAppended;
     private final Runnable awaitReaders;
@@ -55,7 +55,7 @@ final class JraftLogStorage implements LogStorage {
             LogCompactionPolicy compaction,
             LongSupplier newestSnapshotIndex,
             ConfigurationHistory history,
-            FsyncTimes fsyncTimes,
+            FsyncLatencyRecorder fsyncTimes,
             DiskOperationTracker diskOperationTracker,
             LongConsumer onAppended,
             Runnable awaitReaders,

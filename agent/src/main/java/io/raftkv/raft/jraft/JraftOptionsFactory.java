@@ -59,15 +59,16 @@ final class JraftOptionsFactory {
             JraftLogStorage log,
             JraftTermStorage term,
             JraftStateMachine stateMachine,
-            Optional<PeerTls> tls) {
+            Optional<PeerTlsHandlerFactory> tls) {
         int electionTimeoutMillis = Math.toIntExact(options.electionTimeout().toMillis());
         NodeOptions node = new NodeOptions();
         node.setInitialConf(PeerConverter.toEngine(options.initialMembership()));
         node.setFsm(stateMachine);
         node.setLogUri(options.raftDirectory().toString());
         node.setRaftMetaUri(options.raftDirectory().toString());
-        node.setSnapshotUri(
-                options.raftDirectory().resolve(JraftFiles.SNAPSHOT_DIRECTORY).toString());
+        node.setSnapshotUri(options.raftDirectory()
+                .resolve(JraftFileStore.SNAPSHOT_DIRECTORY)
+                .toString());
         node.setElectionTimeoutMs(electionTimeoutMillis);
         node.setSnapshotIntervalSecs(0);
         node.setDisableCli(true);

@@ -16,7 +16,7 @@ import io.raftkv.command.LogPosition;
 import io.raftkv.raft.EngineListener;
 import io.raftkv.raft.GroupConfiguration;
 import io.raftkv.raft.ProposalResult;
-import io.raftkv.raft.ReplicatedState;
+import io.raftkv.raft.ReplicatedStateMachine;
 import io.raftkv.snapshot.SnapshotManifest;
 import io.raftkv.statemachine.ApplyResult;
 import io.raftkv.statemachine.CommittedEntry;
@@ -49,11 +49,11 @@ final class JraftStateMachine extends StateMachineAdapter {
 
     private static final Logger LOG = LoggerFactory.getLogger(JraftStateMachine.class);
 
-    private final ReplicatedState state;
+    private final ReplicatedStateMachine state;
     private final ConfigurationHistory history;
     private final SnapshotSaver saver;
     private final Executor completions;
-    private final FsyncTimes fsyncTimes;
+    private final FsyncLatencyRecorder fsyncTimes;
     private final DiskOperationTracker diskOperationTracker;
     private final EngineListener listener;
     private final Consumer<Throwable> fatal;
@@ -62,11 +62,11 @@ final class JraftStateMachine extends StateMachineAdapter {
     private long leaderTerm = -1;
 
     JraftStateMachine(
-            ReplicatedState state,
+            ReplicatedStateMachine state,
             ConfigurationHistory history,
             SnapshotSaver saver,
             Executor completions,
-            FsyncTimes fsyncTimes,
+            FsyncLatencyRecorder fsyncTimes,
             DiskOperationTracker diskOperationTracker,
             EngineListener listener,
             Consumer<Throwable> fatal) {

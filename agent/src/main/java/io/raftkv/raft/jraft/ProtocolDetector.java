@@ -18,12 +18,15 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     /** An idle member sends its first heartbeat 15 seconds after connecting. */
     static final Duration FIRST_BYTE_TIMEOUT = Duration.ofSeconds(20);
 
-    private final Optional<PeerTls> tls;
-    private final PendingHandshakes pendingHandshakes;
-    private final RejectionLog rejectionLog;
+    private final Optional<PeerTlsHandlerFactory> tls;
+    private final PendingHandshakeLimiter pendingHandshakes;
+    private final RejectedConnectionLogger rejectionLog;
     private Future<?> timeoutTask;
 
-    ProtocolDetector(Optional<PeerTls> tls, PendingHandshakes pendingHandshakes, RejectionLog rejectionLog) {
+    ProtocolDetector(
+            Optional<PeerTlsHandlerFactory> tls,
+            PendingHandshakeLimiter pendingHandshakes,
+            RejectedConnectionLogger rejectionLog) {
         this.tls = tls;
         this.pendingHandshakes = pendingHandshakes;
         this.rejectionLog = rejectionLog;
@@ -61,7 +64,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     }
 
     private boolean acceptsPlaintext() {
-        return tls.map(PeerTls::acceptsPlaintext).orElse(true);
+        return tls.map(PeerTlsHandlerFactory::acceptsPlaintext).orElse(true);
     }
 
     /** Replaces this handler with the TLS handler, which has its own handshake timeout. */

@@ -15,17 +15,20 @@ final class RaftkvServiceFactory extends DefaultJRaftServiceFactory {
     private final JraftLogStorage log;
     private final JraftTermStorage term;
     private final ToLongFunction<PeerAddress> reached;
-    private final Optional<PeerTls> tls;
+    private final Optional<PeerTlsHandlerFactory> tls;
 
     RaftkvServiceFactory(
-            JraftLogStorage log, JraftTermStorage term, ToLongFunction<PeerAddress> reached, Optional<PeerTls> tls) {
+            JraftLogStorage log,
+            JraftTermStorage term,
+            ToLongFunction<PeerAddress> reached,
+            Optional<PeerTlsHandlerFactory> tls) {
         this.log = log;
         this.term = term;
         this.reached = reached;
         this.tls = tls;
     }
 
-    Optional<PeerTls> tls() {
+    Optional<PeerTlsHandlerFactory> tls() {
         return tls;
     }
 

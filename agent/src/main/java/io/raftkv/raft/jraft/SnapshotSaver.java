@@ -8,7 +8,7 @@ import io.raftkv.disk.Disk;
 import io.raftkv.disk.FsyncFailedException;
 import io.raftkv.raft.ProposalRejectedException;
 import io.raftkv.raft.ProposalRejectionReason;
-import io.raftkv.raft.ReplicatedState;
+import io.raftkv.raft.ReplicatedStateMachine;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotManifest;
 import io.raftkv.statemachine.KeySpaceException;
@@ -29,13 +29,13 @@ final class SnapshotSaver {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotSaver.class);
 
     private final Disk disk;
-    private final ReplicatedState state;
+    private final ReplicatedStateMachine state;
     private final Executor executor;
     private final Consumer<Throwable> fatal;
 
     private volatile IOException failure;
 
-    SnapshotSaver(Disk disk, ReplicatedState state, Executor executor, Consumer<Throwable> fatal) {
+    SnapshotSaver(Disk disk, ReplicatedStateMachine state, Executor executor, Consumer<Throwable> fatal) {
         this.disk = disk;
         this.state = state;
         this.executor = executor;

@@ -12,9 +12,9 @@ import javax.net.ssl.SSLException;
 final class TlsFailureHandler extends ChannelInboundHandlerAdapter {
     static final String NO_TLS = "the peer does not use TLS";
 
-    private final RejectionLog log;
+    private final RejectedConnectionLogger log;
 
-    TlsFailureHandler(RejectionLog log) {
+    TlsFailureHandler(RejectedConnectionLogger log) {
         this.log = log;
     }
 

@@ -6,7 +6,7 @@
  * hard-linked copy that is rebuilt before each start. Any log, vote, state or snapshot failure goes to
  * {@link io.raftkv.raft.EngineListener#fatal}, because the engine would only enter an error state and keep responding.
  *
- * <p>{@link io.raftkv.raft.jraft.PeerConnections} creates the connections between members and bounds how long a dead
+ * <p>{@link io.raftkv.raft.jraft.PeerRpcClientFactory} creates the connections between members and bounds how long a dead
  * connection stays open. When a connection closes, {@link io.raftkv.raft.jraft.LeaderFailureDetector} checks whether
  * the leader's process has exited, which speeds up failover.
  *

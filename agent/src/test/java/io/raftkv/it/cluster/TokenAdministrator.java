@@ -6,7 +6,7 @@ import io.raftkv.api.Json;
 import io.raftkv.api.access.CreateTokenRequest;
 import io.raftkv.api.access.Grant;
 import io.raftkv.api.access.RotateTokenRequest;
-import io.raftkv.api.access.TokenSecret;
+import io.raftkv.api.access.TokenSecretFormat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -39,17 +39,17 @@ public final class TokenAdministrator {
 
     /** @return its secret */
     public String create(String name, Grant grant, Long expiresMillis) {
-        String secret = TokenSecret.random();
+        String secret = TokenSecretFormat.random();
         change(
                 "POST /admin/tokens",
-                new CreateTokenRequest(name, TokenSecret.hash(secret), List.of(grant), expiresMillis));
+                new CreateTokenRequest(name, TokenSecretFormat.hash(secret), List.of(grant), expiresMillis));
         return secret;
     }
 
     /** @return its new secret */
     public String rotate(String name, long overlapMillis) {
-        String secret = TokenSecret.random();
-        change("PUT /admin/tokens", new RotateTokenRequest(name, TokenSecret.hash(secret), overlapMillis, null));
+        String secret = TokenSecretFormat.random();
+        change("PUT /admin/tokens", new RotateTokenRequest(name, TokenSecretFormat.hash(secret), overlapMillis, null));
         return secret;
     }
 

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.Role;
 import io.raftkv.api.access.Grant;
-import io.raftkv.api.access.TokenSecret;
+import io.raftkv.api.access.TokenSecretFormat;
 import io.raftkv.auth.Tokens;
 import io.raftkv.http.RawClient;
 import io.raftkv.it.cluster.Await;
@@ -176,14 +176,14 @@ final class CredentialKindsIT {
         tokens.change("DELETE /admin/tokens?jwt=true&name=" + PRIVATE + "-gone", null);
         writer = tokens.create(PRIVATE + "-write", Grant.of(Role.WRITE));
 
-        bearer("unknown token", TokenSecret.random(), Refusal.NOT_VALID);
+        bearer("unknown token", TokenSecretFormat.random(), Refusal.NOT_VALID);
         bearer("token with one wrong character", good.substring(0, good.length() - 1) + "-", Refusal.NOT_VALID);
         bearer("cut token", good.substring(0, good.length() - 6), Refusal.NOT_VALID);
         bearer("revoked token", revoked, Refusal.NOT_VALID);
         bearer("token that was rotated out", replaced, Refusal.NOT_VALID);
         bearer("token of another cluster", foreign, Refusal.NOT_VALID);
         bearer("expired token", brief, Refusal.UNAUTHENTICATED);
-        kinds.add(new Kind("hash of a token", "Bearer " + TokenSecret.hash(good), Refusal.NOT_VALID, Set.of()));
+        kinds.add(new Kind("hash of a token", "Bearer " + TokenSecretFormat.hash(good), Refusal.NOT_VALID, Set.of()));
         header("token without its scheme", good);
         header(
                 "token as a password",
@@ -367,7 +367,7 @@ final class CredentialKindsIT {
 
     /** A token's hash is where its secret would be, so finding that shows that the right bytes are searched. */
     private void shouldLeaveNoSecretsInFilesOrProcessList() throws IOException {
-        String hash = TokenSecret.hash(writer);
+        String hash = TokenSecretFormat.hash(writer);
         for (TestNode node : cluster.nodes()) {
             String processes = cluster.shell("ps -ww -o args= -p " + node.pid() + " --ppid " + node.pid());
             assertThat(processes).contains("--config");

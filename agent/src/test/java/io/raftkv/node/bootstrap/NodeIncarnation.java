@@ -12,7 +12,7 @@ import io.raftkv.disk.LocalDisk;
 import io.raftkv.raft.GroupConfiguration;
 import io.raftkv.raft.Membership;
 import io.raftkv.raft.PeerAddress;
-import io.raftkv.rocks.DisposableState;
+import io.raftkv.rocks.RebuildableKeySpace;
 import io.raftkv.rocks.RocksOptions;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotMember;
@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 public final class NodeIncarnation implements AutoCloseable {
     private final LocalDisk disk = new LocalDisk();
     private final PreparedNode prepared;
-    private final DisposableState state;
+    private final RebuildableKeySpace state;
     private final KvStateMachine machine;
     private long term;
     private List<SnapshotMember> members;

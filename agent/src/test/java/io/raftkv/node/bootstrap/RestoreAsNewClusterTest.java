@@ -3,9 +3,9 @@ package io.raftkv.node.bootstrap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.backup.ArchivedState;
+import io.raftkv.backup.ArchivedStateSummary;
 import io.raftkv.backup.BackupExtractor;
-import io.raftkv.backup.BackupProgress;
+import io.raftkv.backup.BackupProgressListener;
 import io.raftkv.backup.BackupSource;
 import io.raftkv.backup.BackupStart;
 import io.raftkv.backup.BackupVerifier;
@@ -48,16 +48,16 @@ class RestoreAsNewClusterTest {
             BackupSource source = new BackupSource(
                     new BackupStart.Snapshot(snapshot),
                     data,
-                    new ArchivedState(nodeIncarnation.appliedIndex(), 20, nodeIncarnation.stateHash()),
+                    new ArchivedStateSummary(nodeIncarnation.appliedIndex(), 20, nodeIncarnation.stateHash()),
                     "test");
-            new BackupWriter(new LocalDisk(), Clock.systemUTC()).write(source, archive, BackupProgress.NONE);
+            new BackupWriter(new LocalDisk(), Clock.systemUTC()).write(source, archive, BackupProgressListener.NONE);
         }
-        point = RestorePoint.endOf(new BackupVerifier(new LocalDisk()).verify(archive, BackupProgress.NONE));
+        point = RestorePoint.endOf(new BackupVerifier(new LocalDisk()).verify(archive, BackupProgressListener.NONE));
     }
 
     private StartingNode restored(Optional<UUID> newClusterId) throws IOException {
         Path data = home.resolve("restored");
-        new BackupExtractor(new LocalDisk()).extract(point, data, newClusterId, BackupProgress.NONE);
+        new BackupExtractor(new LocalDisk()).extract(point, data, newClusterId, BackupProgressListener.NONE);
         StartingNode node = new StartingNode(data, "dr1").with("raft.bootstrap", "true");
         node.answers("http://node1:8000", "node1", clusterId, false);
         node.answers("http://node2:8000", "node2", clusterId, false);

@@ -9,9 +9,9 @@ import io.raftkv.disk.DiskFile;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.disk.SimulatedDisk;
 import io.raftkv.raft.TermReadResult;
-import io.raftkv.raft.jraft.JraftFiles;
+import io.raftkv.raft.jraft.JraftFileStore;
 import io.raftkv.snapshot.PublishedSnapshot;
-import io.raftkv.snapshot.SnapshotVerification;
+import io.raftkv.snapshot.SnapshotVerificationLevel;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -82,7 +82,7 @@ class RunbookRestoreTest {
 
         try (PreparedNode prepared = node.start()) {
             PublishedSnapshot snapshot = prepared.snapshot().orElseThrow();
-            assertThat(SnapshotVerification.FULL.problems(disk, snapshot.directory()))
+            assertThat(SnapshotVerificationLevel.FULL.problems(disk, snapshot.directory()))
                     .isEmpty();
             assertThat(prepared.wal().wal().lastIndex()).isEqualTo(51);
         }
@@ -196,7 +196,7 @@ class RunbookRestoreTest {
             assertThat(prepared.identity().epoch()).isGreaterThan(1);
         }
         // ENGINE trap 13: at term 0 a peer with the old snapshot alone would count as newer than the founder.
-        TermReadResult term = new JraftFiles(new LocalDisk(), node.data.resolve("raft")).readTermAndVote();
+        TermReadResult term = new JraftFileStore(new LocalDisk(), node.data.resolve("raft")).readTermAndVote();
         assertThat(term).isInstanceOfSatisfying(TermReadResult.Whole.class, whole -> {
             assertThat(whole.value().term()).isEqualTo(40);
             assertThat(whole.value().vote()).isEmpty();

@@ -4,16 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.rocks.DisposableState;
+import io.raftkv.rocks.RebuildableKeySpace;
 import io.raftkv.rocks.RocksKeySpace;
 import io.raftkv.rocks.RocksOptions;
-import io.raftkv.snapshot.FileDigest;
+import io.raftkv.snapshot.FileHasher;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotFileEntry;
 import io.raftkv.snapshot.SnapshotFixture;
 import io.raftkv.snapshot.SnapshotInvalidException;
 import io.raftkv.snapshot.SnapshotManifest;
-import io.raftkv.snapshot.SnapshotVerification;
+import io.raftkv.snapshot.SnapshotVerificationLevel;
 import io.raftkv.statemachine.KeySpaceView;
 import io.raftkv.statemachine.StateTotals;
 import java.nio.file.Files;
@@ -55,9 +55,10 @@ class SnapshotPublisherTest {
         }
         assertThat(snapshot.manifest().members()).isEqualTo(SnapshotFixture.MEMBERS);
         assertThat(snapshot.manifestSha256())
-                .isEqualTo(FileDigest.sha256(
+                .isEqualTo(FileHasher.sha256(
                         Files.readAllBytes(snapshot.directory().resolve(SnapshotManifest.FILE_NAME))));
-        assertThat(SnapshotVerification.FULL.verify(disk, snapshot.directory())).isEqualTo(snapshot.manifest());
+        assertThat(SnapshotVerificationLevel.FULL.verify(disk, snapshot.directory()))
+                .isEqualTo(snapshot.manifest());
     }
 
     @Test
@@ -82,7 +83,8 @@ class SnapshotPublisherTest {
                         first.directory().resolve(shared.name()),
                         second.directory().resolve(shared.name())))
                 .isTrue();
-        assertThat(SnapshotVerification.FULL.verify(disk, second.directory())).isEqualTo(second.manifest());
+        assertThat(SnapshotVerificationLevel.FULL.verify(disk, second.directory()))
+                .isEqualTo(second.manifest());
     }
 
     @Test
@@ -97,7 +99,7 @@ class SnapshotPublisherTest {
 
             assertThat(adopted.manifest()).isEqualTo(sent.manifest());
             assertThat(adopted.directory().resolve("__raft_snapshot_meta")).doesNotExist();
-            assertThat(SnapshotVerification.FULL.verify(disk, adopted.directory()))
+            assertThat(SnapshotVerificationLevel.FULL.verify(disk, adopted.directory()))
                     .isEqualTo(sent.manifest());
             assertThat(other.store.choose().broughtIn()).isFalse();
             other.state.replace(SnapshotPublisher.source(adopted));
@@ -150,7 +152,7 @@ class SnapshotPublisherTest {
     void shouldResumeFromSnapshotAfterRestart() throws Exception {
         PublishedSnapshot snapshot = node.snapshot();
         node.close();
-        try (DisposableState restarted = DisposableState.of(
+        try (RebuildableKeySpace restarted = RebuildableKeySpace.of(
                 disk, node.data.resolve("state"), RocksOptions.ofBudget(8 << 20), SnapshotPublisher.source(snapshot))) {
             assertThat(snapshot.manifest().findMismatch(restarted.header())).isEmpty();
         }

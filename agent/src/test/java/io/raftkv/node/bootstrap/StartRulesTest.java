@@ -35,7 +35,7 @@ class StartRulesTest {
             RaftDirStatus raft,
             WalFilesStatus wal,
             SnapshotDirStatus snapshots,
-            IdentityChange situation,
+            IdentityChangeKind situation,
             boolean enabled,
             boolean bootstrap,
             boolean joinAddr,
@@ -89,14 +89,16 @@ class StartRulesTest {
                     Set.of(RESUME, REFOUND, REFUSE)),
             new Rule(
                     "1: a member starts with its log, without waiting for anybody",
-                    c -> c.member() && c.wal == WalFilesStatus.CONTIGUOUS && c.situation == IdentityChange.UNCHANGED,
+                    c -> c.member()
+                            && c.wal == WalFilesStatus.CONTIGUOUS
+                            && c.situation == IdentityChangeKind.UNCHANGED,
                     Set.of(RESUME, REFUSE)),
             new Rule(
                     "1: only damage, loss or a changed identity keeps a member from starting",
                     c -> c.member()
                             && c.wal == WalFilesStatus.CONTIGUOUS
                             && c.snapshots != SnapshotDirStatus.INVALID
-                            && c.situation != IdentityChange.CHANGED_AMONG_OTHERS,
+                            && c.situation != IdentityChangeKind.CHANGED_AMONG_OTHERS,
                     Set.of(RESUME, REFOUND)),
             new Rule(
                     "1: a member whose log is gone or unusable must not vote with what is left",
@@ -104,7 +106,7 @@ class StartRulesTest {
                     Set.of(REFUSE)),
             new Rule(
                     "1: a member that others know by another address is replaced",
-                    c -> c.member() && c.situation == IdentityChange.CHANGED_AMONG_OTHERS,
+                    c -> c.member() && c.situation == IdentityChangeKind.CHANGED_AMONG_OTHERS,
                     Set.of(REFUSE)),
             new Rule("2: who forgot its vote must not vote", c -> c.raft == RaftDirStatus.DAMAGED, Set.of(REFUSE)),
             new Rule(
@@ -185,13 +187,13 @@ class StartRulesTest {
             new Rule(
                     "9: a lone voter that changes opens a new epoch",
                     c -> c.member()
-                            && c.situation == IdentityChange.CHANGED_ALONE
+                            && c.situation == IdentityChangeKind.CHANGED_ALONE
                             && c.wal == WalFilesStatus.CONTIGUOUS
                             && c.snapshots != SnapshotDirStatus.INVALID,
                     Set.of(REFOUND)),
             new Rule(
                     "9: nobody else does",
-                    c -> !(c.member() && c.situation == IdentityChange.CHANGED_ALONE),
+                    c -> !(c.member() && c.situation == IdentityChangeKind.CHANGED_ALONE),
                     EnumSet.complementOf(EnumSet.of(REFOUND))),
             new Rule("only a member resumes", c -> !c.member(), EnumSet.complementOf(EnumSet.of(RESUME))));
 
@@ -227,7 +229,7 @@ class StartRulesTest {
     @Test
     void shouldNeverStartOnPartiallyMovedDataDirectory() {
         for (Combination c : combinations()) {
-            DataDirectoryStatus files = files(c.raft, c.wal, c.snapshots, c.situation, c.movedAway, true, false);
+            DataDirectoryFindings files = files(c.raft, c.wal, c.snapshots, c.situation, c.movedAway, true, false);
             StartDecision decision = StartRules.decide(
                     files,
                     new StartSettings(c.enabled, c.bootstrap, c.joinAddr),
@@ -245,7 +247,7 @@ class StartRulesTest {
             if (!c.newcomer()) {
                 continue;
             }
-            DataDirectoryStatus files = files(c.raft, c.wal, c.snapshots, c.situation, c.movedAway, false, true);
+            DataDirectoryFindings files = files(c.raft, c.wal, c.snapshots, c.situation, c.movedAway, false, true);
             StartDecision decision = StartRules.decide(
                     files,
                     new StartSettings(c.enabled, c.bootstrap, c.joinAddr),
@@ -270,7 +272,7 @@ class StartRulesTest {
                         RaftDirStatus.ABSENT,
                         WalFilesStatus.ABSENT,
                         SnapshotDirStatus.ABSENT,
-                        IdentityChange.UNCHANGED,
+                        IdentityChangeKind.UNCHANGED,
                         false),
                 new StartSettings(true, true, true),
                 new BootstrapCheckResult(Finding.MEMBER, "node2 still counts this node as a member of 7f3a"),
@@ -289,24 +291,24 @@ class StartRulesTest {
                 "node1");
     }
 
-    private static DataDirectoryStatus files(
+    private static DataDirectoryFindings files(
             RaftDirStatus raft,
             WalFilesStatus wal,
             SnapshotDirStatus snapshots,
-            IdentityChange identityChange,
+            IdentityChangeKind identityChange,
             boolean movedAway) {
         return files(raft, wal, snapshots, identityChange, movedAway, false, false);
     }
 
-    private static DataDirectoryStatus files(
+    private static DataDirectoryFindings files(
             RaftDirStatus raft,
             WalFilesStatus wal,
             SnapshotDirStatus snapshots,
-            IdentityChange identityChange,
+            IdentityChangeKind identityChange,
             boolean movedAway,
             boolean halfMoved,
             boolean halfJoined) {
-        return new DataDirectoryStatus(
+        return new DataDirectoryFindings(
                 raft,
                 "raft text",
                 wal,
@@ -336,7 +338,7 @@ class StartRulesTest {
         for (RaftDirStatus raft : RaftDirStatus.values()) {
             for (WalFilesStatus wal : WalFilesStatus.values()) {
                 for (SnapshotDirStatus snapshots : SnapshotDirStatus.values()) {
-                    for (IdentityChange identityChange : IdentityChange.values()) {
+                    for (IdentityChangeKind identityChange : IdentityChangeKind.values()) {
                         for (Finding received : Finding.values()) {
                             for (int bits = 0; bits < 16; bits++) {
                                 all.add(new Combination(

@@ -13,7 +13,7 @@ import io.raftkv.node.bootstrap.JoinOutcome;
 import io.raftkv.node.bootstrap.PeerClient;
 import io.raftkv.node.fencing.DivergenceDetector;
 import io.raftkv.node.fencing.HelloVerifier;
-import io.raftkv.node.fencing.MatchIndexStore;
+import io.raftkv.node.fencing.MatchIndexCache;
 import io.raftkv.node.fencing.NodeFencer;
 import io.raftkv.node.fencing.PeerHelloCache;
 import io.raftkv.node.fencing.StoppedEngine;
@@ -42,10 +42,17 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class HelloFixture {
     static final UUID CLUSTER = UUID.fromString("00000000-0000-0000-0000-00000000c1a5");
     public static final NodeIdentity SELF = new NodeIdentity(
-            "node1", new PeerAddress("node1", 7000), "http://node1:8080", CLUSTER, 1, "i1", BootId.of(5, 1), "test");
+            "node1",
+            new PeerAddress("node1", 7000),
+            "http://node1:8080",
+            CLUSTER,
+            1,
+            "i1",
+            BootIdCodec.of(5, 1),
+            "test");
 
     public final ServingGate gate = new ServingGate();
-    public final MemberDirectory directory = new MemberDirectory();
+    public final MemberRecordCache directory = new MemberRecordCache();
     public final Remembered memory = new Remembered();
     public final List<FenceReason> remembered = memory.fences;
     public final AtomicBoolean engineStopped = new AtomicBoolean();
@@ -77,7 +84,7 @@ public final class HelloFixture {
                 directory,
                 gate,
                 new DivergenceDetector("node1", Set::of, text -> {}, raised -> {}),
-                new MatchIndexStore(),
+                new MatchIndexCache(),
                 peers,
                 fence,
                 new MembershipReconciler(SELF, directory, null, null, null, null, () -> false),
@@ -112,16 +119,16 @@ public final class HelloFixture {
 
     public void record(String id, String http, MemberIntent intent) {
         MemberRecord record = new MemberRecord(
-                new NodeDescription(id, id + ":7000", http, "i-" + id, BootId.of(1, 0), "test", null), intent);
-        Mutation.Put put = (Mutation.Put) MemberDirectory.put(record);
+                new NodeDescription(id, id + ":7000", http, "i-" + id, BootIdCodec.of(1, 0), "test", null), intent);
+        Mutation.Put put = (Mutation.Put) MemberRecordCache.put(record);
         directory.onApplied(put.key(), new StoredValue(1, put.value()));
     }
 
     /** As the cluster records that a member was removed. */
     public void remove(String id) {
-        directory.onApplied(MemberDirectory.memberKey(id), null);
+        directory.onApplied(MemberRecordCache.memberKey(id), null);
         Mutation.Put put =
-                (Mutation.Put) MemberDirectory.put(new MemberTombstone(id, id + ":7000", null, "i-" + id, 0));
+                (Mutation.Put) MemberRecordCache.put(new MemberTombstone(id, id + ":7000", null, "i-" + id, 0));
         directory.onApplied(put.key(), new StoredValue(2, put.value()));
     }
 
@@ -140,7 +147,7 @@ public final class HelloFixture {
         private String http;
         private String instance;
         private long epoch = 1;
-        private long bootId = BootId.of(1, 0);
+        private long bootId = BootIdCodec.of(1, 0);
         private String state = "Follower";
         private String leader;
         private long applied = 10;

@@ -13,7 +13,7 @@ import io.raftkv.command.CommandGroup;
 import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.LogPosition;
 import io.raftkv.node.member.EpochInitializer;
-import io.raftkv.node.write.CommandWriter;
+import io.raftkv.node.write.CommandSubmitter;
 import io.raftkv.raft.EngineRole;
 import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.Membership;
@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Test;
 class OperationLeaseServiceTest {
     private static final Duration TIME = Duration.ofSeconds(30);
 
-    private final LeaseRecord record = new LeaseRecord();
+    private final OperationLeaseCache record = new OperationLeaseCache();
     private final ServingGate gate = new ServingGate();
     private final AtomicLong nanos = new AtomicLong(1);
     private final LeaderExecutor duties = new LeaderExecutor(failure -> {});
@@ -60,8 +60,8 @@ class OperationLeaseServiceTest {
         ProposerOptions options = new ProposerOptions(true, 100, 1 << 20, Duration.ZERO, 100);
         proposer = new Proposer(
                 engine, options, System::currentTimeMillis, () -> ClockReading.NONE, ProposerListener.NONE);
-        LeaderTracker leaderTracker = new LeaderTracker(engine, new MemberDirectory());
-        CommandWriter writer = new CommandWriter(proposer, leaderTracker::writeFailure, TIME);
+        LeaderTracker leaderTracker = new LeaderTracker(engine, new MemberRecordCache());
+        CommandSubmitter writer = new CommandSubmitter(proposer, leaderTracker::writeFailure, TIME);
         MembershipWriter changes = new MembershipWriter(engine, writer, leaderTracker, () -> upToDate, TIME);
         leases = new OperationLeaseService(record, changes, duties, gate, nanos::get, () -> 1_700_000_000_000L);
     }
@@ -203,7 +203,7 @@ class OperationLeaseServiceTest {
                 1,
                 "1.0.0");
         EpochInitializer opening =
-                new EpochInitializer(self, engine, engine.keySpace, new MemberDirectory(), record, List::of, TIME);
+                new EpochInitializer(self, engine, engine.keySpace, new MemberRecordCache(), record, List::of, TIME);
         engine.propose(new CommandGroup(1, opening.commands()));
 
         assertThat(leases.current().held()).isFalse();
@@ -222,7 +222,7 @@ class OperationLeaseServiceTest {
 
         OperationLease bobs = record.current().value().next("bob", "upgrade", 0, Duration.ofMinutes(1));
         engine.propose(new CommandGroup(
-                1, List.of(new Command.Write(KeyNamespace.SYSTEM, List.of(), List.of(LeaseRecord.put(bobs))))));
+                1, List.of(new Command.Write(KeyNamespace.SYSTEM, List.of(), List.of(OperationLeaseCache.put(bobs))))));
         upToDate = true;
         refused(asked::join, ErrorCode.LEASE_LOST, "bob holds lease 2");
     }
@@ -230,7 +230,7 @@ class OperationLeaseServiceTest {
     @Test
     void shouldReadTheLeaseFromTheStateAfterARestart() {
         LeaseResponse given = acquire("alice", null);
-        LeaseRecord afterRestart = new LeaseRecord();
+        OperationLeaseCache afterRestart = new OperationLeaseCache();
         afterRestart.load(engine.keySpace);
 
         assertThat(afterRestart.current().value().toResponse()).isEqualTo(given);

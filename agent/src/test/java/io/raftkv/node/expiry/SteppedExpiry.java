@@ -22,7 +22,7 @@ public final class SteppedExpiry implements LeaderOperations {
     private final KvStateMachine machine = new KvStateMachine(state);
     long nanos;
     long term = 1;
-    final ExpiryState expiryState = new ExpiryState(state, () -> nanos);
+    final ExpiryTracker expiryState = new ExpiryTracker(state, () -> nanos);
     final ExpiryScheduler expiry = new ExpiryScheduler(expiryState, this, () -> nanos);
     public final RaftSessionService service = new RaftSessionService(expiryState, this, expiry, state, Runnable::run);
     final List<CommandGroup> log = new ArrayList<>();

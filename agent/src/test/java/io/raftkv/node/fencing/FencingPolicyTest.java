@@ -4,7 +4,7 @@ import static io.raftkv.node.cluster.HelloFixture.SELF;
 import static io.raftkv.node.cluster.HelloFixture.from;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.node.cluster.BootId;
+import io.raftkv.node.cluster.BootIdCodec;
 import io.raftkv.node.cluster.HelloFixture;
 import io.raftkv.node.cluster.HelloFixture.Greeting;
 import io.raftkv.node.fencing.NodeFencer.FencingPolicy;
@@ -38,12 +38,12 @@ final class FencingPolicyTest {
 
     @Test
     void shouldDetectStaleDataDirectoryFromAnyPeer() {
-        judged(LED, from("node2").applied(0).recorded("i1", BootId.of(6, 1), false), Verdict.OLD_COPY);
-        judged(LED, from("node2").applied(0).recorded("i1", BootId.of(5, 2), false), Verdict.OLD_COPY);
-        judged(LED, from("node2").recorded("i1", BootId.of(5, 1), false), Verdict.FINE);
-        judged(LED, from("node2").recorded("i1", BootId.of(4, 7), false), Verdict.FINE);
+        judged(LED, from("node2").applied(0).recorded("i1", BootIdCodec.of(6, 1), false), Verdict.OLD_COPY);
+        judged(LED, from("node2").applied(0).recorded("i1", BootIdCodec.of(5, 2), false), Verdict.OLD_COPY);
+        judged(LED, from("node2").recorded("i1", BootIdCodec.of(5, 1), false), Verdict.FINE);
+        judged(LED, from("node2").recorded("i1", BootIdCodec.of(4, 7), false), Verdict.FINE);
         judged(LED, from("node2").recorded("i1", null, false), Verdict.FINE);
-        judged(LED, from("node2").recorded("i9", BootId.of(6, 1), false), Verdict.FINE);
+        judged(LED, from("node2").recorded("i9", BootIdCodec.of(6, 1), false), Verdict.FINE);
     }
 
     @Test

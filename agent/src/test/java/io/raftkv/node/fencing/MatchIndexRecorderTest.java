@@ -12,9 +12,9 @@ import io.raftkv.command.Mutation;
 import io.raftkv.command.StateHeader;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.node.cluster.HelloFixture;
-import io.raftkv.node.cluster.MemberDirectory;
 import io.raftkv.node.cluster.MemberIntent;
 import io.raftkv.node.cluster.MemberRecord;
+import io.raftkv.node.cluster.MemberRecordCache;
 import io.raftkv.node.member.TestNodeDescriptions;
 import io.raftkv.raft.PeerAddress;
 import io.raftkv.statemachine.StoredValue;
@@ -62,13 +62,13 @@ final class MatchIndexRecorderTest {
     void shouldLoadRecordFromLogBeforeAnythingIsApplied() throws IOException {
         try (Wal log = open()) {
             log.append(List.of(
-                    entry(1, MatchIndexStore.put(reached(10, 7))),
-                    entry(2, MatchIndexStore.put(reached(12, 12))),
+                    entry(1, MatchIndexCache.put(reached(10, 7))),
+                    entry(2, MatchIndexCache.put(reached(12, 12))),
                     entry(3, new Mutation.Put(Bytes.utf8("lease"), Bytes.utf8("{}")))));
 
-            MatchIndexStore record = new MatchIndexStore();
+            MatchIndexCache record = new MatchIndexCache();
             record.scanWal(log, 0);
-            Mutation.Put replayed = (Mutation.Put) MatchIndexStore.put(reached(10, 7));
+            Mutation.Put replayed = (Mutation.Put) MatchIndexCache.put(reached(10, 7));
             record.onApplied(replayed.key(), new StoredValue(1, replayed.value()));
 
             assertThat(record.matchIndexOf(NODE2)).isEqualTo(12);
@@ -80,17 +80,17 @@ final class MatchIndexRecorderTest {
     /** Without a leader nothing is applied, and the only member that knows this node's log as longer may be a new one. */
     @Test
     void shouldContactMembersFromLogUntilLogIsApplied() throws IOException {
-        MatchIndexStore record = new MatchIndexStore();
+        MatchIndexCache record = new MatchIndexCache();
         try (Wal log = open()) {
             log.append(List.of(
-                    entry(1, MatchIndexStore.put(reached(10, 7))),
+                    entry(1, MatchIndexCache.put(reached(10, 7))),
                     entry(2, member("node3")),
                     entry(3, member("node1"))));
             record.scanWal(log, 0);
         }
         AtomicReference<StateHeader> state = new AtomicReference<>(StateHeader.EMPTY);
-        KnownPeerUrls asked =
-                new KnownPeerUrls(HelloFixture.SELF, () -> Set.of("http://node4:8080"), record, state::get);
+        FencingPeerUrlSupplier asked =
+                new FencingPeerUrlSupplier(HelloFixture.SELF, () -> Set.of("http://node4:8080"), record, state::get);
 
         assertThat(asked.urls())
                 .containsExactlyInAnyOrder("http://node2:8080", "http://node3:8080", "http://node4:8080");
@@ -106,7 +106,7 @@ final class MatchIndexRecorderTest {
     }
 
     private static Mutation member(String id) {
-        return MemberDirectory.put(new MemberRecord(
+        return MemberRecordCache.put(new MemberRecord(
                 TestNodeDescriptions.at(id, id + ":7000", "http://" + id + ":8080"), MemberIntent.VOTER));
     }
 

@@ -10,7 +10,7 @@ import io.raftkv.node.bootstrap.FenceRecord;
 import io.raftkv.node.bootstrap.FenceStore;
 import io.raftkv.node.bootstrap.HigherEpochMember;
 import io.raftkv.node.bootstrap.StartRefusedException;
-import io.raftkv.node.cluster.BootId;
+import io.raftkv.node.cluster.BootIdCodec;
 import io.raftkv.node.cluster.HelloFixture;
 import io.raftkv.node.cluster.MemberIntent;
 import io.raftkv.node.cluster.NotServingReason;
@@ -173,7 +173,7 @@ final class NodeFencerTest {
     @Test
     void shouldMarkDataDirectoryStaleAndRefuseToRestart() {
         node.introductions.onResponse(
-                from("node2").recorded("i1", BootId.of(9, 1), false).hello());
+                from("node2").recorded("i1", BootIdCodec.of(9, 1), false).hello());
         assertThat(node.gate.isClosed(NotServingReason.DISOWNED)).isTrue();
         assertThat(node.remembered).containsExactly(FenceReason.OLD_COPY);
 
@@ -243,7 +243,7 @@ final class NodeFencerTest {
                 from("node2")
                         .http("http://evil:8080")
                         .hash(100_000, "aa")
-                        .bootId(BootId.of(99, 0))
+                        .bootId(BootIdCodec.of(99, 0))
                         .hello(),
                 true);
 

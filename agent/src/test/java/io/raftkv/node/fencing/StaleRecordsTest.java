@@ -7,11 +7,11 @@ import io.raftkv.api.Json;
 import io.raftkv.api.cluster.PeerHello;
 import io.raftkv.api.node.NodeDescription;
 import io.raftkv.command.Mutation;
-import io.raftkv.node.cluster.BootId;
+import io.raftkv.node.cluster.BootIdCodec;
 import io.raftkv.node.cluster.HelloFixture;
-import io.raftkv.node.cluster.MemberDirectory;
 import io.raftkv.node.cluster.MemberIntent;
 import io.raftkv.node.cluster.MemberRecord;
+import io.raftkv.node.cluster.MemberRecordCache;
 import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.node.cluster.ServingGate;
 import io.raftkv.node.fencing.NodeFencer.FencingPolicy;
@@ -40,7 +40,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StaleRecordsTest {
     private static final UUID CLUSTER = UUID.randomUUID();
     private static final NodeIdentity SELF = new NodeIdentity(
-            "node1", PeerAddress.parse("node1:7000"), "http://node1:8080", CLUSTER, 7, "new", BootId.of(2, 0), "test");
+            "node1",
+            PeerAddress.parse("node1:7000"),
+            "http://node1:8080",
+            CLUSTER,
+            7,
+            "new",
+            BootIdCodec.of(2, 0),
+            "test");
 
     @ParameterizedTest
     @CsvSource({"54, FINE", "59, FINE", "60, OTHER_INSTANCE"})
@@ -54,7 +61,7 @@ class StaleRecordsTest {
     @ParameterizedTest
     @CsvSource({"LEADER, false, false", "LEADER, true, true", "FOLLOWER, false, true"})
     void shouldShareRecordsAsLeaderOnlyAfterApplyingEarlierTerms(EngineRole role, boolean leads, boolean tells) {
-        MemberDirectory directory = directoryOf(member("node2", "old"), member("node1", SELF.instanceId()));
+        MemberRecordCache directory = directoryOf(member("node2", "old"), member("node1", SELF.instanceId()));
 
         PeerHello answer = introductions(role, leads, directory).reply(hello("node2", 0, "null"));
 
@@ -66,7 +73,7 @@ class StaleRecordsTest {
     @ParameterizedTest
     @ValueSource(strings = {"of its former life", "new"})
     void shouldNotReportMembershipBeforeOwnJoinIsApplied(String instanceId) {
-        MemberDirectory directory = directoryOf(member("node2", "old"), member("node1", instanceId));
+        MemberRecordCache directory = directoryOf(member("node2", "old"), member("node1", instanceId));
 
         PeerHello answer = introductions(EngineRole.FOLLOWER, false, directory).reply(hello("node2", 0, "null"));
 
@@ -80,16 +87,16 @@ class StaleRecordsTest {
                 MemberIntent.VOTER);
     }
 
-    private static MemberDirectory directoryOf(MemberRecord... members) {
-        MemberDirectory directory = new MemberDirectory();
+    private static MemberRecordCache directoryOf(MemberRecord... members) {
+        MemberRecordCache directory = new MemberRecordCache();
         for (MemberRecord member : members) {
-            Mutation.Put record = (Mutation.Put) MemberDirectory.put(member);
+            Mutation.Put record = (Mutation.Put) MemberRecordCache.put(member);
             directory.onApplied(record.key(), new StoredValue(1, record.value()));
         }
         return directory;
     }
 
-    private static HelloHandler introductions(EngineRole role, boolean leads, MemberDirectory directory) {
+    private static HelloHandler introductions(EngineRole role, boolean leads, MemberRecordCache directory) {
         ServingGate gate = new ServingGate();
         return new HelloHandler(
                 SELF,
@@ -97,7 +104,7 @@ class StaleRecordsTest {
                 directory,
                 gate,
                 new DivergenceDetector("node1", Set::of, text -> {}, raised -> {}),
-                new MatchIndexStore(),
+                new MatchIndexCache(),
                 new PeerHelloCache(() -> 0),
                 new NodeFencer(
                         SELF, new StoppedEngine(0, 0), gate, () -> true, new HelloFixture.Remembered(), failure -> {}),

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.api.cluster.NodesResponse;
 import io.raftkv.command.Mutation;
 import io.raftkv.node.cluster.HelloFixture;
-import io.raftkv.node.cluster.MemberDirectory;
 import io.raftkv.node.cluster.MemberIntent;
 import io.raftkv.node.cluster.MemberRecord;
-import io.raftkv.node.fencing.MatchIndexStore;
+import io.raftkv.node.cluster.MemberRecordCache;
+import io.raftkv.node.fencing.MatchIndexCache;
 import io.raftkv.node.fencing.MatchIndexes;
 import io.raftkv.node.fencing.MemberMatchIndex;
 import io.raftkv.node.fencing.PeerHelloCache;
@@ -51,7 +51,7 @@ final class ClusterViewTest {
             List<PeerAddress> voters = new ArrayList<>(List.of(HelloFixture.SELF.address()));
             List<PeerAddress> nonvoters = new ArrayList<>();
             List<String> expected = new ArrayList<>(List.of("node1:7000=Voter"));
-            MemberDirectory directory = new MemberDirectory();
+            MemberRecordCache directory = new MemberRecordCache();
             int rest = world;
             for (int i = 0; i < OTHERS; i++) {
                 Place place = Place.values()[rest % Place.values().length];
@@ -89,7 +89,7 @@ final class ClusterViewTest {
     void shouldReportPendingPromotionUntilNodeIsVoter(MemberIntent intent, boolean awaits) {
         PeerAddress own = HelloFixture.SELF.address();
         PeerAddress bootstrapNode = new PeerAddress("host1", 7000);
-        MemberDirectory directory = new MemberDirectory();
+        MemberRecordCache directory = new MemberRecordCache();
         if (intent != null) {
             record(directory, HelloFixture.SELF.nodeId(), own, intent);
         }
@@ -106,11 +106,11 @@ final class ClusterViewTest {
     void shouldReportLagOfUnreachableMember() {
         PeerAddress away = new PeerAddress("host1", 7000);
         PeerAddress replaced = new PeerAddress("host2", 7000);
-        MemberDirectory directory = new MemberDirectory();
+        MemberRecordCache directory = new MemberRecordCache();
         record(directory, "id1", away, MemberIntent.VOTER);
         record(directory, "id2", replaced, MemberIntent.VOTER);
-        MatchIndexStore reach = new MatchIndexStore();
-        Mutation.Put put = (Mutation.Put) MatchIndexStore.put(new MatchIndexes(
+        MatchIndexCache reach = new MatchIndexCache();
+        Mutation.Put put = (Mutation.Put) MatchIndexCache.put(new MatchIndexes(
                 900,
                 List.of(
                         new MemberMatchIndex(away.toString(), null, "i", 880),
@@ -128,25 +128,25 @@ final class ClusterViewTest {
         assertThat(view.peers()).extracting(PeerStats::lag).containsExactly(120L, null);
     }
 
-    private static void record(MemberDirectory directory, String id, PeerAddress address, MemberIntent intent) {
+    private static void record(MemberRecordCache directory, String id, PeerAddress address, MemberIntent intent) {
         Mutation.Put put = (Mutation.Put)
-                MemberDirectory.put(new MemberRecord(TestNodeDescriptions.at(id, address.toString(), null), intent));
+                MemberRecordCache.put(new MemberRecord(TestNodeDescriptions.at(id, address.toString(), null), intent));
         directory.onApplied(put.key(), new StoredValue(1, put.value()));
     }
 
-    private static ClusterView view(Membership membership, MemberDirectory directory) {
+    private static ClusterView view(Membership membership, MemberRecordCache directory) {
         return view(
                 new EngineStatus(EngineRole.FOLLOWER, Optional.empty(), 1, 1, 1, 1, membership),
                 Map.of(),
                 directory,
-                new MatchIndexStore());
+                new MatchIndexCache());
     }
 
     private static ClusterView view(
             EngineStatus status,
             Map<PeerAddress, PeerProgress> progress,
-            MemberDirectory directory,
-            MatchIndexStore reach) {
+            MemberRecordCache directory,
+            MatchIndexCache reach) {
         RaftEngineStub engine = new RaftEngineStub() {
             @Override
             public EngineStatus status() {

@@ -10,7 +10,7 @@ import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.api.cluster.PeerHello;
 import io.raftkv.api.node.NodeDescription;
 import io.raftkv.node.bootstrap.AgentFormats;
-import io.raftkv.node.cluster.FormatNegotiation;
+import io.raftkv.node.cluster.FormatCompatibilityChecker;
 import io.raftkv.node.cluster.MemberIntent;
 import io.raftkv.node.cluster.MemberRecord;
 import io.raftkv.node.cluster.MemberRecords;
@@ -109,24 +109,24 @@ class JoinProcedureTest {
         SupportedFormats later = new SupportedFormats(Map.of("command", 3), Map.of("command", 2));
         Map<String, Integer> updated = Map.of("command", 3);
 
-        FormatNegotiation.requireCompatible(updated, "node4", "1.3.0", later);
-        FormatNegotiation.requireCompatible(Map.of(), "node4", "1.0.0", SupportedFormats.NOT_ANNOUNCED);
-        assertThatThrownBy(() ->
-                        FormatNegotiation.requireCompatible(updated, "node4", "1.0.0", SupportedFormats.NOT_ANNOUNCED))
+        FormatCompatibilityChecker.requireCompatible(updated, "node4", "1.3.0", later);
+        FormatCompatibilityChecker.requireCompatible(Map.of(), "node4", "1.0.0", SupportedFormats.NOT_ANNOUNCED);
+        assertThatThrownBy(() -> FormatCompatibilityChecker.requireCompatible(
+                        updated, "node4", "1.0.0", SupportedFormats.NOT_ANNOUNCED))
                 .isInstanceOf(ApiException.class)
                 .hasMessageContaining("node4 runs raftkv-agent 1.0.0")
                 .hasMessageContaining("this cluster writes version 3");
-        assertThatThrownBy(() -> FormatNegotiation.requireCompatible(Map.of(), "node4", "1.3.0", later))
+        assertThatThrownBy(() -> FormatCompatibilityChecker.requireCompatible(Map.of(), "node4", "1.3.0", later))
                 .isInstanceOf(ApiException.class)
                 .hasMessageContaining("from version 2 to 3, but this cluster writes version 1");
     }
 
     @Test
     void shouldAdmitOlderVersionUntilTokensOrTtlsAreUsed() {
-        FormatNegotiation.requireCompatible(Map.of(), "node4", "1.1.0", SupportedFormats.NOT_ANNOUNCED);
+        FormatCompatibilityChecker.requireCompatible(Map.of(), "node4", "1.1.0", SupportedFormats.NOT_ANNOUNCED);
         for (Map<String, Integer> written : List.of(Map.of("access", 2), AgentFormats.WITH_TTL)) {
-            FormatNegotiation.requireCompatible(written, "node4", "1.2.0", AgentFormats.READABLE);
-            assertThatThrownBy(() -> FormatNegotiation.requireCompatible(
+            FormatCompatibilityChecker.requireCompatible(written, "node4", "1.2.0", AgentFormats.READABLE);
+            assertThatThrownBy(() -> FormatCompatibilityChecker.requireCompatible(
                             written, "node4", "1.1.0", SupportedFormats.NOT_ANNOUNCED))
                     .hasMessageContaining("but this cluster writes version 2");
         }

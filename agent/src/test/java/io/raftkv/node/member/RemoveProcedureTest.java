@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkv.api.ApiException;
 import io.raftkv.node.cluster.HelloFixture;
 import io.raftkv.node.cluster.LeaderTracker;
-import io.raftkv.node.cluster.MemberDirectory;
 import io.raftkv.node.cluster.MemberIntent;
 import io.raftkv.node.cluster.MemberRecord;
+import io.raftkv.node.cluster.MemberRecordCache;
 import io.raftkv.node.cluster.MembershipWriter;
 import io.raftkv.node.cluster.SystemRecordCache;
-import io.raftkv.node.fencing.MatchIndexStore;
+import io.raftkv.node.fencing.MatchIndexCache;
 import io.raftkv.node.fencing.PeerHelloCache;
 import io.raftkv.raft.EngineRole;
 import io.raftkv.raft.EngineStatus;
@@ -74,14 +74,15 @@ class RemoveProcedureTest {
     }
 
     private void carryOn() {
-        MemberDirectory directory = new MemberDirectory();
+        MemberRecordCache directory = new MemberRecordCache();
         MemberRecord member =
                 new MemberRecord(TestNodeDescriptions.at("node3", LEAVING.toString(), null), MemberIntent.LEAVING);
-        directory.onApplied(MemberDirectory.memberKey("node3"), new StoredValue(1, SystemRecordCache.encode(member)));
+        directory.onApplied(MemberRecordCache.memberKey("node3"), new StoredValue(1, SystemRecordCache.encode(member)));
         LeaderTracker leaderTracker = new LeaderTracker(engine, directory);
         ClusterView view = new ClusterView(
-                HelloFixture.SELF, engine, directory, new PeerHelloCache(() -> 0), new MatchIndexStore(), WINDOW);
-        LeadershipTransfer transfer = new LeadershipTransfer(engine, view, leaderTracker, WINDOW, WINDOW);
+                HelloFixture.SELF, engine, directory, new PeerHelloCache(() -> 0), new MatchIndexCache(), WINDOW);
+        LeadershipTransferProcedure transfer =
+                new LeadershipTransferProcedure(engine, view, leaderTracker, WINDOW, WINDOW);
         MembershipWriter changes = new MembershipWriter(engine, null, leaderTracker, () -> true, WINDOW);
         new RemoveProcedure(HelloFixture.SELF, directory, changes, transfer).resume(member);
     }

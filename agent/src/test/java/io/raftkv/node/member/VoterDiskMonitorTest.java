@@ -8,8 +8,8 @@ import io.raftkv.api.cluster.PeerHello;
 import io.raftkv.api.cluster.PeerStorageStatus;
 import io.raftkv.node.cluster.HelloFixture;
 import io.raftkv.node.cluster.LeaderTracker;
-import io.raftkv.node.cluster.MemberDirectory;
-import io.raftkv.node.fencing.MatchIndexStore;
+import io.raftkv.node.cluster.MemberRecordCache;
+import io.raftkv.node.fencing.MatchIndexCache;
 import io.raftkv.node.fencing.PeerHelloCache;
 import io.raftkv.raft.EngineRole;
 import io.raftkv.raft.EngineStatus;
@@ -41,9 +41,9 @@ final class VoterDiskMonitorTest {
     private final VoterDiskMonitor voters = voters();
 
     private VoterDiskMonitor voters() {
-        MemberDirectory directory = new MemberDirectory();
-        ClusterView view = new ClusterView(HelloFixture.SELF, engine, directory, peers, new MatchIndexStore(), WINDOW);
-        LeadershipTransfer transfer = new LeadershipTransfer(
+        MemberRecordCache directory = new MemberRecordCache();
+        ClusterView view = new ClusterView(HelloFixture.SELF, engine, directory, peers, new MatchIndexCache(), WINDOW);
+        LeadershipTransferProcedure transfer = new LeadershipTransferProcedure(
                 engine, view, new LeaderTracker(engine, directory), WINDOW, Duration.ofSeconds(5));
         return new VoterDiskMonitor(HelloFixture.SELF, () -> mine, engine, view, transfer, nanos::get);
     }

@@ -95,7 +95,7 @@ final class SteppedWatches implements WatchBackend {
         }
 
         @Override
-        public void send(WatchDelivery delivery, WatchSubscription own) {
+        public void send(EncodedWatchResponse delivery, WatchSubscription own) {
             assertThat(writing).as("a second write under way").isFalse();
             assertThat(watchTermination).as("a write after the end").isNull();
             got.add(encoded.get(ByteBuffer.wrap(delivery.bytes()).getInt()));

@@ -52,7 +52,7 @@ final class AsyncConnectRpcClientTest {
                 full = true;
             }
         }
-        client = (AsyncConnectRpcClient) new PeerConnections().createRpcClient(null);
+        client = (AsyncConnectRpcClient) new PeerRpcClientFactory().createRpcClient(null);
         client.init(new RpcOptions());
     }
 

@@ -26,7 +26,7 @@ final class BoundedFrameDecoderTest {
                         + config.limits().maxKeySizeBytes();
 
         assertThat(BoundedFrameDecoder.FRAME_BYTES_MAX).isGreaterThan((int) (largest + AROUND_AN_ENTRY_BYTES));
-        assertThat(EngineProperties.CHANNEL_HIGH_MARK_BYTES).isGreaterThan(BoundedFrameDecoder.FRAME_BYTES_MAX);
+        assertThat(EngineLibraryConfigurer.CHANNEL_HIGH_MARK_BYTES).isGreaterThan(BoundedFrameDecoder.FRAME_BYTES_MAX);
         assertThatThrownBy(() -> config(TOO_LARGE))
                 .as("a higher maximum needs larger frames")
                 .hasMessageContaining("limits.max_request_size")

@@ -34,8 +34,8 @@ final class ProtocolDetectorTest {
 
     private static CertificateReloader files;
 
-    private final PendingHandshakes pendingHandshakes = new PendingHandshakes();
-    private final RejectionLog refusals = new RejectionLog("refused");
+    private final PendingHandshakeLimiter pendingHandshakes = new PendingHandshakeLimiter();
+    private final RejectedConnectionLogger refusals = new RejectedConnectionLogger("refused");
 
     @BeforeAll
     static void makeCertificates(@TempDir Path directory) throws IOException {
@@ -113,7 +113,7 @@ final class ProtocolDetectorTest {
         EmbeddedChannel member = accepted(PlaintextMode.REFUSED);
         callByTls(member, Integer.MAX_VALUE);
         List<EmbeddedChannel> idle = Stream.generate(() -> accepted(PlaintextMode.REFUSED))
-                .limit(PendingHandshakes.CONNECTIONS_MAX)
+                .limit(PendingHandshakeLimiter.CONNECTIONS_MAX)
                 .toList();
         idle.get(0).writeInbound(Unpooled.wrappedBuffer(new byte[] {0x16}));
         assertThat(idle).allMatch(EmbeddedChannel::isOpen);
@@ -130,7 +130,8 @@ final class ProtocolDetectorTest {
     private EmbeddedChannel accepted(PlaintextMode plain) {
         EmbeddedChannel channel = new EmbeddedChannel();
         channel.freezeTime();
-        Optional<PeerTls> tls = Optional.ofNullable(plain).map(taken -> new PeerTls(files, taken));
+        Optional<PeerTlsHandlerFactory> tls =
+                Optional.ofNullable(plain).map(taken -> new PeerTlsHandlerFactory(files, taken));
         channel.pipeline().addLast(new ProtocolDetector(tls, pendingHandshakes, refusals));
         return channel;
     }

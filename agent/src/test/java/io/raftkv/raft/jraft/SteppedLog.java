@@ -29,7 +29,7 @@ public final class SteppedLog {
                 compaction,
                 newestSnapshotIndex,
                 new ConfigurationHistory(prepared.initialMembership()),
-                new FsyncTimes(),
+                new FsyncLatencyRecorder(),
                 new DiskOperationTracker(Duration.ZERO),
                 appended -> {},
                 () -> {},

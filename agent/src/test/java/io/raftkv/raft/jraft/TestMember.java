@@ -8,12 +8,12 @@ import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.Mutation;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.node.PersistentReplicatedState;
+import io.raftkv.node.PersistentStateMachine;
 import io.raftkv.node.bootstrap.SnapshotOrigin;
 import io.raftkv.node.bootstrap.SnapshotPublisher;
 import io.raftkv.raft.Await;
 import io.raftkv.raft.BindAddress;
-import io.raftkv.raft.EngineFiles;
+import io.raftkv.raft.EngineFileStore;
 import io.raftkv.raft.EngineListener;
 import io.raftkv.raft.EngineOptions;
 import io.raftkv.raft.EngineRole;
@@ -23,7 +23,7 @@ import io.raftkv.raft.PeerAddress;
 import io.raftkv.raft.ProposalResult;
 import io.raftkv.raft.RaftEngine;
 import io.raftkv.raft.TermAndVote;
-import io.raftkv.rocks.DisposableState;
+import io.raftkv.rocks.RebuildableKeySpace;
 import io.raftkv.rocks.RocksOptions;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotManifest;
@@ -65,7 +65,7 @@ final class TestMember implements EngineListener {
 
     private Optional<CertificateReloader> tls = Optional.empty();
     private Duration electionTimeout = EngineOptions.DEFAULT_ELECTION_TIMEOUT;
-    private DisposableState state;
+    private RebuildableKeySpace state;
     private SnapshotStore snapshots;
     private RecoveredWal wal;
     private RaftEngine engine;
@@ -100,13 +100,13 @@ final class TestMember implements EngineListener {
         return dataDirectory;
     }
 
-    DisposableState state() {
+    RebuildableKeySpace state() {
         return state;
     }
 
     /** Begins an empty group with itself as the only voter, its term starting above {@code term}. */
     void found(long term) throws IOException {
-        EngineFiles files = files();
+        EngineFileStore files = files();
         files.writeTermAndVote(TermAndVote.withoutVote(term));
         start(1, 0, alone());
     }
@@ -138,8 +138,8 @@ final class TestMember implements EngineListener {
         return new Membership(List.of(address), List.of());
     }
 
-    private EngineFiles files() {
-        return new JraftFiles(disk, raftDirectory());
+    private EngineFileStore files() {
+        return new JraftFileStore(disk, raftDirectory());
     }
 
     private Path raftDirectory() {
@@ -159,14 +159,14 @@ final class TestMember implements EngineListener {
             SnapshotManifest manifest = newest.get().manifest();
             files().placeSnapshot(
                             newest.get().directory(), manifest.epoch() == epoch ? manifest : founded(manifest, epoch));
-            state = DisposableState.of(disk, stateDirectory, rocks, SnapshotPublisher.source(newest.get()));
+            state = RebuildableKeySpace.of(disk, stateDirectory, rocks, SnapshotPublisher.source(newest.get()));
         } else {
             files().clearSnapshot();
-            state = DisposableState.empty(disk, stateDirectory, rocks);
+            state = RebuildableKeySpace.empty(disk, stateDirectory, rocks);
         }
         leadingTerm = -1;
         wal = wal(epoch);
-        PersistentReplicatedState replicated = new PersistentReplicatedState(
+        PersistentStateMachine replicated = new PersistentStateMachine(
                 disk,
                 state,
                 snapshots,
@@ -214,7 +214,7 @@ final class TestMember implements EngineListener {
 
     static List<SnapshotMember> members(KeySpaceReader state) {
         List<SnapshotMember> members = new ArrayList<>();
-        PersistentReplicatedState.membership(state).ifPresent(membership -> {
+        PersistentStateMachine.membership(state).ifPresent(membership -> {
             membership.voters().forEach(voter -> members.add(member(voter, "Voter")));
             membership.nonvoters().forEach(nonvoter -> members.add(member(nonvoter, "Nonvoter")));
         });

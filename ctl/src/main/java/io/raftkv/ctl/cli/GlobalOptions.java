@@ -10,7 +10,7 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.OutputFormat;
 import io.raftkv.disk.TextEncodingException;
-import io.raftkv.disk.TextFile;
+import io.raftkv.disk.TextFileReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -192,7 +192,7 @@ public final class GlobalOptions {
 
     public Optional<Path> explicitTokenFile() {
         Optional<Path> file = Optional.ofNullable(tokenFile);
-        file.ifPresent(BearerToken::rejectAsPath);
+        file.ifPresent(BearerTokenParser::rejectAsPath);
         return file;
     }
 
@@ -295,7 +295,7 @@ public final class GlobalOptions {
         }
         String token = environment.getOrDefault("RAFTKVCTL_TOKEN", "");
         if (!token.isBlank()) {
-            return Optional.of(BearerToken.parse(token, "RAFTKVCTL_TOKEN"));
+            return Optional.of(BearerTokenParser.parse(token, "RAFTKVCTL_TOKEN"));
         }
         return context.tokenFile().map(GlobalOptions::readToken);
     }
@@ -316,11 +316,11 @@ public final class GlobalOptions {
 
     public static String readToken(Path file) {
         try {
-            return BearerToken.parse(TextFile.read(file), file.toString());
+            return BearerTokenParser.parse(TextFileReader.read(file), file.toString());
         } catch (TextEncodingException e) {
             throw new CtlException(ExitCode.ACCESS_DENIED, e.getMessage(), null, e);
         } catch (IOException e) {
-            BearerToken.rejectAsPath(file);
+            BearerTokenParser.rejectAsPath(file);
             throw new CtlException(
                     ExitCode.ACCESS_DENIED,
                     "cannot read the token file " + file,

@@ -2,7 +2,7 @@ package io.raftkv.ctl.cli;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.access.TokenApi;
-import io.raftkv.api.node.BinaryFormats;
+import io.raftkv.api.node.AgentBinaryInfo;
 import io.raftkv.ctl.base.output.CtlException;
 import java.util.List;
 import java.util.Locale;
@@ -37,7 +37,7 @@ public enum InitialAccess {
     }
 
     /** Returns whether the agent supports tokens and the related settings. Versions 1.0 and 1.1 do not. */
-    public static boolean supportsTokens(BinaryFormats agent) {
+    public static boolean supportsTokens(AgentBinaryInfo agent) {
         return agent.formats().getOrDefault(TokenApi.FORMAT, 1) >= TokenApi.FORMAT_VERSION;
     }
 
@@ -46,7 +46,7 @@ public enum InitialAccess {
      *
      * @throws CtlException if the version is too old
      */
-    public static void requireSecurable(BinaryFormats agent, String remedy) {
+    public static void requireSecurable(AgentBinaryInfo agent, String remedy) {
         if (!supportsTokens(agent)) {
             throw new CtlException(
                     ExitCode.REFUSED,

@@ -7,25 +7,25 @@ import io.raftkv.ctl.base.cluster.Cluster;
 import io.raftkv.ctl.base.cluster.ClusterProbe;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.HeldLease;
-import io.raftkv.ctl.base.cluster.NodeAddresses;
+import io.raftkv.ctl.base.cluster.NodeAddressSelector;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.ContextStore;
 import io.raftkv.ctl.base.context.NoContextSelectedException;
 import io.raftkv.ctl.base.context.NodeEntry;
-import io.raftkv.ctl.base.host.Hosts;
+import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.OperationKind;
 import io.raftkv.ctl.base.journal.OperatorIdentity;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Output;
-import io.raftkv.ctl.service.audit.CommandAudit;
+import io.raftkv.ctl.service.audit.CommandAuditRecorder;
 import io.raftkv.ctl.service.audit.CommandAuditScope;
 import io.raftkv.ctl.service.audit.UserAuditLog;
-import io.raftkv.ctl.service.credentials.ClusterCertificates;
 import io.raftkv.ctl.service.credentials.ContextTlsUpdater;
-import io.raftkv.ctl.service.credentials.Login;
+import io.raftkv.ctl.service.credentials.LoginService;
+import io.raftkv.ctl.service.credentials.NodeCertificateProvisioner;
 import io.raftkv.ctl.service.credentials.SelectedContext;
 import io.raftkv.ctl.service.history.HistoryClient;
 import java.io.Closeable;
@@ -46,13 +46,13 @@ public final class Invocation implements Closeable {
     private final GlobalOptions options;
     private final Map<String, String> environment;
     private final Output output;
-    private final NodeAddresses addresses = new NodeAddresses();
+    private final NodeAddressSelector addresses = new NodeAddressSelector();
     private Context context;
     private AgentClient client;
     private AgentClient leasedClient;
     private String operation;
     private boolean anyCluster;
-    private Hosts hosts;
+    private HostConnector hosts;
     private Duration timeoutOverride;
 
     public Invocation(
@@ -199,8 +199,8 @@ public final class Invocation implements Closeable {
                         "use the version that started it: " + operation.begun().program()));
     }
 
-    CommandAudit audit(List<String> argv) {
-        return new CommandAudit(
+    CommandAuditRecorder audit(List<String> argv) {
+        return new CommandAuditRecorder(
                 UserAuditLog.of(environment), OperatorIdentity.of(environment), CtlVersion.text(), argv, output::warn);
     }
 
@@ -291,21 +291,21 @@ public final class Invocation implements Closeable {
         return new SelectedContext(this::context, this::contextStore, this::reloadContext);
     }
 
-    public Login login() {
-        return new Login(selectedContext(), hosts(), output, this::timeout, environment);
+    public LoginService login() {
+        return new LoginService(selectedContext(), hosts(), output, this::timeout, environment);
     }
 
     public ContextTlsUpdater contextTls() {
         return new ContextTlsUpdater(selectedContext(), hosts(), output, this::timeout);
     }
 
-    public ClusterCertificates certificates() {
+    public NodeCertificateProvisioner certificates() {
         return certificates(context().name());
     }
 
     /** Returns the CA and node certificates of a context that may not exist yet. */
-    public ClusterCertificates certificates(String contextName) {
-        return new ClusterCertificates(this::contextStore, hosts(), output, contextName);
+    public NodeCertificateProvisioner certificates(String contextName) {
+        return new NodeCertificateProvisioner(this::contextStore, hosts(), output, contextName);
     }
 
     public ClusterProbe clusterProbe() {
@@ -313,9 +313,9 @@ public final class Invocation implements Closeable {
     }
 
     /** Returns the connections to the nodes' hosts and services. */
-    public synchronized Hosts hosts() {
+    public synchronized HostConnector hosts() {
         if (hosts == null) {
-            hosts = new Hosts(environment, registry.services());
+            hosts = new HostConnector(environment, registry.services());
         }
         return hosts;
     }

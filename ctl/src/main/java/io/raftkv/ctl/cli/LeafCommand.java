@@ -16,7 +16,7 @@ public abstract class LeafCommand implements Callable<Integer> {
         RootCommand root = (RootCommand) spec.root().userObject();
         try (Invocation invocation = root.invocation()) {
             if (isMutating()) {
-                root.audit(invocation.audit(RedactedCommandLine.of(spec)), invocation);
+                root.audit(invocation.audit(CommandLineRedactor.of(spec)), invocation);
             }
             try {
                 return exitStatus(invocation);
@@ -28,7 +28,7 @@ public abstract class LeafCommand implements Callable<Integer> {
 
     /** Returns whether this run may make changes and must therefore be recorded in the audit log. */
     protected boolean isMutating() {
-        return RedactedCommandLine.isMutating(spec);
+        return CommandLineRedactor.isMutating(spec);
     }
 
     /** Returns whether the option appears on the command line, which its value cannot show if it has a default. */

@@ -7,7 +7,7 @@ import io.raftkv.ctl.base.client.AgentException;
 import io.raftkv.ctl.base.cluster.HeldLease;
 import io.raftkv.ctl.base.journal.LeasePolicy;
 import io.raftkv.ctl.base.journal.Step;
-import io.raftkv.ctl.base.journal.StepPermit;
+import io.raftkv.ctl.base.journal.StepGuard;
 import io.raftkv.ctl.base.output.CtlException;
 import java.time.Duration;
 import java.util.Optional;
@@ -16,7 +16,7 @@ import java.util.Optional;
  * Holds the operation lease while a journaled operation changes its cluster. The lease is checked before each step, and
  * the operation stops if it was lost. While it is held, {@link Invocation#client} sends it with every request.
  */
-final class OperationLeaseGuard implements StepPermit, AutoCloseable {
+final class OperationLeaseGuard implements StepGuard, AutoCloseable {
     private static final int TITLE_MAX = 160;
     /** A cluster with a quorum elects a leader within this time. */
     private static final Duration ELECTION_MAX = Duration.ofSeconds(10);

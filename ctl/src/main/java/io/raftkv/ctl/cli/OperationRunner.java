@@ -3,7 +3,7 @@ package io.raftkv.ctl.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.RunningNodeUnreachableException;
-import io.raftkv.ctl.base.context.StateDirectory;
+import io.raftkv.ctl.base.context.StateDirectoryLocator;
 import io.raftkv.ctl.base.journal.ExecutionOutcome;
 import io.raftkv.ctl.base.journal.JournalRecord;
 import io.raftkv.ctl.base.journal.JournalRetention;
@@ -47,7 +47,7 @@ public final class OperationRunner {
     }
 
     public static OperationStore store(Map<String, String> environment) {
-        Path directory = StateDirectory.of(environment).resolve("ops");
+        Path directory = StateDirectoryLocator.of(environment).resolve("ops");
         return new OperationStore(new LocalDisk(), directory, Clock.systemUTC(), JournalRetention.DEFAULT);
     }
 
@@ -107,7 +107,7 @@ public final class OperationRunner {
         String id = open.operation().id();
         Operation initial = open.operation();
         try (GracefulStopHandler stop = new GracefulStopHandler(output);
-                OperationProgress progress = new OperationProgress(output)) {
+                OperationProgressPrinter progress = new OperationProgressPrinter(output)) {
             OperationExecutor run = new OperationExecutor(procedure, open, progress, stop, lease, Clock.systemUTC());
             try {
                 requireEnded(run.execute(), id, "resume");
@@ -192,7 +192,7 @@ public final class OperationRunner {
         }
         Procedure procedure = kind.rebuild(open.operation());
         try (GracefulStopHandler stop = new GracefulStopHandler(output);
-                OperationProgress progress = new OperationProgress(output);
+                OperationProgressPrinter progress = new OperationProgressPrinter(output);
                 OperationLeaseGuard lease = lease(kind, open.operation())) {
             lease.reclaim();
             OperationExecutor run = new OperationExecutor(procedure, open, progress, stop, lease, Clock.systemUTC());

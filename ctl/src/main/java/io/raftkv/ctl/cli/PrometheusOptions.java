@@ -4,7 +4,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.PrometheusClient;
 import io.raftkv.ctl.base.context.PrometheusEndpoint;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.disk.TextFile;
+import io.raftkv.disk.TextFileReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -55,7 +55,7 @@ public final class PrometheusOptions {
         Optional<String> login = Optional.empty();
         if (server.loginFile().isPresent()) {
             Path file = server.loginFile().get();
-            login = Optional.of(TextFile.read(file).strip());
+            login = Optional.of(TextFileReader.read(file).strip());
             if (!login.get().matches("[^:\\n]+:.*")) {
                 throw new CtlException(ExitCode.USAGE, file + " must contain one line: USER:PASSWORD");
             }

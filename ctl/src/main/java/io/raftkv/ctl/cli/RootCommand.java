@@ -4,7 +4,7 @@ import io.raftkv.config.ValueParsers;
 import io.raftkv.ctl.base.output.Console;
 import io.raftkv.ctl.base.output.Output;
 import io.raftkv.ctl.base.output.Verbosity;
-import io.raftkv.ctl.service.audit.CommandAudit;
+import io.raftkv.ctl.service.audit.CommandAuditRecorder;
 import java.util.HashMap;
 import java.util.Map;
 import picocli.CommandLine;
@@ -30,7 +30,7 @@ public final class RootCommand implements Runnable {
     private final ExtensionRegistry registry;
     private final Map<String, String> environment;
     private final Console console;
-    private CommandAudit audit;
+    private CommandAuditRecorder audit;
     private Invocation audited;
 
     @Spec
@@ -71,7 +71,7 @@ public final class RootCommand implements Runnable {
     }
 
     /** Records the start of a mutating command in the audit log. {@link #recordExit} records its end. */
-    void audit(CommandAudit command, Invocation invocation) {
+    void audit(CommandAuditRecorder command, Invocation invocation) {
         audit = command;
         audited = invocation;
         audit.recordStart(invocation.auditScope());

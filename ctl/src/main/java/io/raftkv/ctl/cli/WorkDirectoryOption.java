@@ -2,7 +2,7 @@ package io.raftkv.ctl.cli;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.service.backup.BackupDirectories;
+import io.raftkv.ctl.service.backup.WritableDirectoryCheck;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;
@@ -24,7 +24,7 @@ public final class WorkDirectoryOption {
         if (!Files.isDirectory(path)) {
             throw new CtlException(ExitCode.NOT_FOUND, "there is no directory " + path, "--work-dir DIR");
         }
-        BackupDirectories.requireWritable(path);
+        WritableDirectoryCheck.requireWritable(path);
         return path.toAbsolutePath().normalize();
     }
 }

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.Host;
 import io.raftkv.ctl.base.host.HostCommand;
+import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.host.HostException;
-import io.raftkv.ctl.base.host.HostFile;
+import io.raftkv.ctl.base.host.HostFileSpec;
 import io.raftkv.ctl.base.host.HostProblem;
 import io.raftkv.ctl.base.host.HostService;
-import io.raftkv.ctl.base.host.Hosts;
 import io.raftkv.ctl.base.host.LogQuery;
 import io.raftkv.ctl.base.host.ServiceState;
 import io.raftkv.ctl.base.host.SystemdService;
@@ -41,7 +41,7 @@ final class LabIT {
     @TempDir
     private Path directory;
 
-    private Hosts hosts;
+    private HostConnector hosts;
 
     @BeforeAll
     static void upLab() throws Exception {
@@ -63,8 +63,8 @@ final class LabIT {
         hosts.close();
     }
 
-    private static Hosts hosts(Path configuration) {
-        return new Hosts(Map.of(Hosts.SSH_CONFIG, configuration.toString()), node -> Optional.empty());
+    private static HostConnector hosts(Path configuration) {
+        return new HostConnector(Map.of(HostConnector.SSH_CONFIG, configuration.toString()), node -> Optional.empty());
     }
 
     private static NodeEntry node(String id, boolean sudo) {
@@ -117,7 +117,10 @@ final class LabIT {
         Path changed = Files.writeString(directory.resolve("config"), configuration + "# changed\n");
 
         host("node1")
-                .copy(changed, new HostFile("/etc/raftkv/config.yaml", "0640", Optional.of("root:raftkv")), TIMEOUT);
+                .copy(
+                        changed,
+                        new HostFileSpec("/etc/raftkv/config.yaml", "0640", Optional.of("root:raftkv")),
+                        TIMEOUT);
 
         assertThat(host("node1")
                         .run(HostCommand.of("stat", "--format=%U:%G %a", "/etc/raftkv/config.yaml")
@@ -135,7 +138,7 @@ final class LabIT {
         try {
             assertProblem(
                     HostProblem.HOST_DISK_FULL,
-                    () -> host("node2").copy(big, HostFile.of("/var/lib/raftkv/big", "0600"), TIMEOUT));
+                    () -> host("node2").copy(big, HostFileSpec.of("/var/lib/raftkv/big", "0600"), TIMEOUT));
             assertThat(lab.require("exec", "node2", "ls", "/var/lib/raftkv")).doesNotContain("big");
         } finally {
             lab.require("disk", "node2", "free");
@@ -145,7 +148,7 @@ final class LabIT {
     @Test
     void shouldReportSudoRefusal() throws Exception {
         Path guest = lab.sshConfiguration(directory, "guest", "", "");
-        try (Hosts asGuest = hosts(guest)) {
+        try (HostConnector asGuest = hosts(guest)) {
             assertProblem(
                     HostProblem.SUDO_REFUSED,
                     () -> asGuest.service(node("node1", true)).stop(TIMEOUT));
@@ -153,7 +156,7 @@ final class LabIT {
                     HostProblem.SUDO_REFUSED,
                     () -> asGuest.host(node("node1", true)).read("/etc/raftkv/config.yaml", 1 << 16));
         }
-        try (Hosts asGuest = hosts(guest)) {
+        try (HostConnector asGuest = hosts(guest)) {
             assertProblem(
                     HostProblem.HOST_ACCESS_DENIED,
                     () -> asGuest.service(node("node1", false)).stop(TIMEOUT));
@@ -170,7 +173,7 @@ final class LabIT {
         new ProcessBuilder("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key.toString())
                 .start()
                 .waitFor();
-        try (Hosts stranger = hosts(lab.sshConfiguration(directory, "deploy", Lab.KEY, key.toString()))) {
+        try (HostConnector stranger = hosts(lab.sshConfiguration(directory, "deploy", Lab.KEY, key.toString()))) {
             assertProblem(
                     HostProblem.HOST_ACCESS_DENIED,
                     () -> stranger.host(node("node1", true)).run(HostCommand.of("true")));

@@ -1,13 +1,13 @@
 package io.raftkv.ctl.testing;
 
-import io.raftkv.backup.ArchivedState;
+import io.raftkv.backup.ArchivedStateSummary;
 import io.raftkv.backup.BackupSource;
 import io.raftkv.backup.BackupStart;
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.snapshot.FileDigest;
-import io.raftkv.snapshot.ManifestFile;
+import io.raftkv.snapshot.FileHasher;
 import io.raftkv.snapshot.SnapshotFileEntry;
 import io.raftkv.snapshot.SnapshotManifest;
+import io.raftkv.snapshot.SnapshotManifestCodec;
 import io.raftkv.snapshot.SnapshotMember;
 import io.raftkv.wal.Wal;
 import io.raftkv.wal.WalEntry;
@@ -63,7 +63,7 @@ public final class DataDirectoryFixture {
         return new BackupSource(
                 new BackupStart.Snapshot(directory.resolve("snapshots/snapshot-" + snapshotIndex)),
                 directory,
-                new ArchivedState(lastIndex, KEYS, HASH),
+                new ArchivedStateSummary(lastIndex, KEYS, HASH),
                 "node1 test");
     }
 
@@ -82,9 +82,9 @@ public final class DataDirectoryFixture {
                 70,
                 "00112233445566778899aabbccddeeff",
                 List.of(new SnapshotMember("node1", "node1:7000", "http://node1:8080", "Voter")),
-                List.of(new SnapshotFileEntry("000012.sst", content.length, FileDigest.sha256(content))),
+                List.of(new SnapshotFileEntry("000012.sst", content.length, FileHasher.sha256(content))),
                 1_700_000_000_000L,
                 "node1 test");
-        Files.write(snapshot.resolve(SnapshotManifest.FILE_NAME), ManifestFile.encode(manifest));
+        Files.write(snapshot.resolve(SnapshotManifest.FILE_NAME), SnapshotManifestCodec.encode(manifest));
     }
 }

@@ -2,9 +2,9 @@ package io.raftkv.ctl.testing;
 
 import com.sun.net.httpserver.HttpExchange;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.backup.ArchivedState;
+import io.raftkv.backup.ArchivedStateSummary;
 import io.raftkv.backup.BackupInvalidException;
-import io.raftkv.backup.BackupProgress;
+import io.raftkv.backup.BackupProgressListener;
 import io.raftkv.backup.BackupSource;
 import io.raftkv.backup.BackupStart;
 import io.raftkv.backup.PreparedBackup;
@@ -72,11 +72,11 @@ final class FakeBackups {
                                 Long.parseLong(asked.get("after_term")), Long.parseLong(asked.get("after_index"))),
                         1000 + applied)
                 : new BackupStart.Snapshot(directory.resolve("snapshots/snapshot-" + snapshotIndex));
-        ArchivedState end = new ArchivedState(applied, keyCount, DataDirectoryFixture.HASH);
+        ArchivedStateSummary end = new ArchivedStateSummary(applied, keyCount, DataDirectoryFixture.HASH);
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try {
             PreparedBackup.of(new LocalDisk(), new BackupSource(start, directory, end, "node1 test"), Instant.now())
-                    .writeTo(bytes, BackupProgress.NONE);
+                    .writeTo(bytes, BackupProgressListener.NONE);
         } catch (WalGapException | WalCorruptException | BackupInvalidException e) {
             throw new FakeFailure(ErrorCode.NO_CONTINUATION, e.getMessage(), null);
         }

@@ -2,7 +2,7 @@ package io.raftkv.ctl.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.ctl.base.host.FreePorts;
+import io.raftkv.ctl.base.host.FreePortFinder;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -68,7 +68,8 @@ public final class S3Server implements AutoCloseable {
     /** @param directory keeps the buckets, also when the server is killed */
     public static S3Server start(Path directory) throws Exception {
         S3Server server = new S3Server(
-                directory, URI.create("http://127.0.0.1:" + FreePorts.choose(1).get(0)));
+                directory,
+                URI.create("http://127.0.0.1:" + FreePortFinder.choose(1).get(0)));
         server.startAgain();
         return server;
     }

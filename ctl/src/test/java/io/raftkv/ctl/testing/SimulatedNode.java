@@ -7,13 +7,13 @@ import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.cluster.NodeProgress;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.host.AgentBinaryReport;
-import io.raftkv.ctl.base.host.AgentInstallation;
+import io.raftkv.ctl.base.host.AgentInstaller;
 import io.raftkv.ctl.base.host.AgentPackage;
 import io.raftkv.ctl.base.host.HostException;
 import io.raftkv.ctl.base.host.HostProblem;
 import io.raftkv.ctl.base.host.HostService;
 import io.raftkv.ctl.base.host.LogQuery;
-import io.raftkv.ctl.base.host.NodeFiles;
+import io.raftkv.ctl.base.host.NodeFileAccess;
 import io.raftkv.ctl.base.host.ServiceState;
 import io.raftkv.ctl.base.host.ServiceStatus;
 import io.raftkv.ctl.base.output.CtlException;
@@ -25,7 +25,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** A node of a {@link SimulatedCluster}: its machine, its service, its program and its agent. */
-public final class SimulatedNode implements ManagedNode, HostService, AgentInstallation {
+public final class SimulatedNode implements ManagedNode, HostService, AgentInstaller {
     private static final int STOP_CALLS = 3;
 
     private final String id;
@@ -218,13 +218,13 @@ public final class SimulatedNode implements ManagedNode, HostService, AgentInsta
     }
 
     @Override
-    public AgentInstallation software() {
+    public AgentInstaller software() {
         return this;
     }
 
     @Override
-    public NodeFiles files() {
-        return new NodeFiles(data, data);
+    public NodeFileAccess files() {
+        return new NodeFileAccess(data, data);
     }
 
     @Override

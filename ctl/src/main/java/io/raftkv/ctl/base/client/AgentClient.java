@@ -107,7 +107,7 @@ public final class AgentClient implements Closeable {
     public static AgentClient of(Context context, TokenSource token, Duration timeout) {
         List<Endpoint> endpoints =
                 context.endpoints().stream().map(Endpoint::parse).toList();
-        SocketTransport transport = new SocketTransport(new ReloadingTls(context.tls()));
+        SocketTransport transport = new SocketTransport(new ReloadingTlsConnector(context.tls()));
         return new AgentClient(endpoints, transport, token, context.clusterId(), timeout, Map.of());
     }
 
@@ -216,7 +216,7 @@ public final class AgentClient implements Closeable {
      *
      * @param parent the parent of an incremental backup, or empty for a full backup
      */
-    public BackupStream backup(BackupTransferOptions terms, Optional<Continuation> parent) {
+    public BackupStream backup(BackupRequestOptions terms, Optional<Continuation> parent) {
         String after = parent.map(other -> "&parent=" + other.parent() + "&cluster_id=" + other.clusterId() + "&epoch="
                         + other.epoch() + "&after_index=" + other.last().index() + "&after_term="
                         + other.last().term())
@@ -230,7 +230,7 @@ public final class AgentClient implements Closeable {
      *
      * @throws AgentException with {@code BAD_REQUEST} from a version 1.0.0 agent, which does not support this
      */
-    public BackupStream backupFromOldest(BackupTransferOptions terms) {
+    public BackupStream backupFromOldest(BackupRequestOptions terms) {
         return stream(terms.query() + "&from=oldest");
     }
 

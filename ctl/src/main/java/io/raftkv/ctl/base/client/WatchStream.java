@@ -41,7 +41,7 @@ public final class WatchStream implements Closeable {
      * @throws AgentException if the agent ends the stream
      * @throws IOException if the connection is lost or idle for too long
      */
-    public WatchBookmark next() throws IOException {
+    public WatchChangeBatch next() throws IOException {
         List<WatchChange> changes = new ArrayList<>();
         boolean reset = false;
         for (String text = lines.readLine(); text != null; text = lines.readLine()) {
@@ -60,7 +60,7 @@ public final class WatchStream implements Closeable {
                 changes.addAll(line.changes());
             }
             if (line.revision() != null) {
-                return new WatchBookmark(line.revision(), reset, changes);
+                return new WatchChangeBatch(line.revision(), reset, changes);
             }
         }
         throw new EOFException("the connection was closed");

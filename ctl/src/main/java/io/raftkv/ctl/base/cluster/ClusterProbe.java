@@ -38,20 +38,20 @@ public final class ClusterProbe {
     private final Context context;
     private final Duration perNode;
     private final Duration atMost;
-    private final NodeAddresses addresses;
+    private final NodeAddressSelector addresses;
 
     /** @param timeout the command's timeout */
     public ClusterProbe(AgentClient client, Context context, Duration timeout) {
-        this(client, context, timeout, new NodeAddresses());
+        this(client, context, timeout, new NodeAddressSelector());
     }
 
     /** @param addresses records where each node responded */
-    public ClusterProbe(AgentClient client, Context context, Duration timeout, NodeAddresses addresses) {
+    public ClusterProbe(AgentClient client, Context context, Duration timeout, NodeAddressSelector addresses) {
         this(client, context, atMost(timeout, PER_NODE_TIMEOUT), atMost(timeout, HANG_TIMEOUT), addresses);
     }
 
     private ClusterProbe(
-            AgentClient client, Context context, Duration perNode, Duration atMost, NodeAddresses addresses) {
+            AgentClient client, Context context, Duration perNode, Duration atMost, NodeAddressSelector addresses) {
         this.addresses = addresses;
         this.client = client;
         this.context = context;
@@ -87,7 +87,7 @@ public final class ClusterProbe {
             probeAll(threads, knownEndpoints(), probes);
             probeAll(threads, endpointsOfOtherMembers(probes), probes);
             probes.forEach((endpoint, probe) -> probe.nodeId().ifPresent(id -> addresses.responded(id, endpoint)));
-            return new StatusCollector(context, List.copyOf(probes.values())).collect();
+            return new ClusterStatusAssembler(context, List.copyOf(probes.values())).collect();
         } finally {
             threads.shutdownNow();
         }

@@ -1,9 +1,9 @@
 package io.raftkv.ctl.base.cluster;
 
 import io.raftkv.api.node.DrainResponse;
-import io.raftkv.ctl.base.host.AgentInstallation;
+import io.raftkv.ctl.base.host.AgentInstaller;
 import io.raftkv.ctl.base.host.HostService;
-import io.raftkv.ctl.base.host.NodeFiles;
+import io.raftkv.ctl.base.host.NodeFileAccess;
 import io.raftkv.datadir.DataLocation;
 import io.raftkv.datadir.MovableDataDirectory;
 import java.nio.file.Path;
@@ -26,11 +26,11 @@ public interface ManagedNode {
      */
     HostService service();
 
-    default AgentInstallation software() {
+    default AgentInstaller software() {
         return service().software();
     }
 
-    default NodeFiles files() {
+    default NodeFileAccess files() {
         return service().files();
     }
 

@@ -15,7 +15,7 @@ import java.util.List;
  *
  * @param bootId the process's boot ID, which changes with each start
  * @param draining whether the node is out of service; it still votes and replicates
- * @param votes whether the node is a voter that can currently vote; see {@link StatusCollector}
+ * @param votes whether the node is a voter that can currently vote; see {@link ClusterStatusAssembler}
  * @param answersLeader whether the leader reports the node as reachable or, if no leader reports, whether the node
  *     responds at all
  * @param role {@code leader}, {@code follower}, {@code learner}, {@code candidate} or {@code -}

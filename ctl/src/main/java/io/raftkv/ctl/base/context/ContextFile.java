@@ -3,7 +3,7 @@ package io.raftkv.ctl.base.context;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.disk.TextEncodingException;
-import io.raftkv.disk.TextFile;
+import io.raftkv.disk.TextFileReader;
 import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.nio.file.AtomicMoveNotSupportedException;
@@ -34,7 +34,7 @@ public record ContextFile(
     /** @throws CtlException if the file is unreadable or has content that this version does not support */
     public static ContextFile load(Path path) {
         try {
-            return ContextYaml.parse(path, TextFile.read(path));
+            return ContextYamlCodec.parse(path, TextFileReader.read(path));
         } catch (TextEncodingException e) {
             throw new CtlException(ExitCode.USAGE, e.getMessage(), null, e);
         } catch (IOException e) {
@@ -86,10 +86,10 @@ public record ContextFile(
             Files.createFile(
                     temporary, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
             if (Files.exists(target)) {
-                Files.writeString(temporary, ContextFileEditor.apply(TextFile.read(target), this));
+                Files.writeString(temporary, ContextFileEditor.apply(TextFileReader.read(target), this));
                 copyOwnerAndPermissions(target, temporary);
             } else {
-                Files.writeString(temporary, ContextYaml.format(this));
+                Files.writeString(temporary, ContextYamlCodec.format(this));
             }
             move(temporary, target);
         } catch (IOException e) {

@@ -41,21 +41,21 @@ final class ContextFileEditor {
     /** Returns text that parses to {@code desired} and differs as little as possible from the given text. */
     static String apply(String text, ContextFile desired) {
         try {
-            ContextFile old = ContextYaml.parse(desired.path(), text);
+            ContextFile old = ContextYamlCodec.parse(desired.path(), text);
             ContextFileEditor edit = new ContextFileEditor(text);
-            edit.updateList("contexts", old.contexts(), desired.contexts(), ContextYaml::map);
-            edit.updateList("repositories", old.repositories(), desired.repositories(), ContextYaml::map);
+            edit.updateList("contexts", old.contexts(), desired.contexts(), ContextYamlCodec::map);
+            edit.updateList("repositories", old.repositories(), desired.repositories(), ContextYamlCodec::map);
             if (!old.currentContext().equals(desired.currentContext())) {
                 edit.updateCurrentContext(desired.currentContext());
             }
             String changed = String.join("\n", edit.lines);
-            if (isSame(ContextYaml.parse(desired.path(), changed), desired)) {
+            if (isSame(ContextYamlCodec.parse(desired.path(), changed), desired)) {
                 return changed;
             }
         } catch (CtlException | IndexOutOfBoundsException e) {
             // The layout is unsupported, such as a list in brackets, so rewrite the whole file.
         }
-        return allComments(text) + ContextYaml.format(desired);
+        return allComments(text) + ContextYamlCodec.format(desired);
     }
 
     private static String allComments(String text) {
@@ -102,7 +102,7 @@ final class ContextFileEditor {
         }
         if (!added.isEmpty()) {
             String indent = " ".repeat(column);
-            String block = ContextYaml.dump(added.stream().map(map).toList());
+            String block = ContextYamlCodec.dump(added.stream().map(map).toList());
             lines.addAll(end, block.lines().map(line -> indent + line).toList());
         }
         for (int i = items.size() - 1; i >= 0; i--) {
@@ -121,18 +121,18 @@ final class ContextFileEditor {
             lines.set(
                     line,
                     old.substring(0, value.getStartMark().getColumn())
-                            + ContextYaml.dump(name.get()).strip()
+                            + ContextYamlCodec.dump(name.get()).strip()
                             + old.substring(value.getEndMark().getColumn()));
         } else if (entry.isPresent()) {
             lines.remove(line);
         } else {
             name.ifPresent(text ->
-                    lines.add(line, ContextYaml.dump(Map.of(CURRENT, text)).strip()));
+                    lines.add(line, ContextYamlCodec.dump(Map.of(CURRENT, text)).strip()));
         }
     }
 
     private Stream<NodeTuple> entries() {
-        Node root = ContextYaml.reader().compose(new StringReader(String.join("\n", lines)));
+        Node root = ContextYamlCodec.reader().compose(new StringReader(String.join("\n", lines)));
         return root instanceof MappingNode mapping ? mapping.getValue().stream() : Stream.empty();
     }
 

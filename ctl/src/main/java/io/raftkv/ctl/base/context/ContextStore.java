@@ -55,7 +55,7 @@ public final class ContextStore {
     static Path userFile(Map<String, String> environment) {
         Path configHome = value(environment, "XDG_CONFIG_HOME")
                 .map(Path::of)
-                .orElseGet(() -> HomeDirectory.of(environment).resolve(".config"));
+                .orElseGet(() -> HomeDirectoryLocator.of(environment).resolve(".config"));
         return configHome.resolve("raftkvctl").resolve("config.yaml");
     }
 

@@ -40,7 +40,7 @@ public final class HomeOwnershipRestorer {
             PosixFileAttributes home = Files.readAttributes(directory, PosixFileAttributes.class);
             if (!home.owner().getName().equals(ROOT)) {
                 HomeOwnershipRestorer owner = new HomeOwnershipRestorer(home);
-                owner.chown(directory, StateDirectory.of(environment));
+                owner.chown(directory, StateDirectoryLocator.of(environment));
                 owner.chown(directory, ContextStore.userFile(environment).getParent());
             }
         } catch (IOException | UnsupportedOperationException ignored) {

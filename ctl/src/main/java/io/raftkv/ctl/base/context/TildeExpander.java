@@ -49,6 +49,6 @@ public final class TildeExpander {
     }
 
     private static String home() {
-        return HomeDirectory.of(System.getenv()).toString();
+        return HomeDirectoryLocator.of(System.getenv()).toString();
     }
 }

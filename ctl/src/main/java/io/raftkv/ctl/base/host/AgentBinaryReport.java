@@ -2,7 +2,7 @@ package io.raftkv.ctl.base.host;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.raftkv.api.Json;
-import io.raftkv.api.node.BinaryFormats;
+import io.raftkv.api.node.AgentBinaryInfo;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  *
  * @param problems the errors that would prevent a start with the node's configuration; empty if there are none
  */
-public record AgentBinaryReport(BinaryFormats program, List<String> problems) {
+public record AgentBinaryReport(AgentBinaryInfo program, List<String> problems) {
     /** Matches the output of version 1.0.0, which cannot report its formats. */
     private static final Pattern VERSION_LINE = Pattern.compile("raftkv-agent (\\S+) revision=(\\S+) .*");
 
@@ -39,12 +39,12 @@ public record AgentBinaryReport(BinaryFormats program, List<String> problems) {
         Matcher version = VERSION_LINE.matcher(first);
         if (version.matches()) {
             return new AgentBinaryReport(
-                    new BinaryFormats(
+                    new AgentBinaryInfo(
                             version.group(1), version.group(2), VERSION_1_0_FORMATS, VERSION_1_0_FORMATS, Map.of()),
                     problems);
         }
         try {
-            return new AgentBinaryReport(Json.mapper().readValue(first, BinaryFormats.class), problems);
+            return new AgentBinaryReport(Json.mapper().readValue(first, AgentBinaryInfo.class), problems);
         } catch (JsonProcessingException e) {
             throw new HostException(
                     HostProblem.HOST_COMMAND_FAILED,

@@ -42,7 +42,7 @@ public final class AtomicFileCopy {
 
     private AtomicFileCopy() {}
 
-    static HostCommand command(CopySource source, HostFile target, boolean asRoot, Duration timeout)
+    static HostCommand command(CopySource source, HostFileSpec target, boolean asRoot, Duration timeout)
             throws IOException {
         List<String> arguments = List.of(
                 "sh",

@@ -33,7 +33,7 @@ public final class ChildProcess {
      */
     static Optional<CommandExit> run(List<String> arguments, CommandInput input, OutputStream output, Duration timeout)
             throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(DetachedSession.of(arguments));
+        ProcessBuilder builder = new ProcessBuilder(SetsidCommandWrapper.of(arguments));
         CommandLocale.applyTo(builder.environment());
         ChildProcess child = new ChildProcess(builder.start());
         Thread shutdownHook = new Thread(child::kill, "stop child process");

@@ -129,12 +129,12 @@ public final class Host {
     }
 
     /** Copies a file to the host atomically and fsyncs it. An existing file is unchanged until the copy completes. */
-    public void copy(Path file, HostFile target, Duration timeout) throws IOException {
+    public void copy(Path file, HostFileSpec target, Duration timeout) throws IOException {
         copy(CopySource.of(file), file.toString(), target, timeout);
     }
 
     /** @param name the source's name, for use in messages */
-    public void copy(CopySource source, String name, HostFile target, Duration timeout) throws IOException {
+    public void copy(CopySource source, String name, HostFileSpec target, Duration timeout) throws IOException {
         HostCommand command = AtomicFileCopy.command(source, target, sudo, timeout);
         CommandOutcome outcome = run(command);
         if (outcome.exitStatus() == AtomicFileCopy.INCOMPLETE_STATUS) {

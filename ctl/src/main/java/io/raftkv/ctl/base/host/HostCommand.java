@@ -3,14 +3,14 @@ package io.raftkv.ctl.base.host;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.util.Check;
-import io.raftkv.util.InvalidUtf8;
+import io.raftkv.util.InvalidUtf8Detector;
 import java.time.Duration;
 import java.util.List;
 
 /**
  * A program and its arguments to run on a host. A command is never a shell command line.
  *
- * @param arguments the program followed by its arguments, none of which may contain NUL or {@link InvalidUtf8}
+ * @param arguments the program followed by its arguments, none of which may contain NUL or {@link InvalidUtf8Detector}
  * @param asRoot whether the command needs root privileges, which a non-root user obtains with {@code sudo -n}
  * @param timeout the time limit, including connection setup
  */
@@ -25,7 +25,7 @@ public record HostCommand(List<String> arguments, boolean asRoot, CommandInput i
         Check.argument(!arguments.isEmpty(), "a command without a program");
         Check.argument(
                 arguments.stream().noneMatch(argument -> argument.indexOf('\0') >= 0), "an argument holds a NUL");
-        arguments.stream().filter(InvalidUtf8::isIn).findFirst().ifPresent(name -> {
+        arguments.stream().filter(InvalidUtf8Detector::isIn).findFirst().ifPresent(name -> {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "the name '" + name + "' is not valid UTF-8, so it cannot be passed to another program",

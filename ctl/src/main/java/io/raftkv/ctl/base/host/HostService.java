@@ -33,10 +33,10 @@ public interface HostService {
     }
 
     /** Returns the agent installation that the service runs. */
-    AgentInstallation software();
+    AgentInstaller software();
 
     /** Returns the files on the service's host. */
-    NodeFiles files();
+    NodeFileAccess files();
 
     /** @param lines receives each redacted line, oldest first */
     void log(LogQuery query, Consumer<String> lines);

@@ -1,7 +1,7 @@
 package io.raftkv.ctl.base.host;
 
 import io.raftkv.config.ConfigFile;
-import io.raftkv.disk.TextFile;
+import io.raftkv.disk.TextFileReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -39,7 +39,7 @@ public record RemoteFile(Host host, String path) {
     /** Decodes the content, detecting its encoding. */
     public String decode(byte[] saved) {
         try {
-            return TextFile.decode(path, saved);
+            return TextFileReader.decode(path, saved);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -79,7 +79,7 @@ public record RemoteFile(Host host, String path) {
             host.copy(
                     () -> new ByteArrayInputStream(bytes),
                     "the configuration",
-                    new HostFile(path, permissions.mode(), Optional.of(permissions.owner())),
+                    new HostFileSpec(path, permissions.mode(), Optional.of(permissions.owner())),
                     COPY_TIMEOUT);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -99,7 +99,7 @@ public record RemoteFile(Host host, String path) {
      *
      * @return the agent's error messages, or an empty list if the agent would start with this text
      */
-    public List<String> validate(String text, RemoteFilePermissions permissions, AgentInstallation agent) {
+    public List<String> validate(String text, RemoteFilePermissions permissions, AgentInstaller agent) {
         RemoteFile candidate = withSuffix(".next");
         try {
             candidate.write(text, permissions);

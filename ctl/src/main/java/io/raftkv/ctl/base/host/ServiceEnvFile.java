@@ -20,7 +20,7 @@ public final class ServiceEnvFile {
     private final RemoteFile file;
     private final Path directory;
 
-    public ServiceEnvFile(Hosts hosts, NodeEntry node) {
+    public ServiceEnvFile(HostConnector hosts, NodeEntry node) {
         this.directory = hosts.service(node).configDirectory();
         this.file =
                 new RemoteFile(hosts.host(node), directory.resolve("raftkv.env").toString());

@@ -21,7 +21,7 @@ public final class SftpHost {
     /** @throws HostException if ssh is not installed locally; all other failures surface on the channel */
     public SftpChannel connect() {
         try {
-            ProcessBuilder builder = new ProcessBuilder(DetachedSession.of(ssh.subsystem(SERVICE)));
+            ProcessBuilder builder = new ProcessBuilder(SetsidCommandWrapper.of(ssh.subsystem(SERVICE)));
             CommandLocale.applyTo(builder.environment());
             return new SftpChannel(ssh, name, builder.start());
         } catch (IOException e) {

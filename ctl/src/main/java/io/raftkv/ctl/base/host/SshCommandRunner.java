@@ -30,7 +30,7 @@ final class SshCommandRunner implements CommandRunner {
     private final String host;
     private final Optional<Path> configuration;
     private final Optional<Path> identity;
-    private final SshConnections connections;
+    private final SshConnectionPool connections;
 
     /**
      * @param node the name used in messages
@@ -43,7 +43,7 @@ final class SshCommandRunner implements CommandRunner {
             String host,
             Optional<Path> configuration,
             Optional<Path> identity,
-            SshConnections connections) {
+            SshConnectionPool connections) {
         this.node = node;
         this.host = host;
         this.configuration = configuration;

@@ -116,13 +116,13 @@ public final class SystemdService implements HostService {
     }
 
     @Override
-    public AgentInstallation software() {
-        return new HostAgentInstallation(host, unit);
+    public AgentInstaller software() {
+        return new HostAgentInstaller(host, unit);
     }
 
     @Override
-    public NodeFiles files() {
-        return NodeFiles.of(host);
+    public NodeFileAccess files() {
+        return NodeFileAccess.of(host);
     }
 
     /** Maps the unit states that are listed in systemd(1), "Units". */

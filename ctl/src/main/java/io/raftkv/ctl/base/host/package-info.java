@@ -3,10 +3,10 @@
  * and reading a stopped node's data.
  *
  * <p>{@link io.raftkv.ctl.base.host.Host} represents a node's machine and {@link io.raftkv.ctl.base.host.HostService}
- * its process. Both come from {@link io.raftkv.ctl.base.host.Hosts}, which reads the inventory. They use a
+ * its process. Both come from {@link io.raftkv.ctl.base.host.HostConnector}, which reads the inventory. They use a
  * {@link io.raftkv.ctl.base.host.CommandRunner} to run programs locally or through the system's OpenSSH.
  * {@link io.raftkv.ctl.base.host.OfflineAgentRunner} runs the agent binary on a stopped node's data, because raftkvctl
- * does not include RocksDB. {@link io.raftkv.ctl.base.host.NodeFiles} inspects and moves data directories.
+ * does not include RocksDB. {@link io.raftkv.ctl.base.host.NodeFileAccess} inspects and moves data directories.
  *
  * <p>Invariants: a command is always an argument list and is quoted exactly once, for the remote POSIX shell. Commands
  * never prompt, never trust an unknown host key and always have a timeout. Files are copied atomically. Host output is

@@ -32,7 +32,7 @@ final class JournalFile implements Closeable {
     }
 
     /** Creates the journal and fsyncs both the file and its directory. */
-    static JournalFile create(Disk disk, Path path, PermissionPolicy permissionPolicy, JournalRecord.Begun begun)
+    static JournalFile create(Disk disk, Path path, FilePermissionPolicy permissionPolicy, JournalRecord.Begun begun)
             throws IOException {
         DiskFile file = disk.create(path);
         try {

@@ -20,7 +20,7 @@ public final class OperationExecutor {
     private final LockedOperation journal;
     private final OperationListener listener;
     private final BooleanSupplier stopRequested;
-    private final StepPermit permit;
+    private final StepGuard permit;
     private final Clock clock;
     private OptionalInt failedStep = OptionalInt.empty();
 
@@ -34,7 +34,7 @@ public final class OperationExecutor {
             LockedOperation journal,
             OperationListener listener,
             BooleanSupplier stopRequested,
-            StepPermit permit,
+            StepGuard permit,
             Clock clock) {
         this.procedure = procedure;
         this.journal = journal;

@@ -81,7 +81,7 @@ public final class OperationStore {
                         procedure.parameters(),
                         procedure.stepNames());
                 return new LockedOperation(
-                        path, JournalFile.create(disk, path, PermissionPolicy.OWNER_ONLY, begun), lock);
+                        path, JournalFile.create(disk, path, FilePermissionPolicy.OWNER_ONLY, begun), lock);
             } catch (IOException | RuntimeException e) {
                 lock.close();
                 throw e;
@@ -131,7 +131,7 @@ public final class OperationStore {
      */
     private OperationLock lockDirectory() throws IOException {
         disk.createDirectories(directory);
-        PermissionPolicy.OWNER_ONLY.restrict(directory);
+        FilePermissionPolicy.OWNER_ONLY.restrict(directory);
         return OperationLock.await(directory.resolve(LOCK));
     }
 

@@ -146,7 +146,7 @@ public final class CommandReport {
     }
 
     private static String escaped(List<Cell> pieces) {
-        return Markdown.escape(pieces.stream().map(Cell::text).collect(Collectors.joining()));
+        return MarkdownEscaper.escape(pieces.stream().map(Cell::text).collect(Collectors.joining()));
     }
 
     private sealed interface Part {
@@ -163,7 +163,7 @@ public final class CommandReport {
 
         @Override
         public List<String> markdown() {
-            return List.of("#".repeat(level) + " " + Markdown.escape(text.text()));
+            return List.of("#".repeat(level) + " " + MarkdownEscaper.escape(text.text()));
         }
     }
 
@@ -234,7 +234,9 @@ public final class CommandReport {
 
         @Override
         public List<String> markdown() {
-            return table.isEmpty() && !ofNothing.isEmpty() ? List.of(Markdown.escape(ofNothing)) : table.markdown();
+            return table.isEmpty() && !ofNothing.isEmpty()
+                    ? List.of(MarkdownEscaper.escape(ofNothing))
+                    : table.markdown();
         }
     }
 }

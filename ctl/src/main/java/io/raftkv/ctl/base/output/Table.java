@@ -102,16 +102,16 @@ public final class Table {
         List<Integer> visibleColumns =
                 visibleColumns(new int[columns.size()], new RenderOptions(false, Palette.NONE, Integer.MAX_VALUE));
         List<String> lines = new ArrayList<>();
-        lines.add(Markdown.row(
+        lines.add(MarkdownEscaper.row(
                 visibleColumns.stream().map(i -> columns.get(i).heading()).toList()));
-        lines.add(Markdown.row(visibleColumns.stream()
+        lines.add(MarkdownEscaper.row(visibleColumns.stream()
                 .map(i -> columns.get(i).alignRight() ? "--:" : "---")
                 .toList()));
         for (List<Cell> row : rows) {
             List<Cell> cells = isSpanningRow(row)
                     ? row
                     : visibleColumns.stream().map(row::get).toList();
-            lines.add(Markdown.row(cells.stream().map(Cell::text).toList()));
+            lines.add(MarkdownEscaper.row(cells.stream().map(Cell::text).toList()));
         }
         return lines;
     }

@@ -36,22 +36,23 @@ class AccessDisableCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         ClusterSecurity cluster = ClusterSecurity.fetchForChange(invocation);
-        List<RolloutPhase> phases = RolloutPhase.toDisable(cluster.securityModes()).stream()
+        List<AccessMigrationPhase> phases = AccessMigrationPhase.toDisable(cluster.securityModes()).stream()
                 .filter(rolloutPhase -> !halfway || rolloutPhase.stage() == SecurityStage.CHANGING)
                 .toList();
-        RestartPlan.requireEditable(invocation, cluster, phases, HostCredentials.NONE);
-        if (!phases.isEmpty() && !RestartPlan.confirm(invocation, change, cluster, plan(invocation, cluster, phases))) {
+        RestartRoundCoordinator.requireEditable(invocation, cluster, phases, CredentialInstallPlan.NONE);
+        if (!phases.isEmpty()
+                && !RestartRoundCoordinator.confirm(invocation, change, cluster, plan(invocation, cluster, phases))) {
             return ExitCode.OK;
         }
-        for (RolloutPhase rolloutPhase : phases) {
+        for (AccessMigrationPhase rolloutPhase : phases) {
             if (rolloutPhase.stage() == SecurityStage.OPEN) {
                 invocation.contextTls().disableTls();
             }
             new SecurityStageOperation(invocation)
-                    .execute(ClusterSecurity.fetchForChange(invocation), rolloutPhase, HostCredentials.NONE);
+                    .execute(ClusterSecurity.fetchForChange(invocation), rolloutPhase, CredentialInstallPlan.NONE);
         }
         ClusterSecurity after = ClusterSecurity.fetch(invocation);
-        CommandReport report = AccessReport.of(invocation, after, InsecureClients.of(after));
+        CommandReport report = AccessStatusFormatter.of(invocation, after, InsecureClients.of(after));
         invocation.print(
                 halfway
                         ? report.line("to finish: raftkvctl access disable; to secure the cluster again: raftkvctl"
@@ -60,7 +61,7 @@ class AccessDisableCommand extends CtlCommand {
         return ExitCode.OK;
     }
 
-    private Plan plan(Invocation invocation, ClusterSecurity cluster, List<RolloutPhase> phases) {
+    private Plan plan(Invocation invocation, ClusterSecurity cluster, List<AccessMigrationPhase> phases) {
         List<String> consequences = new ArrayList<>(
                 List.of("UNSECURED: any client that can connect to a node can read and change everything"));
         if (!halfway && cluster.securityModes().stream().anyMatch(node -> node.http() != SecurityStage.OPEN)) {
@@ -70,7 +71,7 @@ class AccessDisableCommand extends CtlCommand {
         return new Plan(
                 "Disable TLS and authentication on " + invocation.context().name(),
                 phases.stream()
-                        .map(rolloutPhase -> RestartPlan.describeStep(cluster, rolloutPhase.description()))
+                        .map(rolloutPhase -> RestartRoundCoordinator.describeStep(cluster, rolloutPhase.description()))
                         .toList(),
                 consequences);
     }

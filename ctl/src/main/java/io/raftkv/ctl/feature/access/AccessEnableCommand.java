@@ -64,13 +64,14 @@ class AccessEnableCommand extends CtlCommand {
         AccessEnablePlanner planner = new AccessEnablePlanner(invocation, plain);
         AccessMigration migration = planner.plan(Optional.ofNullable(peerName), quietPeriod, anyway);
         if (!migration.rounds().isEmpty()
-                && !RestartPlan.confirm(invocation, change, migration.before(), planner.describe(migration))) {
+                && !RestartRoundCoordinator.confirm(
+                        invocation, change, migration.before(), planner.describe(migration))) {
             return ExitCode.OK;
         }
         ClusterSecurity cluster = change.dryRun() ? migration.before() : migration.execute(invocation);
         boolean waitForClients = migration.waitsForClients();
         InsecureClients insecureClients = InsecureClients.of(cluster);
-        CommandReport report = AccessReport.of(invocation, cluster, insecureClients);
+        CommandReport report = AccessStatusFormatter.of(invocation, cluster, insecureClients);
         if (migration.tokenExposed()) {
             report.line(
                     "the cluster token was sent over the network in plaintext; rotate it",

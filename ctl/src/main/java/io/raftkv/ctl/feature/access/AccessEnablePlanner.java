@@ -33,11 +33,12 @@ final class AccessEnablePlanner {
                 && cluster.securityModes().stream().anyMatch(node -> node.http() == SecurityStage.OPEN)
                 && cluster.members().stream()
                         .anyMatch(member -> member.config()
-                                .value(HostCredentials.JWT_SECRET_KEY)
+                                .value(CredentialInstallPlan.JWT_SECRET_KEY)
                                 .isPresent());
-        List<RolloutPhase> rounds = new ArrayList<>(RolloutPhase.toEnable(cluster.securityModes(), !withoutTls));
-        HostCredentials hostCredentials = HostCredentials.of(invocation, cluster, !withoutTls, peerName);
-        RestartPlan.requireEditable(invocation, cluster, rounds, hostCredentials);
+        List<AccessMigrationPhase> rounds =
+                new ArrayList<>(AccessMigrationPhase.toEnable(cluster.securityModes(), !withoutTls));
+        CredentialInstallPlan hostCredentials = CredentialInstallPlan.of(invocation, cluster, !withoutTls, peerName);
+        RestartRoundCoordinator.requireEditable(invocation, cluster, rounds, hostCredentials);
         boolean waitsForClients = !allowLockout
                 && !rounds.isEmpty()
                 && affectsClients(cluster)
@@ -58,12 +59,12 @@ final class AccessEnablePlanner {
 
     /** Returns the plan that the operator confirms. The migration must have at least one round. */
     Plan describe(AccessMigration migration) {
-        List<RolloutPhase> rounds = migration.rounds();
+        List<AccessMigrationPhase> rounds = migration.rounds();
         List<String> steps = new ArrayList<>(migration.credentials().steps(invocation).stream()
                 .map(Step::name)
                 .toList());
-        rounds.forEach(
-                rolloutPhase -> steps.add(RestartPlan.describeStep(migration.before(), rolloutPhase.description())));
+        rounds.forEach(rolloutPhase ->
+                steps.add(RestartRoundCoordinator.describeStep(migration.before(), rolloutPhase.description())));
         String name = invocation.context().name();
         String requirements = withoutTls ? "a token" : "HTTPS, the CA certificate and a token";
         List<String> consequences = new ArrayList<>();

@@ -20,8 +20,8 @@ import java.util.List;
  */
 record AccessMigration(
         ClusterSecurity before,
-        List<RolloutPhase> rounds,
-        HostCredentials credentials,
+        List<AccessMigrationPhase> rounds,
+        CredentialInstallPlan credentials,
         boolean withoutTls,
         boolean waitsForClients,
         boolean tokenExposed) {
@@ -32,12 +32,12 @@ record AccessMigration(
     /** Runs the rounds, updates the context after each round, and returns the cluster's new state. */
     ClusterSecurity execute(Invocation invocation) throws IOException {
         ClusterSecurity cluster = updateContext(invocation, before, before.securityModes());
-        for (RolloutPhase rolloutPhase : rounds) {
+        for (AccessMigrationPhase rolloutPhase : rounds) {
             new SecurityStageOperation(invocation)
                     .execute(
                             cluster,
                             rolloutPhase,
-                            rolloutPhase.equals(rounds.get(0)) ? credentials : HostCredentials.NONE);
+                            rolloutPhase.equals(rounds.get(0)) ? credentials : CredentialInstallPlan.NONE);
             cluster = updateContext(
                     invocation,
                     cluster,
@@ -66,7 +66,7 @@ record AccessMigration(
         if (nodes.stream()
                 .allMatch(node -> node.tokens() != SecurityStage.OPEN
                         && (withoutTls || !node.http().isBefore(SecurityStage.CHANGING)))) {
-            AdminLogin.ensureAdministrator(invocation, cluster.ids().get(0));
+            AdminTokenProvisioner.ensureAdministrator(invocation, cluster.ids().get(0));
         }
         return ClusterSecurity.fetchForChange(invocation);
     }

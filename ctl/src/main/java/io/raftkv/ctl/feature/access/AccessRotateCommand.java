@@ -12,7 +12,7 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.service.credentials.JwtSecret;
+import io.raftkv.ctl.service.credentials.JwtSecretProvisioner;
 import io.raftkv.ctl.service.credentials.SecurityStage;
 import java.io.IOException;
 import java.util.List;
@@ -61,13 +61,15 @@ final class AccessRotateCommand extends CtlCommand {
                 .filter(secretRotationPhase ->
                         !files.stream().allMatch(text -> secretRotationPhase.isAppliedIn(text, number)))
                 .toList();
-        if (!phases.isEmpty() && !RestartPlan.confirm(invocation, change, cluster, plan(invocation, cluster, phases))) {
+        if (!phases.isEmpty()
+                && !RestartRoundCoordinator.confirm(invocation, change, cluster, plan(invocation, cluster, phases))) {
             return ExitCode.OK;
         }
         for (SecretRotationPhase secretRotationPhase : phases) {
             if (secretRotationPhase == SecretRotationPhase.FORGET
                     && cluster.securityModes().stream().noneMatch(node -> node.tokens() == SecurityStage.OPEN)) {
-                AdminLogin.ensureAdministrator(invocation, cluster.ids().get(0));
+                AdminTokenProvisioner.ensureAdministrator(
+                        invocation, cluster.ids().get(0));
             }
             rotation.execute(ClusterSecurity.fetchForChange(invocation), secretRotationPhase, number);
         }
@@ -91,12 +93,13 @@ final class AccessRotateCommand extends CtlCommand {
     }
 
     private static void requireSecretInFile(Invocation invocation, MemberSecurity member) {
-        if (member.config().value(HostCredentials.JWT_SECRET_KEY).isEmpty()) {
+        if (member.config().value(CredentialInstallPlan.JWT_SECRET_KEY).isEmpty()) {
             throw new CtlException(
                     ExitCode.REFUSED, member.id() + " has no JWT secret", "to create one: raftkvctl access enable");
         }
-        String origin =
-                member.setting(HostCredentials.JWT_SECRET_KEY).orElseThrow().origin();
+        String origin = member.setting(CredentialInstallPlan.JWT_SECRET_KEY)
+                .orElseThrow()
+                .origin();
         ServiceEnvFile file = new SecretRotationOperation(invocation).fileOf(member.id());
         if (!origin.equals(SECRET) || file.value(SECRET).isEmpty()) {
             throw new CtlException(
@@ -118,7 +121,7 @@ final class AccessRotateCommand extends CtlCommand {
         int highest = files.stream()
                 .flatMap(text -> Stream.of(SECRET, SECOND_SECRET).map(name -> ServiceEnvFile.valueIn(text, name)))
                 .flatMap(Optional::stream)
-                .mapToInt(JwtSecret::number)
+                .mapToInt(JwtSecretProvisioner::number)
                 .max()
                 .orElse(0);
         List<String> filesWithTwoSecrets = files.stream()
@@ -146,7 +149,7 @@ final class AccessRotateCommand extends CtlCommand {
                 "Rotate the JWT secret of " + invocation.context().name(),
                 phases.stream()
                         .map(secretRotationPhase ->
-                                RestartPlan.describeStep(cluster, secretRotationPhase.description()))
+                                RestartRoundCoordinator.describeStep(cluster, secretRotationPhase.description()))
                         .toList(),
                 List.of(
                         finish

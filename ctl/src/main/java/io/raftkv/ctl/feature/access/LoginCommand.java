@@ -4,12 +4,12 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.access.WhoAmIResponse;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.cli.BearerToken;
+import io.raftkv.ctl.cli.BearerTokenParser;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
-import io.raftkv.ctl.service.credentials.Login;
+import io.raftkv.ctl.service.credentials.LoginService;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -39,7 +39,7 @@ public final class LoginCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
-        Login login = invocation.login();
+        LoginService login = invocation.login();
         WhoAmIResponse identity = node == null
                 ? login.withToken(readToken(invocation))
                 : login.viaHost(NodeArgument.entry(invocation.context(), node));
@@ -69,6 +69,6 @@ public final class LoginCommand extends CtlCommand {
         if (text.isBlank()) {
             throw new CtlException(ExitCode.USAGE, "no token was given", "--token-file FILE, or --host NODE");
         }
-        return BearerToken.parse(text, "your input");
+        return BearerTokenParser.parse(text, "your input");
     }
 }

@@ -10,12 +10,12 @@ import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
-import io.raftkv.ctl.service.credentials.JwtSecret;
-import io.raftkv.ctl.service.rolling.FileRollout;
+import io.raftkv.ctl.service.credentials.JwtSecretProvisioner;
+import io.raftkv.ctl.service.rolling.FileRolloutOperation;
 import io.raftkv.ctl.service.rolling.NodeFile;
 import io.raftkv.ctl.service.rolling.NodeFileEdit;
 import io.raftkv.ctl.service.rolling.NodeUpdate;
-import io.raftkv.ctl.service.rolling.RollingUpdate;
+import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
 import io.raftkv.ctl.service.rolling.RollingUpdateTarget;
 import io.raftkv.ctl.service.rolling.RolloutParameters;
 import java.io.IOException;
@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * Runs one phase of {@code access rotate} as an operation. The journal records only the new secret's sequence number.
  * The secret itself is written to the first node's file and copied from there to the other nodes.
  */
-public final class SecretRotationOperation extends FileRollout<SecretRotationOperation.Parameters> {
+public final class SecretRotationOperation extends FileRolloutOperation<SecretRotationOperation.Parameters> {
     /**
      * Marks the second secret as the old one. Without the marker, an unnumbered second secret could be a new one that
      * was added manually.
@@ -49,7 +49,7 @@ public final class SecretRotationOperation extends FileRollout<SecretRotationOpe
      * @param members all members, including those that have already completed this phase
      */
     record Parameters(
-            SecretRotationPhase turn, int number, List<String> members, RollingUpdate rolling, List<NodeFile> files)
+            SecretRotationPhase turn, int number, List<String> members, RollingUpdatePlan rolling, List<NodeFile> files)
             implements RolloutParameters {}
 
     private record Done(String cluster, String done, List<String> nodes) {}
@@ -66,14 +66,14 @@ public final class SecretRotationOperation extends FileRollout<SecretRotationOpe
         List<NodeFile> files = pending.stream()
                 .map(node -> NodeFile.of(node, fileOf(node).file()))
                 .toList();
-        RollingUpdate rolling = RollingUpdate.plan(
+        RollingUpdatePlan rolling = RollingUpdatePlan.plan(
                 invocation.context().name(),
                 invocation.cluster(),
                 invocation.client(),
                 invocation::hasToken,
                 cluster.status(),
                 pending);
-        RestartPlan.executeRound(
+        RestartRoundCoordinator.executeRound(
                 invocation,
                 this,
                 procedure(new Parameters(secretRotationPhase, number, cluster.ids(), rolling, files)));
@@ -81,7 +81,7 @@ public final class SecretRotationOperation extends FileRollout<SecretRotationOpe
 
     @Override
     protected String title(Parameters parameters) {
-        RollingUpdate rolling = parameters.rolling();
+        RollingUpdatePlan rolling = parameters.rolling();
         return "Rotate the JWT secret of " + rolling.cluster() + ": "
                 + parameters.turn().description();
     }
@@ -99,7 +99,7 @@ public final class SecretRotationOperation extends FileRollout<SecretRotationOpe
 
     @Override
     protected CommandReport result(Parameters parameters) {
-        RollingUpdate rolling = parameters.rolling();
+        RollingUpdatePlan rolling = parameters.rolling();
         CommandReport report = CommandReport.of(
                         "SecretRound",
                         new Done(rolling.cluster(), parameters.turn().description(), rolling.ids()))
@@ -132,7 +132,7 @@ public final class SecretRotationOperation extends FileRollout<SecretRotationOpe
 
         @Override
         public Duration observationPeriod() {
-            return RestartPlan.OBSERVATION_PERIOD;
+            return RestartRoundCoordinator.OBSERVATION_PERIOD;
         }
 
         @Override
@@ -160,7 +160,7 @@ public final class SecretRotationOperation extends FileRollout<SecretRotationOpe
                         .map(node -> fileOf(node).text())
                         .flatMap(text -> Stream.of(SECRET, SECOND_SECRET)
                                 .flatMap(name -> ServiceEnvFile.valueIn(text, name).stream()))
-                        .filter(secret -> JwtSecret.number(secret) == parameters.number())
+                        .filter(secret -> JwtSecretProvisioner.number(secret) == parameters.number())
                         .findFirst()
                         .orElseGet(this::generateSecret);
             }
@@ -174,7 +174,7 @@ public final class SecretRotationOperation extends FileRollout<SecretRotationOpe
                         "the new secret is no longer on any host: raftkv.env was modified outside this operation",
                         "raftkvctl op abort ID, then raftkvctl access rotate");
             }
-            return JwtSecret.generate(parameters.number());
+            return JwtSecretProvisioner.generate(parameters.number());
         }
     }
 }

@@ -4,7 +4,7 @@ import static io.raftkv.ctl.base.host.ServiceEnvFile.SECOND_SECRET;
 import static io.raftkv.ctl.base.host.ServiceEnvFile.SECRET;
 
 import io.raftkv.ctl.base.host.ServiceEnvFile;
-import io.raftkv.ctl.service.credentials.JwtSecret;
+import io.raftkv.ctl.service.credentials.JwtSecretProvisioner;
 import java.util.Optional;
 
 /** A phase of a JWT secret rotation. Nodes in adjacent phases accept each other's secret. */
@@ -34,6 +34,8 @@ enum SecretRotationPhase {
     }
 
     private static boolean has(String text, String variable, int number) {
-        return ServiceEnvFile.valueIn(text, variable).map(JwtSecret::number).equals(Optional.of(number));
+        return ServiceEnvFile.valueIn(text, variable)
+                .map(JwtSecretProvisioner::number)
+                .equals(Optional.of(number));
     }
 }

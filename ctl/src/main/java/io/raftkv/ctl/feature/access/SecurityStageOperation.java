@@ -12,14 +12,14 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.service.config.ConfigEdit;
-import io.raftkv.ctl.service.credentials.NodeTlsSettings;
+import io.raftkv.ctl.service.credentials.DesiredTlsSettings;
 import io.raftkv.ctl.service.credentials.SecurityMode;
 import io.raftkv.ctl.service.credentials.SecurityStage;
-import io.raftkv.ctl.service.rolling.FileRollout;
+import io.raftkv.ctl.service.rolling.FileRolloutOperation;
 import io.raftkv.ctl.service.rolling.NodeFile;
 import io.raftkv.ctl.service.rolling.NodeFileEdit;
 import io.raftkv.ctl.service.rolling.NodeUpdate;
-import io.raftkv.ctl.service.rolling.RollingUpdate;
+import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
 import io.raftkv.ctl.service.rolling.RollingUpdateTarget;
 import io.raftkv.ctl.service.rolling.RolloutParameters;
 import java.io.IOException;
@@ -31,10 +31,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Runs one {@link RolloutPhase} of {@code access enable} or {@code access disable} as an operation. Nodes restart one
+ * Runs one {@link AccessMigrationPhase} of {@code access enable} or {@code access disable} as an operation. Nodes restart one
  * at a time, so the cluster stays available.
  */
-public final class SecurityStageOperation extends FileRollout<SecurityStageOperation.Parameters> {
+public final class SecurityStageOperation extends FileRolloutOperation<SecurityStageOperation.Parameters> {
     private final Invocation invocation;
 
     public SecurityStageOperation(Invocation invocation) {
@@ -44,9 +44,9 @@ public final class SecurityStageOperation extends FileRollout<SecurityStageOpera
 
     /** The parameters stored in the operation journal. */
     record Parameters(
-            RolloutPhase round,
-            HostCredentials outfit,
-            RollingUpdate rolling,
+            AccessMigrationPhase round,
+            CredentialInstallPlan outfit,
+            RollingUpdatePlan rolling,
             List<NodeFile> files,
             Map<String, NodeTransition> moves)
             implements RolloutParameters {}
@@ -56,7 +56,7 @@ public final class SecurityStageOperation extends FileRollout<SecurityStageOpera
     private record Done(String cluster, boolean closing, SecurityStage stage, List<String> nodes) {}
 
     /** Runs the phase and returns once all nodes have reached its stage. */
-    void execute(ClusterSecurity cluster, RolloutPhase rolloutPhase, HostCredentials hostCredentials)
+    void execute(ClusterSecurity cluster, AccessMigrationPhase rolloutPhase, CredentialInstallPlan hostCredentials)
             throws IOException {
         awaitUrls(cluster);
         Map<String, NodeTransition> moves = new TreeMap<>();
@@ -64,7 +64,7 @@ public final class SecurityStageOperation extends FileRollout<SecurityStageOpera
         for (MemberSecurity member : cluster.members()) {
             SecurityMode current = member.securityMode();
             if (!rolloutPhase.applyTo(current).equals(current)) {
-                NodeTlsSettings nodeTlsSettings = hostCredentials.certificatesOf(invocation, member.id());
+                DesiredTlsSettings nodeTlsSettings = hostCredentials.certificatesOf(invocation, member.id());
                 moves.put(
                         member.id(),
                         new NodeTransition(
@@ -76,14 +76,14 @@ public final class SecurityStageOperation extends FileRollout<SecurityStageOpera
                         member.config().file()));
             }
         }
-        RollingUpdate rolling = RollingUpdate.plan(
+        RollingUpdatePlan rolling = RollingUpdatePlan.plan(
                 invocation.context().name(),
                 invocation.cluster(),
                 invocation.client(),
                 invocation::hasToken,
                 cluster.status(),
                 List.copyOf(moves.keySet()));
-        RestartPlan.executeRound(
+        RestartRoundCoordinator.executeRound(
                 invocation, this, procedure(new Parameters(rolloutPhase, hostCredentials, rolling, files, moves)));
     }
 
@@ -116,7 +116,7 @@ public final class SecurityStageOperation extends FileRollout<SecurityStageOpera
 
     @Override
     protected String title(Parameters parameters) {
-        RollingUpdate rolling = parameters.rolling();
+        RollingUpdatePlan rolling = parameters.rolling();
         return (parameters.round().closing() ? "Secure " : "Disable TLS and authentication on ") + rolling.cluster()
                 + ": " + parameters.round().description();
     }
@@ -136,8 +136,8 @@ public final class SecurityStageOperation extends FileRollout<SecurityStageOpera
 
     @Override
     protected CommandReport result(Parameters parameters) {
-        RolloutPhase rolloutPhase = parameters.round();
-        RollingUpdate rolling = parameters.rolling();
+        AccessMigrationPhase rolloutPhase = parameters.round();
+        RollingUpdatePlan rolling = parameters.rolling();
         CommandReport report = CommandReport.of(
                         "AccessRound",
                         new Done(rolling.cluster(), rolloutPhase.closing(), rolloutPhase.stage(), rolling.ids()))
@@ -167,7 +167,7 @@ public final class SecurityStageOperation extends FileRollout<SecurityStageOpera
 
         @Override
         public Duration observationPeriod() {
-            return RestartPlan.OBSERVATION_PERIOD;
+            return RestartRoundCoordinator.OBSERVATION_PERIOD;
         }
 
         @Override

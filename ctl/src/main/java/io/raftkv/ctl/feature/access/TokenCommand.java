@@ -6,23 +6,23 @@ import io.raftkv.api.access.CreateTokenRequest;
 import io.raftkv.api.access.Grant;
 import io.raftkv.api.access.RotateTokenRequest;
 import io.raftkv.api.access.TokenChangeResponse;
-import io.raftkv.api.access.TokenSecret;
+import io.raftkv.api.access.TokenSecretFormat;
 import io.raftkv.ctl.base.context.StagedSecretFile;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.KeyPrefix;
-import io.raftkv.ctl.cli.OptionValues;
+import io.raftkv.ctl.cli.KeyPrefixResolver;
+import io.raftkv.ctl.cli.OptionValueParser;
 import io.raftkv.ctl.feature.access.TokenCommand.TokenCreateCommand;
 import io.raftkv.ctl.feature.access.TokenCommand.TokenRevokeCommand;
 import io.raftkv.ctl.feature.access.TokenCommand.TokenRotateCommand;
-import io.raftkv.ctl.service.credentials.TokenPropagation;
+import io.raftkv.ctl.service.credentials.TokenPropagationStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +50,7 @@ import picocli.CommandLine.Parameters;
 public final class TokenCommand extends GroupCommand {
     /** Rejects a secret that was passed as a token name, because names are sent to the cluster and recorded. */
     private static String requireNotSecret(String name) {
-        if (TokenSecret.hasValidChecksum(name) || name.matches("eyJ[^.]*\\.[^.]+\\..*")) {
+        if (TokenSecretFormat.hasValidChecksum(name) || name.matches("eyJ[^.]*\\.[^.]+\\..*")) {
             throw new CtlException(
                     ExitCode.USAGE,
                     "this is a token's secret; specify the token's name instead",
@@ -98,14 +98,14 @@ public final class TokenCommand extends GroupCommand {
                 boolean invalidatesOldSecret,
                 Function<String, TokenChangeResponse> request)
                 throws IOException {
-            if (!new Confirmation(invocation, change).confirmIfProtected(plan)) {
+            if (!new ConfirmationPrompt(invocation, change).confirmIfProtected(plan)) {
                 return ExitCode.OK;
             }
-            String secret = TokenSecret.random();
-            TokenPropagation tokenPropagation;
+            String secret = TokenSecretFormat.random();
+            TokenPropagationStatus tokenPropagation;
             try (StagedSecretFile file = out == null ? null : StagedSecretFile.prepare(out, secret)) {
-                tokenPropagation = TokenPropagation.applyAndAwait(
-                        invocation.context(), invocation.client(), () -> request.apply(TokenSecret.hash(secret)));
+                tokenPropagation = TokenPropagationStatus.applyAndAwait(
+                        invocation.context(), invocation.client(), () -> request.apply(TokenSecretFormat.hash(secret)));
                 if (file != null) {
                     file.commit();
                 }
@@ -162,8 +162,8 @@ public final class TokenCommand extends GroupCommand {
         protected ExitCode run(Invocation invocation) throws IOException {
             requireNotSecret(name);
             List<Grant> grants = grants();
-            readable.forEach(prefix -> KeyPrefix.warnIfPattern(invocation, prefix));
-            writable.forEach(prefix -> KeyPrefix.warnIfPattern(invocation, prefix));
+            readable.forEach(prefix -> KeyPrefixResolver.warnIfPattern(invocation, prefix));
+            writable.forEach(prefix -> KeyPrefixResolver.warnIfPattern(invocation, prefix));
             Long expiryMillis = secret.lifetime.expiryMillis();
             if (secret.out != null && Files.exists(secret.out)) {
                 throw new CtlException(ExitCode.REFUSED, secret.out + " already exists", "specify another file");
@@ -256,7 +256,7 @@ public final class TokenCommand extends GroupCommand {
         protected ExitCode run(Invocation invocation) throws IOException {
             requireNotSecret(name);
             Long expiryMillis = secret.lifetime.expiryMillis();
-            Duration overlap = OptionValues.parse("--overlap", () -> HumanDuration.parse(overlapText));
+            Duration overlap = OptionValueParser.parse("--overlap", () -> HumanDuration.parse(overlapText));
             String before = "the previous secret expires "
                     + (overlap.isZero() ? "immediately" : "within " + HumanDuration.format(overlap));
             Plan plan = new Plan(
@@ -304,10 +304,10 @@ public final class TokenCommand extends GroupCommand {
                     "Revoke " + target + " in " + invocation.context().name(),
                     List.of("revoke it on all nodes"),
                     consequences);
-            if (!new Confirmation(invocation, change).confirm(plan)) {
+            if (!new ConfirmationPrompt(invocation, change).confirm(plan)) {
                 return ExitCode.OK;
             }
-            TokenPropagation tokenPropagation = TokenPropagation.applyAndAwait(
+            TokenPropagationStatus tokenPropagation = TokenPropagationStatus.applyAndAwait(
                     invocation.context(),
                     invocation.client(),
                     () -> invocation.client().revokeToken(name, jwt));

@@ -13,7 +13,7 @@ import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.base.output.TextStyle;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.service.credentials.TokenPropagation;
+import io.raftkv.ctl.service.credentials.TokenPropagationStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -45,7 +45,8 @@ final class TokenListCommand extends CtlCommand {
     protected ExitCode run(Invocation invocation) {
         List<TokensResponse> responses =
                 new ArrayList<>(List.of(invocation.client().tokens(false)));
-        Map<String, Optional<AgentClient>> nodes = TokenPropagation.nodes(invocation.context(), invocation.client());
+        Map<String, Optional<AgentClient>> nodes =
+                TokenPropagationStatus.nodes(invocation.context(), invocation.client());
         Parallel.map(nodes.keySet(), id -> nodes.get(id).flatMap(node -> response(invocation, id, node)))
                 .forEach(response -> response.ifPresent(responses::add));
         Tokens all = merge(responses);

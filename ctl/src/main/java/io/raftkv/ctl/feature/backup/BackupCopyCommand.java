@@ -2,7 +2,7 @@ package io.raftkv.ctl.feature.backup;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupInvalidException;
-import io.raftkv.backup.BackupProgress;
+import io.raftkv.backup.BackupProgressListener;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.output.Cell;
 import io.raftkv.ctl.base.output.CommandReport;
@@ -14,9 +14,9 @@ import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.RepositoryNameCompletions;
 import io.raftkv.ctl.cli.RepositoryOption;
-import io.raftkv.ctl.cli.StepProgress;
+import io.raftkv.ctl.cli.StepProgressDisplay;
 import io.raftkv.ctl.service.repository.BackupChain;
-import io.raftkv.ctl.service.repository.BackupChains;
+import io.raftkv.ctl.service.repository.BackupChainResolver;
 import io.raftkv.ctl.service.repository.BackupMetricKind;
 import io.raftkv.ctl.service.repository.BackupMetricsFile;
 import io.raftkv.ctl.service.repository.CatalogEntry;
@@ -122,7 +122,7 @@ final class BackupCopyCommand extends CtlCommand {
         List<CatalogEntry> present = new ArrayList<>();
         List<CatalogEntry> backupsToCopy = backupsToCopy(source, invocation.pinnedCluster());
         try (RepositoryLock addLock = destination.lockToAdd("backup copy", Optional.empty(), output::warnUnlessQuiet);
-                StepProgress progress = new StepProgress(output)) {
+                StepProgressDisplay progress = new StepProgressDisplay(output)) {
             destination.renewMarker(output::warn);
             destination.cleanUpAbandoned(addLock);
             Set<String> known = destination.availableEntries().stream()
@@ -232,10 +232,10 @@ final class BackupCopyCommand extends CtlCommand {
         }
         List<CatalogEntry> backupsToCopy = id.equals(Repository.LATEST)
                 ? clusters.values().stream()
-                        .flatMap(entries -> BackupChains.of(entries).newestUsable().stream())
+                        .flatMap(entries -> BackupChainResolver.of(entries).newestUsable().stream())
                         .flatMap(chain -> chain.archives().stream())
                         .toList()
-                : BackupChains.of(source.availableEntries())
+                : BackupChainResolver.of(source.availableEntries())
                         .chain(source.require(id).id())
                         .map(BackupChain::archives)
                         .orElse(List.of());
@@ -249,7 +249,11 @@ final class BackupCopyCommand extends CtlCommand {
     }
 
     private static void copy(
-            InputStream bytes, CatalogEntry entry, Repository destination, RepositoryLock lock, StepProgress progress)
+            InputStream bytes,
+            CatalogEntry entry,
+            Repository destination,
+            RepositoryLock lock,
+            StepProgressDisplay progress)
             throws IOException {
         try (IncomingBackup incoming = destination.beginCopy(lock, entry)) {
             Path target = incoming.file();
@@ -257,7 +261,7 @@ final class BackupCopyCommand extends CtlCommand {
                     target,
                     Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
                     PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
-                BackupProgress done = progress.step("copy " + entry.id());
+                BackupProgressListener done = progress.step("copy " + entry.id());
                 long copied = 0;
                 byte[] buffer = new byte[BUFFER_BYTES];
                 for (int count = bytes.read(buffer); count >= 0; count = bytes.read(buffer)) {
@@ -270,7 +274,7 @@ final class BackupCopyCommand extends CtlCommand {
                 }
                 out.force(true);
             }
-            BackupProgress read = progress.step("verify " + entry.id());
+            BackupProgressListener read = progress.step("verify " + entry.id());
             StoredArchive copy = StoredArchive.read(
                     target,
                     entry.archive(),

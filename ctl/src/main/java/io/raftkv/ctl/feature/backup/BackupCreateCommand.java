@@ -1,7 +1,7 @@
 package io.raftkv.ctl.feature.backup;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.base.client.BackupTransferOptions;
+import io.raftkv.ctl.base.client.BackupRequestOptions;
 import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.cluster.ClusterProbe;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
@@ -14,14 +14,14 @@ import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.InterruptHook;
 import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.DataDirectoryLocation;
 import io.raftkv.ctl.cli.DataDirectoryOptions;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyFileOption;
 import io.raftkv.ctl.cli.RepositoryOption;
-import io.raftkv.ctl.cli.StepProgress;
+import io.raftkv.ctl.cli.StepProgressDisplay;
 import io.raftkv.ctl.service.repository.BackupMetricKind;
 import io.raftkv.ctl.service.repository.BackupMetricsFile;
 import io.raftkv.ctl.service.repository.CatalogEntry;
@@ -182,7 +182,7 @@ public final class BackupCreateCommand extends CtlCommand {
         if (stopped.isGiven()) {
             return createOfflineBackup(invocation, destination);
         }
-        BackupTransferOptions terms = new BackupTransferOptions(stale, rate.kibibytesPerSecond());
+        BackupRequestOptions terms = new BackupRequestOptions(stale, rate.kibibytesPerSecond());
         Context context = invocation.context();
         ClusterStatus status = awaitSource(invocation);
         List<SourceNode> sources = sources(status);
@@ -210,7 +210,7 @@ public final class BackupCreateCommand extends CtlCommand {
                     ExitCode.USAGE,
                     "--stale, --rate and --incremental require a running node and cannot be used with --offline");
         }
-        OfflineBackupOrigin origin = stopped.origin(invocation, node);
+        OfflineBackupFetcher origin = stopped.origin(invocation, node);
         sourceName = stopped.sourceName(node);
         String words = origin.preview().words();
         invocation.info("Source " + sourceName + " (stopped), " + words);
@@ -223,16 +223,16 @@ public final class BackupCreateCommand extends CtlCommand {
             BackupDestination destination,
             Plan plan,
             Optional<IncrementalRequest> continuing,
-            Supplier<BackupOrigin> origin)
+            Supplier<BackupFetcher> origin)
             throws IOException {
-        Confirmation confirmation = new Confirmation(invocation, change);
+        ConfirmationPrompt confirmation = new ConfirmationPrompt(invocation, change);
         if (!(destination.replacesExisting()
                 ? confirmation.confirm(plan, null)
                 : confirmation.proceedUnlessDryRun(plan))) {
             return ExitCode.OK;
         }
         CommandReport report;
-        try (StepProgress progress = new StepProgress(invocation.output());
+        try (StepProgressDisplay progress = new StepProgressDisplay(invocation.output());
                 InterruptHook ignored = InterruptHook.withMessage(
                         invocation.output(), () -> "interrupted: no backup was created; run the command again")) {
             report = destination.create(origin.get(), continuing, () -> sourceName, progress);
@@ -327,7 +327,7 @@ public final class BackupCreateCommand extends CtlCommand {
         return stale ? SourceNode.mostUpToDateFirst(status) : SourceNode.inPreferenceOrder(status);
     }
 
-    private BackupOrigin origin(Invocation invocation, List<SourceNode> sources, BackupTransferOptions terms) {
+    private BackupFetcher origin(Invocation invocation, List<SourceNode> sources, BackupRequestOptions terms) {
         Duration timeout = invocation.explicitTimeout().orElse(SourceNode.SNAPSHOT_TIMEOUT);
         List<BackupSourceAgent> agents = sources.stream()
                 .map(each -> new BackupSourceAgent(
@@ -335,7 +335,7 @@ public final class BackupCreateCommand extends CtlCommand {
                         each.why(),
                         invocation.agentOf(each.node()).withTimeout(timeout)))
                 .toList();
-        return new HttpBackupOrigin(agents, terms, chosen -> reportSource(invocation, chosen));
+        return new HttpBackupFetcher(agents, terms, chosen -> reportSource(invocation, chosen));
     }
 
     private void reportSource(Invocation invocation, BackupSourceAgent source) {
@@ -426,7 +426,7 @@ public final class BackupCreateCommand extends CtlCommand {
          *
          * @param node a node in the inventory, or {@code null} for a local directory
          */
-        OfflineBackupOrigin origin(Invocation invocation, String node) {
+        OfflineBackupFetcher origin(Invocation invocation, String node) {
             if (offline.isEmpty() == (node == null)) {
                 throw new CtlException(
                         ExitCode.USAGE,
@@ -436,7 +436,7 @@ public final class BackupCreateCommand extends CtlCommand {
             DataDirectoryLocation dataDirectoryLocation = node == null
                     ? DataDirectoryOptions.onThisMachine(invocation, Path.of(offline))
                     : DataDirectoryOptions.ofInventory(invocation, node);
-            return new OfflineBackupOrigin(
+            return new OfflineBackupFetcher(
                     dataDirectoryLocation.agent(),
                     dataDirectoryLocation.directory(),
                     wholeLog,

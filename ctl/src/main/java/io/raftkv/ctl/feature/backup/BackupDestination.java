@@ -3,7 +3,7 @@ package io.raftkv.ctl.feature.backup;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.cli.StepProgress;
+import io.raftkv.ctl.cli.StepProgressDisplay;
 import io.raftkv.ctl.service.repository.ParentBackupSelection;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,7 +29,10 @@ interface BackupDestination {
      * @param node supplies the source node, which is known only after the transfer
      */
     CommandReport create(
-            BackupOrigin origin, Optional<IncrementalRequest> continuing, Supplier<String> node, StepProgress progress)
+            BackupFetcher origin,
+            Optional<IncrementalRequest> continuing,
+            Supplier<String> node,
+            StepProgressDisplay progress)
             throws IOException;
 
     /**

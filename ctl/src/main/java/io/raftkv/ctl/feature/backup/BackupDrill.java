@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
-import io.raftkv.backup.ArchivedState;
+import io.raftkv.backup.ArchivedStateSummary;
 import io.raftkv.backup.RestorePoint;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.AgentException;
@@ -97,7 +97,7 @@ public final class BackupDrill {
             throws UnrestorableException {
         RestoredState restored = hashState(place, point.last().index(), sampling.size());
         // Format 1 and plain tar archives record only the state at their snapshot.
-        ArchivedState expected = point.state().orElse(ArchivedState.of(point.snapshot()));
+        ArchivedStateSummary expected = point.state().orElse(ArchivedStateSummary.of(point.snapshot()));
         RestoredState same = expected.index() == restored.index() ? restored : hashState(place, expected.index(), 0);
         requireSame("keys at index " + expected.index(), expected.keyCount(), same.keyCount());
         requireSame("state hash at index " + expected.index(), expected.stateHash(), same.stateHash());

@@ -18,12 +18,12 @@ import io.raftkv.ctl.base.output.Output;
 import io.raftkv.ctl.base.output.TextStyle;
 import io.raftkv.ctl.cli.BackupIdCompletions;
 import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyFileOption;
 import io.raftkv.ctl.cli.RepositoryOption;
-import io.raftkv.ctl.cli.StepProgress;
+import io.raftkv.ctl.cli.StepProgressDisplay;
 import io.raftkv.ctl.cli.WorkDirectoryOption;
 import io.raftkv.ctl.service.backup.TemporaryRestoreDirectory;
 import io.raftkv.ctl.service.backup.UnrestorableException;
@@ -105,8 +105,8 @@ final class BackupDrillCommand extends CtlCommand {
         }
         Path agentBinary = AgentBinaryLocator.find(invocation.environment());
         Path directory = workDirectory.choose(invocation);
-        DrillTarget subject = subject(invocation);
-        if (!new Confirmation(invocation, change).proceedUnlessDryRun(plan(subject, directory))) {
+        BackupUnderTest subject = subject(invocation);
+        if (!new ConfirmationPrompt(invocation, change).proceedUnlessDryRun(plan(subject, directory))) {
             return ExitCode.OK;
         }
         StopWatch watch = new StopWatch();
@@ -131,7 +131,7 @@ final class BackupDrillCommand extends CtlCommand {
      * Runs the drill and records whether the backup is restorable. Only this method records that, because other
      * failures say nothing about the backup.
      */
-    private DrillResult result(Invocation invocation, DrillTarget subject, Path agentBinary, Path directory)
+    private DrillResult result(Invocation invocation, BackupUnderTest subject, Path agentBinary, Path directory)
             throws IOException {
         Output output = invocation.output();
         try {
@@ -171,7 +171,7 @@ final class BackupDrillCommand extends CtlCommand {
         }
     }
 
-    private DrillResult drill(Invocation invocation, DrillTarget subject, Path agentBinary, Path directory)
+    private DrillResult drill(Invocation invocation, BackupUnderTest subject, Path agentBinary, Path directory)
             throws IOException, UnrestorableException {
         Output output = invocation.output();
         OfflineAgentRunner offlineAgent =
@@ -192,7 +192,7 @@ final class BackupDrillCommand extends CtlCommand {
                         directory,
                         left -> output.warnUnlessQuiet(
                                 "removed the files of an earlier drill that was killed: " + left));
-                StepProgress progress = new StepProgress(output)) {
+                StepProgressDisplay progress = new StepProgressDisplay(output)) {
             RestorePoint point;
             try (var kept = subject.lockAgainstDeletion(output)) {
                 point = subject.verify(place.interruptible(progress.step("verify")));
@@ -214,17 +214,17 @@ final class BackupDrillCommand extends CtlCommand {
         return Optional.of(invocation.client().withTimeout(LIVE_REQUEST_TIMEOUT));
     }
 
-    private DrillTarget subject(Invocation invocation) throws IOException {
+    private BackupUnderTest subject(Invocation invocation) throws IOException {
         boolean inRepository =
                 what == null || what.equals(Repository.LATEST) || BackupId.isReference(what) || repository.isGiven();
         if (!inRepository) {
             Path archive = TildeExpander.of(what);
             Optional<Path> configured = RepositoryOption.keyFileFor(invocation, archive);
             keyFile.requireEncrypted(configured, List.of(archive));
-            return DrillTarget.file(archive, keyFile.key(invocation, configured));
+            return BackupUnderTest.file(archive, keyFile.key(invocation, configured));
         }
         var location = repository.location(invocation);
-        DrillTarget subject = DrillTarget.cataloged(
+        BackupUnderTest subject = BackupUnderTest.cataloged(
                 RepositoryOption.open(invocation, location),
                 RepositoryOption.owner(invocation, location),
                 what == null ? Repository.LATEST : what,
@@ -235,7 +235,7 @@ final class BackupDrillCommand extends CtlCommand {
         return subject;
     }
 
-    private Plan plan(DrillTarget subject, Path directory) {
+    private Plan plan(BackupUnderTest subject, Path directory) {
         return new Plan(
                 "Test backup " + subject.name(),
                 List.of(

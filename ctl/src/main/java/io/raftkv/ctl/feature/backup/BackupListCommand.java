@@ -36,7 +36,7 @@ public final class BackupListCommand extends CtlCommand {
         List<CatalogEntry> newestFirst = new ArrayList<>(catalog.entries());
         Collections.reverse(newestFirst);
         Map<String, String> flaws = opened.problems();
-        invocation.print(BackupListReport.of(opened.location(), newestFirst, flaws, Instant.now()));
+        invocation.print(CatalogEntryFormatter.of(opened.location(), newestFirst, flaws, Instant.now()));
         flaws.forEach((id, reason) -> invocation.warn(id + " cannot be restored: " + reason));
         return ExitCode.OK;
     }

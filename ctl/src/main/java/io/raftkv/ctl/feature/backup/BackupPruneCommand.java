@@ -7,7 +7,7 @@ import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.base.output.TextStyle;
 import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.RepositoryOption;
@@ -73,7 +73,7 @@ final class BackupPruneCommand extends CtlCommand {
                 return ExitCode.OK;
             }
             if (decisions.stream().anyMatch(decision -> !decision.kept())
-                    && !new Confirmation(invocation, change).confirm(plan(opened, policy, decisions), null)) {
+                    && !new ConfirmationPrompt(invocation, change).confirm(plan(opened, policy, decisions), null)) {
                 return ExitCode.OK;
             }
             prune.execute(decisions, entry -> deleted.add(entry.id()));

@@ -4,7 +4,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
@@ -13,10 +13,10 @@ import io.raftkv.ctl.feature.backup.BackupScheduleCommand.BackupScheduleShowComm
 import io.raftkv.ctl.service.repository.BackupMetricsFile;
 import io.raftkv.ctl.service.repository.RepositoryIdentity;
 import io.raftkv.ctl.service.schedule.BackupSchedule;
-import io.raftkv.ctl.service.schedule.InstalledSchedules;
-import io.raftkv.ctl.service.schedule.ScheduleFiles;
+import io.raftkv.ctl.service.schedule.InstalledScheduleFinder;
+import io.raftkv.ctl.service.schedule.ScheduleFileWriter;
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.disk.TextFile;
+import io.raftkv.disk.TextFileReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -53,7 +53,7 @@ final class BackupScheduleCommand extends GroupCommand {
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
             RepositoryIdentity owner = schedule.owner(invocation);
-            InstalledSchedules installed = schedule.installed();
+            InstalledScheduleFinder installed = schedule.installed();
             List<String> names = installed.of(owner).stream()
                     .flatMap(known -> installed.files(known).stream())
                     .toList();
@@ -61,7 +61,7 @@ final class BackupScheduleCommand extends GroupCommand {
             for (String each : names) {
                 Path file = schedule.directory().resolve(each);
                 if (Files.exists(file)) {
-                    files.put(file.toString(), new String(TextFile.bytes(file), StandardCharsets.UTF_8));
+                    files.put(file.toString(), new String(TextFileReader.bytes(file), StandardCharsets.UTF_8));
                 }
             }
             if (files.isEmpty()) {
@@ -123,7 +123,7 @@ final class BackupScheduleCommand extends GroupCommand {
             token.ifPresent(own -> steps.add("revoke the token " + own.name() + ", and remove " + own.file()));
             Plan plan = new Plan(
                     "Stop scheduled backups into " + owner.repoArgument(), steps, List.of("existing backups are kept"));
-            if (!new Confirmation(invocation, change).confirm(plan, null)) {
+            if (!new ConfirmationPrompt(invocation, change).confirm(plan, null)) {
                 return ExitCode.OK;
             }
             schedule.requireWritable();
@@ -140,7 +140,7 @@ final class BackupScheduleCommand extends GroupCommand {
             }
             // Revoke the token while the files still reference it, so that an interrupted removal can be retried.
             boolean tokenRevoked = token.isEmpty() || token.get().revoke(invocation, cluster.orElseThrow());
-            removed.addAll(ScheduleFiles.remove(new LocalDisk(), directory, names));
+            removed.addAll(ScheduleFileWriter.remove(new LocalDisk(), directory, names));
             if (schedule.notifiesSystemd()) {
                 BackupScheduleInstallCommand.systemctl(invocation, "daemon-reload");
                 for (BackupSchedule each : installed) { // otherwise, a new schedule would immediately run to catch up

@@ -8,18 +8,18 @@ import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyFileOption;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.service.repository.RepositoryIdentity;
 import io.raftkv.ctl.service.schedule.BackupSchedule;
-import io.raftkv.ctl.service.schedule.InstalledSchedules;
-import io.raftkv.ctl.service.schedule.ScheduleFiles;
+import io.raftkv.ctl.service.schedule.InstalledScheduleFinder;
+import io.raftkv.ctl.service.schedule.ScheduleFileWriter;
 import io.raftkv.ctl.service.schedule.ScheduledJobKind;
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.disk.TextFile;
+import io.raftkv.disk.TextFileReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -113,7 +113,7 @@ final class BackupScheduleInstallCommand extends CtlCommand {
             return install(invocation, ScheduleCredentials.CALLER_TOKEN);
         }
         RepositoryIdentity owner = schedule.owner(invocation);
-        InstalledSchedules installed = schedule.installed();
+        InstalledScheduleFinder installed = schedule.installed();
         ScheduleToken token = ScheduleToken.installed(installed, owner)
                 .orElse(ScheduleToken.of(invocation, installed.nameFor(owner), schedule.cron()));
         return install(invocation, ScheduleCredentials.choose(invocation, token));
@@ -155,7 +155,7 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         if (schedule.isForThisMachine()) {
             runPreflight(invocation, planned.get(0), access);
         }
-        if (!new Confirmation(invocation, change).proceedUnlessDryRun(plan)) {
+        if (!new ConfirmationPrompt(invocation, change).proceedUnlessDryRun(plan)) {
             access.warning().ifPresent(invocation::warn);
             return ExitCode.OK;
         }
@@ -168,8 +168,8 @@ final class BackupScheduleInstallCommand extends CtlCommand {
             }
             assignToken(invocation, token, planned.get(0), cluster);
         }
-        List<String> written = ScheduleFiles.write(new LocalDisk(), directory, files);
-        ScheduleFiles.remove(new LocalDisk(), directory, obsoleteFiles);
+        List<String> written = ScheduleFileWriter.write(new LocalDisk(), directory, files);
+        ScheduleFileWriter.remove(new LocalDisk(), directory, obsoleteFiles);
         if (schedule.notifiesSystemd()) {
             systemctl(invocation, "daemon-reload");
             for (String timer : timers) {
@@ -255,7 +255,7 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         if (planned.stream().anyMatch(each -> each.purpose() == ScheduledJobKind.COPY)) {
             return List.of();
         }
-        InstalledSchedules installed = schedule.installed();
+        InstalledScheduleFinder installed = schedule.installed();
         return installed.of(schedule.owner(invocation)).stream()
                 .filter(each -> each.purpose() == ScheduledJobKind.COPY)
                 .flatMap(each -> installed.files(each).stream())
@@ -282,7 +282,7 @@ final class BackupScheduleInstallCommand extends CtlCommand {
     private static void requireSameCluster(Path file, String planned) throws IOException {
         String own = BackupSchedule.parseCluster(planned).orElseThrow();
         Optional<String> other = Files.exists(file)
-                ? BackupSchedule.parseCluster(new String(TextFile.bytes(file), StandardCharsets.UTF_8))
+                ? BackupSchedule.parseCluster(new String(TextFileReader.bytes(file), StandardCharsets.UTF_8))
                         .filter(name -> !name.equals(own))
                 : Optional.empty();
         if (other.isPresent()) {
@@ -322,8 +322,8 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         NamedRepository location = schedule.repository().location(invocation);
         String path =
                 RepositoryOption.selfContained(invocation, location.address()).text();
-        ScheduleConnectionOptions connectionOptions =
-                ScheduleConnectionOptions.of(invocation, access.own().map(ScheduleToken::file));
+        ScheduleConnectionArguments connectionOptions =
+                ScheduleConnectionArguments.of(invocation, access.own().map(ScheduleToken::file));
         List<String> metrics = metricsDirectory == null
                 ? List.of()
                 : List.of(

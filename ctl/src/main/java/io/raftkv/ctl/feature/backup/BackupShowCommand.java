@@ -11,7 +11,7 @@ import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.service.repository.BackupChain;
-import io.raftkv.ctl.service.repository.BackupChains;
+import io.raftkv.ctl.service.repository.BackupChainResolver;
 import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.RecoveryPoint;
 import io.raftkv.ctl.service.repository.Repository;
@@ -56,7 +56,7 @@ final class BackupShowCommand extends CtlCommand {
     protected ExitCode run(Invocation invocation) throws IOException {
         Repository opened = repository.open(invocation);
         CatalogEntry entry = opened.require(id);
-        BackupChains chains = BackupChains.of(opened.availableEntries());
+        BackupChainResolver chains = BackupChainResolver.of(opened.availableEntries());
         Optional<BackupChain> chain = chains.chain(entry.id());
         String flaw =
                 chain.isPresent() ? null : chains.problem(entry.id()).orElse("its archive is missing or was changed");
@@ -69,7 +69,7 @@ final class BackupShowCommand extends CtlCommand {
                 chain.map(BackupChain::firstPoint).orElse(null),
                 chain.map(BackupChain::lastPoint).orElse(null),
                 flaw);
-        CommandReport report = BackupListReport.of(entry, CommandReport.of("Backup", backupDetails))
+        CommandReport report = CatalogEntryFormatter.of(entry, CommandReport.of("Backup", backupDetails))
                 .name(entry.id());
         chain.ifPresentOrElse(
                 whole -> report.line("chain       ", describe(whole))

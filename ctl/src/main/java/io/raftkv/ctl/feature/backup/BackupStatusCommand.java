@@ -17,7 +17,7 @@ import io.raftkv.ctl.service.repository.RecordedDrill;
 import io.raftkv.ctl.service.repository.Repository;
 import io.raftkv.ctl.service.repository.RepositoryLockFile;
 import io.raftkv.ctl.service.repository.RepositoryLockHolder;
-import io.raftkv.ctl.service.schedule.ScheduledRuns;
+import io.raftkv.ctl.service.schedule.ScheduleCoverage;
 import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.time.Duration;
@@ -175,7 +175,7 @@ final class BackupStatusCommand extends CtlCommand {
         Map<String, String> lost = lost(opened, clusters);
         List<CopyTargetStatus> copies = new ArrayList<>();
         for (NamedRepository copyTarget :
-                ScheduledRuns.copyTargets(invocation.environment(), RepositoryOption.owner(invocation, location))) {
+                ScheduleCoverage.copyTargets(invocation.environment(), RepositoryOption.owner(invocation, location))) {
             copies.add(copies(invocation, copyTarget, clusters, limit, now));
         }
         CommandReport report = CommandReport.of(
@@ -219,7 +219,7 @@ final class BackupStatusCommand extends CtlCommand {
         if (run != null) {
             report.line(
                     "last run        ",
-                    BackupListReport.age(run.endedMillis(), now) + " ago, exit " + run.exitCode()
+                    CatalogEntryFormatter.age(run.endedMillis(), now) + " ago, exit " + run.exitCode()
                             + (run.problem() == null ? "" : ": " + run.problem()));
         }
         holders.forEach(holder -> report.line("running         ", holder.describe(now)));
@@ -329,7 +329,7 @@ final class BackupStatusCommand extends CtlCommand {
 
     private static BackupAge point(String id, long millis, Instant now) {
         long age = Duration.between(Instant.ofEpochMilli(millis), now).toSeconds();
-        return new BackupAge(id, millis, age < 0 && age >= -BackupListReport.MAX_CLOCK_SKEW_SECONDS ? 0 : age);
+        return new BackupAge(id, millis, age < 0 && age >= -CatalogEntryFormatter.MAX_CLOCK_SKEW_SECONDS ? 0 : age);
     }
 
     private static String describe(BackupAge backupAge) {

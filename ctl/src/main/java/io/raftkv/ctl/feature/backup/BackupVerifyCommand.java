@@ -11,7 +11,7 @@ import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyFileOption;
 import io.raftkv.ctl.cli.RepositoryOption;
-import io.raftkv.ctl.cli.StepProgress;
+import io.raftkv.ctl.cli.StepProgressDisplay;
 import io.raftkv.ctl.service.repository.BackupChainLimit;
 import io.raftkv.ctl.service.repository.BackupId;
 import io.raftkv.ctl.service.repository.CatalogEntry;
@@ -78,11 +78,11 @@ final class BackupVerifyCommand extends CtlCommand {
         Optional<Path> configured = RepositoryOption.keyFileFor(invocation, archive);
         keyFile.requireEncrypted(configured, List.of(archive));
         VerifiedBackup verified;
-        try (StepProgress progress = new StepProgress(invocation.output())) {
+        try (StepProgressDisplay progress = new StepProgressDisplay(invocation.output())) {
             verified = new BackupVerifier(new LocalDisk(), keyFile.key(invocation, configured))
                     .verify(archive, progress.step("verify"));
         }
-        invocation.print(BackupReport.verified(verified));
+        invocation.print(BackupResultFormatter.verified(verified));
         return ExitCode.OK;
     }
 
@@ -96,7 +96,7 @@ final class BackupVerifyCommand extends CtlCommand {
         CatalogEntry entry = opened.require(id);
         CatalogEntry verifiedEntry = entry;
         try (RepositoryLock lock = opened.lockShared("backup verify", invocation.output()::warnUnlessQuiet);
-                StepProgress progress = new StepProgress(invocation.output())) {
+                StepProgressDisplay progress = new StepProgressDisplay(invocation.output())) {
             RepositoryVerifier proof = new RepositoryVerifier(opened, lock, new LocalDisk(), Clock.systemUTC());
             for (CatalogEntry each : backupsToVerify(opened, entry)) {
                 keyFile.requireEncryptedEntry(location, each);
@@ -106,7 +106,7 @@ final class BackupVerifyCommand extends CtlCommand {
                         : proof.verifyBytes(each, progress.step(each.id()));
             }
         }
-        invocation.print(BackupListReport.of(verifiedEntry, CommandReport.of("BackupVerified", verifiedEntry))
+        invocation.print(CatalogEntryFormatter.of(verifiedEntry, CommandReport.of("BackupVerified", verifiedEntry))
                 .name(verifiedEntry.id()));
     }
 

@@ -7,9 +7,9 @@ import io.raftkv.backup.StagedArchive;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Output;
-import io.raftkv.ctl.cli.StepProgress;
-import io.raftkv.ctl.service.backup.BackupDirectories;
-import io.raftkv.ctl.service.repository.ArchivePermissions;
+import io.raftkv.ctl.cli.StepProgressDisplay;
+import io.raftkv.ctl.service.backup.WritableDirectoryCheck;
+import io.raftkv.ctl.service.repository.ArchivePermissionCheck;
 import io.raftkv.ctl.service.repository.DirectoryStorage;
 import io.raftkv.ctl.service.repository.Repository;
 import io.raftkv.disk.LocalDisk;
@@ -53,7 +53,7 @@ record PathDestination(Path archive, Optional<BackupKey> key, Output output) imp
     @Override
     public void requireReady() throws IOException {
         Path directory = archive.getParent();
-        BackupDirectories.requireWritable(directory);
+        WritableDirectoryCheck.requireWritable(directory);
         DirectoryStorage parentStorage = DirectoryStorage.of(directory, output::warn);
         if (!Repository.existsIn(parentStorage)) {
             return;
@@ -71,17 +71,20 @@ record PathDestination(Path archive, Optional<BackupKey> key, Output output) imp
 
     @Override
     public CommandReport create(
-            BackupOrigin origin, Optional<IncrementalRequest> continuing, Supplier<String> node, StepProgress progress)
+            BackupFetcher origin,
+            Optional<IncrementalRequest> continuing,
+            Supplier<String> node,
+            StepProgressDisplay progress)
             throws IOException {
         LocalDisk disk = new LocalDisk();
-        BackupProcedure procedure = new BackupProcedure(disk, Clock.systemUTC(), key);
+        VerifyingBackupWriter procedure = new VerifyingBackupWriter(disk, Clock.systemUTC(), key);
         try (StagedArchive unfinished = StagedArchive.of(disk, archive)) {
             BackupResult result = procedure.run(origin, unfinished.file(), progress::step);
             unfinished.publish();
-            if (key.isEmpty() && ArchivePermissions.isReadableByOthers(archive, archive.getParent())) {
-                output.warn(ArchivePermissions.warning(archive.toString()));
+            if (key.isEmpty() && ArchivePermissionCheck.isReadableByOthers(archive, archive.getParent())) {
+                output.warn(ArchivePermissionCheck.warning(archive.toString()));
             }
-            return BackupReport.created(archive, result, node.get());
+            return BackupResultFormatter.created(archive, result, node.get());
         }
     }
 }

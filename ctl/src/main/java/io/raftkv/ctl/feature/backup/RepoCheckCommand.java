@@ -10,17 +10,17 @@ import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.TextStyle;
 import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyFileOption;
 import io.raftkv.ctl.cli.RepositoryOption;
-import io.raftkv.ctl.cli.StepProgress;
+import io.raftkv.ctl.cli.StepProgressDisplay;
+import io.raftkv.ctl.service.repository.CatalogConsistencyCheck;
 import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.CatalogRebuilder;
 import io.raftkv.ctl.service.repository.CatalogRepairResult;
 import io.raftkv.ctl.service.repository.Repository;
-import io.raftkv.ctl.service.repository.RepositoryCheck;
 import io.raftkv.ctl.service.repository.RepositoryIssue;
 import io.raftkv.ctl.service.repository.RepositoryLock;
 import io.raftkv.ctl.service.repository.RepositoryVerifier;
@@ -122,7 +122,7 @@ final class RepoCheckCommand extends CtlCommand {
             if (readData) {
                 verifyAll(invocation, opened, lock, key, location);
             }
-            List<RepositoryIssue> differences = new RepositoryCheck(opened).run();
+            List<RepositoryIssue> differences = new CatalogConsistencyCheck(opened).run();
             if (rebuild && !confirmRebuild(invocation, opened, differences)) {
                 return ExitCode.OK;
             }
@@ -148,7 +148,7 @@ final class RepoCheckCommand extends CtlCommand {
         RepositoryVerifier proof = new RepositoryVerifier(opened, lock, new LocalDisk(), Clock.systemUTC());
         for (CatalogEntry entry : opened.catalog().entries()) {
             keyFile.requireEncryptedEntry(location, entry);
-            try (StepProgress progress = new StepProgress(invocation.output())) {
+            try (StepProgressDisplay progress = new StepProgressDisplay(invocation.output())) {
                 proof.verifyContents(entry, key, progress.step(entry.id()));
             } catch (BackupInvalidException e) {
                 invocation.warn(e.getMessage());
@@ -168,7 +168,7 @@ final class RepoCheckCommand extends CtlCommand {
                         .map(each -> each.name() + ": " + each.kind().description())
                         .toList(),
                 List.of("archives are read but not changed; entries without an archive are removed"));
-        return new Confirmation(invocation, change).confirm(plan, null);
+        return new ConfirmationPrompt(invocation, change).confirm(plan, null);
     }
 
     private static List<CheckFinding> toFindings(List<RepositoryIssue> differences) {
@@ -193,7 +193,7 @@ final class RepoCheckCommand extends CtlCommand {
         CatalogRebuilder repairs = new CatalogRebuilder(opened, lock, new LocalDisk(), Clock.systemUTC(), encrypted);
         List<CheckFinding> findings = new ArrayList<>();
         for (RepositoryIssue each : differences) {
-            try (StepProgress progress = new StepProgress(invocation.output())) {
+            try (StepProgressDisplay progress = new StepProgressDisplay(invocation.output())) {
                 CatalogRepairResult repair = repairs.repair(each, key, () -> progress.step(each.name()));
                 findings.add(new CheckFinding(
                         each.kind().name(),

@@ -10,7 +10,7 @@ import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
@@ -210,7 +210,7 @@ public final class RepoCommand extends GroupCommand {
                     "Remove the locks on " + opened.location(),
                     holders.stream().map(RepoUnlockCommand::describe).toList(),
                     List.of("a holder that is still running stops before it adds or deletes a backup"));
-            if (!new Confirmation(invocation, change).confirm(plan, null)) {
+            if (!new ConfirmationPrompt(invocation, change).confirm(plan, null)) {
                 return ExitCode.OK;
             }
             List<RepositoryLockFile> removed = new ArrayList<>();

@@ -6,8 +6,8 @@ import io.raftkv.backup.BackupKeyException;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.Output;
-import io.raftkv.ctl.cli.StepProgress;
-import io.raftkv.ctl.service.backup.BackupDirectories;
+import io.raftkv.ctl.cli.StepProgressDisplay;
+import io.raftkv.ctl.service.backup.WritableDirectoryCheck;
 import io.raftkv.ctl.service.repository.BackupMetricKind;
 import io.raftkv.ctl.service.repository.BackupMetricsFile;
 import io.raftkv.ctl.service.repository.CatalogEntry;
@@ -17,7 +17,7 @@ import io.raftkv.ctl.service.repository.ParentBackupSelection;
 import io.raftkv.ctl.service.repository.Repository;
 import io.raftkv.ctl.service.repository.RepositoryIdentity;
 import io.raftkv.ctl.service.repository.RepositoryLock;
-import io.raftkv.ctl.service.schedule.InstalledSchedules;
+import io.raftkv.ctl.service.schedule.InstalledScheduleFinder;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -81,7 +81,7 @@ final class RepositoryDestination implements BackupDestination {
     public void requireReady() throws IOException {
         key = keySource.read();
         encryptionKey();
-        repository.directory().ifPresent(BackupDirectories::requireWritable);
+        repository.directory().ifPresent(WritableDirectoryCheck::requireWritable);
     }
 
     private boolean isEncrypted() {
@@ -144,7 +144,7 @@ final class RepositoryDestination implements BackupDestination {
         if (createdEntry.isEmpty()) {
             return;
         }
-        for (InstalledSchedules installed : InstalledSchedules.ofThisMachine(environment)) {
+        for (InstalledScheduleFinder installed : InstalledScheduleFinder.ofThisMachine(environment)) {
             for (Path directory : installed.metricsDirectoriesOf(owner)) {
                 BackupMetricsFile.ofBackups(new LocalDisk(), directory, cluster, owner)
                         .recordManualBackup(
@@ -182,15 +182,18 @@ final class RepositoryDestination implements BackupDestination {
         output.info("Creating a full backup: " + reason);
     }
 
-    private BackupOrigin withParent(Optional<CatalogEntry> parent, BackupOrigin origin) {
+    private BackupFetcher withParent(Optional<CatalogEntry> parent, BackupFetcher origin) {
         return parent.isEmpty()
                 ? origin
-                : new IncrementalBackupOrigin(origin, parent.get().continuation(), this::reportFullFallback);
+                : new IncrementalBackupFetcher(origin, parent.get().continuation(), this::reportFullFallback);
     }
 
     @Override
     public CommandReport create(
-            BackupOrigin origin, Optional<IncrementalRequest> continuing, Supplier<String> node, StepProgress progress)
+            BackupFetcher origin,
+            Optional<IncrementalRequest> continuing,
+            Supplier<String> node,
+            StepProgressDisplay progress)
             throws IOException {
         Clock clock = Clock.systemUTC();
         try (RepositoryLock lock = repository.lockToAdd("backup create", schedule, output::warnUnlessQuiet)) {
@@ -202,7 +205,7 @@ final class RepositoryDestination implements BackupDestination {
             Optional<CatalogEntry> parent = selectParent(continuing);
             try (IncomingBackup incoming =
                     repository.begin(lock, clock.instant(), isEncrypted(), parent.map(CatalogEntry::id))) {
-                BackupResult result = new BackupProcedure(new LocalDisk(), clock, encryptionKey())
+                BackupResult result = new VerifyingBackupWriter(new LocalDisk(), clock, encryptionKey())
                         .run(withParent(parent, origin), incoming.file(), progress::step);
                 CatalogEntry entry = incoming.publish(
                         result.verified(),
@@ -212,7 +215,7 @@ final class RepositoryDestination implements BackupDestination {
                                 encryptionKey().map(BackupKey::id)),
                         clock.instant());
                 createdEntry = Optional.of(entry);
-                return BackupReport.cataloged(entry, node.get(), repository.displayLocation(entry));
+                return BackupResultFormatter.cataloged(entry, node.get(), repository.displayLocation(entry));
             }
         }
     }

@@ -4,10 +4,10 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.RepositoryOption;
-import io.raftkv.ctl.service.backup.BackupDirectories;
+import io.raftkv.ctl.service.backup.WritableDirectoryCheck;
 import io.raftkv.ctl.service.repository.RepositoryIdentity;
-import io.raftkv.ctl.service.schedule.InstalledSchedules;
-import io.raftkv.ctl.service.schedule.ScheduleExpressions;
+import io.raftkv.ctl.service.schedule.InstalledScheduleFinder;
+import io.raftkv.ctl.service.schedule.ScheduleExpressionValidator;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,15 +55,15 @@ final class ScheduleOptions {
     private Path directory(boolean forCron) {
         return directory != null
                 ? directory.toAbsolutePath().normalize()
-                : forCron ? InstalledSchedules.CRON : InstalledSchedules.SYSTEMD;
+                : forCron ? InstalledScheduleFinder.CRON : InstalledScheduleFinder.SYSTEMD;
     }
 
     RepositoryIdentity owner(Invocation invocation) {
         return RepositoryOption.owner(invocation, repository.location(invocation));
     }
 
-    InstalledSchedules installed() {
-        return new InstalledSchedules(directory(), cron);
+    InstalledScheduleFinder installed() {
+        return new InstalledScheduleFinder(directory(), cron);
     }
 
     /**
@@ -71,7 +71,7 @@ final class ScheduleOptions {
      * there.
      */
     Optional<String> otherSchedulerCommand(String verb, RepositoryIdentity owner) throws IOException {
-        return new InstalledSchedules(directory(!cron), !cron).of(owner).isEmpty()
+        return new InstalledScheduleFinder(directory(!cron), !cron).of(owner).isEmpty()
                 ? Optional.empty()
                 : Optional.of(command(verb, owner.repoArgument(), !cron));
     }
@@ -100,8 +100,9 @@ final class ScheduleOptions {
      */
     String requireTime(Invocation invocation, String option, String when) {
         Optional<String> problem = cron
-                ? ScheduleExpressions.validateCron(when)
-                : ScheduleExpressions.validateSystemd(when, invocation.hosts().thisMachine());
+                ? ScheduleExpressionValidator.validateCron(when)
+                : ScheduleExpressionValidator.validateSystemd(
+                        when, invocation.hosts().thisMachine());
         if (problem.isPresent()) {
             throw new CtlException(ExitCode.USAGE, option + " '" + when + "' " + problem.get());
         }
@@ -120,7 +121,7 @@ final class ScheduleOptions {
                             + " keys and profiles");
         }
         if (Files.isDirectory(path)) {
-            BackupDirectories.requireWritable(path);
+            WritableDirectoryCheck.requireWritable(path);
         }
         return path;
     }

@@ -5,7 +5,7 @@ import io.raftkv.api.Role;
 import io.raftkv.api.access.CreateTokenRequest;
 import io.raftkv.api.access.Grant;
 import io.raftkv.api.access.RotateTokenRequest;
-import io.raftkv.api.access.TokenSecret;
+import io.raftkv.api.access.TokenSecretFormat;
 import io.raftkv.api.access.WhoAmIResponse;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.AgentException;
@@ -16,7 +16,7 @@ import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.service.repository.RepositoryIdentity;
 import io.raftkv.ctl.service.schedule.BackupSchedule;
-import io.raftkv.ctl.service.schedule.InstalledSchedules;
+import io.raftkv.ctl.service.schedule.InstalledScheduleFinder;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,7 +57,7 @@ record ScheduleToken(String name) {
     static ScheduleToken of(Invocation invocation, String schedule, boolean cron) throws IOException {
         String host = OperatorIdentity.of(invocation.environment()).host();
         String machine = Files.isReadable(MACHINE_ID) ? Files.readString(MACHINE_ID) : "";
-        String suffix = TokenSecret.hash(String.join("/", machine, host, schedule, Boolean.toString(cron)));
+        String suffix = TokenSecretFormat.hash(String.join("/", machine, host, schedule, Boolean.toString(cron)));
         return new ScheduleToken(
                 "backup-" + sanitize(schedule) + "@" + sanitize(host) + "-" + suffix.substring(0, SUFFIX_CHARS));
     }
@@ -79,7 +79,7 @@ record ScheduleToken(String name) {
     }
 
     /** Returns the token that was created for a repository's installed schedule. */
-    static Optional<ScheduleToken> installed(InstalledSchedules schedules, RepositoryIdentity repository)
+    static Optional<ScheduleToken> installed(InstalledScheduleFinder schedules, RepositoryIdentity repository)
             throws IOException {
         return schedules.clusterJobTexts(repository).stream()
                 .flatMap(text -> findIn(text).stream())
@@ -92,7 +92,7 @@ record ScheduleToken(String name) {
      * @param token empty to check that no job uses a generated token
      */
     static boolean isUsedByAll(
-            InstalledSchedules schedules, RepositoryIdentity repository, Optional<ScheduleToken> token)
+            InstalledScheduleFinder schedules, RepositoryIdentity repository, Optional<ScheduleToken> token)
             throws IOException {
         return schedules.clusterJobTexts(repository).stream()
                 .map(ScheduleToken::findIn)
@@ -140,8 +140,8 @@ record ScheduleToken(String name) {
                 Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
             }
         }
-        String secret = TokenSecret.random();
-        String hash = TokenSecret.hash(secret);
+        String secret = TokenSecretFormat.random();
+        String hash = TokenSecretFormat.hash(secret);
         try (StagedSecretFile next = StagedSecretFile.prepare(file(), secret)) {
             try {
                 if (administrator.tokens(false).tokens().stream()
@@ -173,7 +173,7 @@ record ScheduleToken(String name) {
     boolean revoke(Invocation invocation, String cluster) throws IOException {
         Files.deleteIfExists(file());
         try {
-            if (!ScheduleConnectionOptions.targetsCluster(invocation, cluster)) {
+            if (!ScheduleConnectionArguments.targetsCluster(invocation, cluster)) {
                 return warnNotRevoked(invocation, cluster, "this command targets a different cluster");
             }
             invocation.client().revokeToken(name, false);

@@ -11,11 +11,11 @@ import io.raftkv.ctl.base.output.HumanSize;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.base.output.TextStyle;
 import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.OptionValues;
+import io.raftkv.ctl.cli.OptionValueParser;
 import io.raftkv.ctl.feature.bench.BenchCommand.BenchCompareCommand;
 import io.raftkv.ctl.feature.bench.BenchCommand.BenchRunCommand;
 import java.io.IOException;
@@ -53,7 +53,7 @@ public final class BenchCommand extends GroupCommand {
                         "read them",
                         "delete them"),
                 List.of("other clients will see higher latency during the benchmark"));
-        return new Confirmation(invocation, change).confirmIfProtected(plan)
+        return new ConfirmationPrompt(invocation, change).confirmIfProtected(plan)
                 ? Optional.of(new Benchmark(invocation, settings).run())
                 : Optional.empty();
     }
@@ -107,7 +107,7 @@ public final class BenchCommand extends GroupCommand {
         }
 
         private Duration measurementDuration() {
-            Duration given = OptionValues.parse("--duration", () -> HumanDuration.parse(duration));
+            Duration given = OptionValueParser.parse("--duration", () -> HumanDuration.parse(duration));
             if (given.compareTo(DURATION_MIN) < 0) {
                 throw new CtlException(
                         ExitCode.USAGE, "--duration must be at least " + HumanDuration.format(DURATION_MIN));
@@ -116,7 +116,7 @@ public final class BenchCommand extends GroupCommand {
         }
 
         private int valueBytes() {
-            long given = OptionValues.parse("--value-size", () -> HumanSize.parse(valueSize));
+            long given = OptionValueParser.parse("--value-size", () -> HumanSize.parse(valueSize));
             if (given > VALUE_BYTES_MAX) {
                 throw new CtlException(
                         ExitCode.USAGE, "--value-size must be at most " + HumanSize.format(VALUE_BYTES_MAX));

@@ -9,7 +9,7 @@ import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanSize;
 import io.raftkv.ctl.base.output.Table;
-import io.raftkv.disk.TextFile;
+import io.raftkv.disk.TextFileReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -45,7 +45,7 @@ record BenchResult(
     static BenchResult read(Path file) throws IOException {
         String remedy = "raftkvctl bench run -o json > " + file;
         try {
-            JsonNode document = Json.mapper().readTree(TextFile.read(file));
+            JsonNode document = Json.mapper().readTree(TextFileReader.read(file));
             if (!KIND.equals(document.path("kind").asText())) {
                 throw new CtlException(ExitCode.USAGE, file + " is not a benchmark result", remedy);
             }

@@ -110,7 +110,8 @@ final class Benchmark {
         return measurements;
     }
 
-    private BenchMeasurement measure(String operation, int clients, GracefulStopHandler stop, LoadRequest request) {
+    private BenchMeasurement measure(
+            String operation, int clients, GracefulStopHandler stop, BenchRequestSender request) {
         LoadResult loadResult;
         String label = operation + " with " + clients + (clients == 1 ? " client" : " clients");
         try (ProgressBar progress = output.waiting(label)) {

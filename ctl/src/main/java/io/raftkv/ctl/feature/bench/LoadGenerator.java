@@ -30,7 +30,7 @@ final class LoadGenerator {
         this.stopped = stopped;
     }
 
-    LoadResult run(LoadRequest request) {
+    LoadResult run(BenchRequestSender request) {
         long startNanos = System.nanoTime();
         long countFrom = startNanos + duration.toNanos() / WARM_UP_FRACTION;
         long end = startNanos + duration.toNanos();
@@ -53,14 +53,14 @@ final class LoadGenerator {
     }
 
     private final class Client extends Thread {
-        private final LoadRequest request;
+        private final BenchRequestSender request;
         private final long countFrom;
         private final long end;
         private final AtomicReference<CtlException> failure;
         private final BenchLatencyHistogram benchLatencyHistogram = new BenchLatencyHistogram();
         private long failed;
 
-        Client(LoadRequest request, long countFrom, long end, AtomicReference<CtlException> failure) {
+        Client(BenchRequestSender request, long countFrom, long end, AtomicReference<CtlException> failure) {
             super("bench-client");
             setDaemon(true);
             this.request = request;

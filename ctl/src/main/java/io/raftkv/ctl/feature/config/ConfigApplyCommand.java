@@ -11,13 +11,13 @@ import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.journal.Procedure;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.OperationRunner;
 import io.raftkv.ctl.service.config.ConfigEdit;
-import io.raftkv.ctl.service.rolling.RollingUpdate;
-import io.raftkv.disk.TextFile;
+import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
+import io.raftkv.disk.TextFileReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -72,14 +72,15 @@ final class ConfigApplyCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         ClusterStatus status = invocation.clusterProbe().collect();
-        List<String> ids = RollingUpdate.selectNodes(invocation.context().name(), invocation.output(), status, nodes);
+        List<String> ids =
+                RollingUpdatePlan.selectNodes(invocation.context().name(), invocation.output(), status, nodes);
         requireUp(status, ids);
         List<ConfigEdit> edits = edits(invocation, status, ids);
         if (edits.isEmpty()) {
             invocation.success("there is nothing to change");
             return ExitCode.OK;
         }
-        RollingUpdate rolling = RollingUpdate.plan(
+        RollingUpdatePlan rolling = RollingUpdatePlan.plan(
                 invocation.context().name(),
                 invocation.cluster(),
                 invocation.client(),
@@ -88,7 +89,7 @@ final class ConfigApplyCommand extends CtlCommand {
                 ids);
         ConfigApplyOperation kind = new ConfigApplyOperation(invocation);
         Procedure procedure = kind.procedure(rolling, edits);
-        if (!new Confirmation(invocation, change).permitsRolling(Plan.of(procedure), rolling)) {
+        if (!new ConfirmationPrompt(invocation, change).permitsRolling(Plan.of(procedure), rolling)) {
             return ExitCode.OK;
         }
         new OperationRunner(invocation).executeAndPrint(kind, procedure);
@@ -166,7 +167,7 @@ final class ConfigApplyCommand extends CtlCommand {
     /** Returns an edit for each setting in the file that differs on at least one node. */
     private List<ConfigEdit> editsFromFile(Invocation invocation, ClusterStatus status, List<String> ids)
             throws IOException {
-        ConfigFile parsed = ConfigFile.read(file.toString(), TextFile.bytes(file));
+        ConfigFile parsed = ConfigFile.read(file.toString(), TextFileReader.bytes(file));
         if (!parsed.problems().isEmpty()) {
             throw new CtlException(
                     ExitCode.USAGE,

@@ -8,11 +8,11 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.service.config.ConfigEdit;
-import io.raftkv.ctl.service.rolling.FileRollout;
+import io.raftkv.ctl.service.rolling.FileRolloutOperation;
 import io.raftkv.ctl.service.rolling.NodeFile;
 import io.raftkv.ctl.service.rolling.NodeFileEdit;
 import io.raftkv.ctl.service.rolling.NodeUpdate;
-import io.raftkv.ctl.service.rolling.RollingUpdate;
+import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
 import io.raftkv.ctl.service.rolling.RollingUpdateTarget;
 import io.raftkv.ctl.service.rolling.RolloutParameters;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
  * The {@code config apply} operation, which changes the same settings in several nodes' configuration files, one node
  * at a time.
  */
-public final class ConfigApplyOperation extends FileRollout<ConfigApplyOperation.Parameters> {
+public final class ConfigApplyOperation extends FileRolloutOperation<ConfigApplyOperation.Parameters> {
     private final Invocation invocation;
 
     public ConfigApplyOperation(Invocation invocation) {
@@ -39,8 +39,8 @@ public final class ConfigApplyOperation extends FileRollout<ConfigApplyOperation
         }
 
         @Override
-        public RollingUpdate rolling() {
-            return RollingUpdate.of(nodes);
+        public RollingUpdatePlan rolling() {
+            return RollingUpdatePlan.of(nodes);
         }
 
         String describe() {
@@ -55,7 +55,7 @@ public final class ConfigApplyOperation extends FileRollout<ConfigApplyOperation
      *
      * @throws CtlException if any agent would not start with its edited file, in which case nothing is changed
      */
-    Procedure procedure(RollingUpdate rolling, List<ConfigEdit> edits) {
+    Procedure procedure(RollingUpdatePlan rolling, List<ConfigEdit> edits) {
         List<NodeFile> files = rolling.ids().stream()
                 .map(node -> NodeFile.ofConfiguration(
                         invocation.hosts(),
@@ -70,7 +70,7 @@ public final class ConfigApplyOperation extends FileRollout<ConfigApplyOperation
 
     @Override
     protected String title(Parameters parameters) {
-        RollingUpdate rolling = parameters.rolling();
+        RollingUpdatePlan rolling = parameters.rolling();
         return "Change the configuration of " + String.join(", ", rolling.ids()) + " of " + rolling.cluster();
     }
 
@@ -91,7 +91,7 @@ public final class ConfigApplyOperation extends FileRollout<ConfigApplyOperation
 
     @Override
     protected CommandReport result(Parameters parameters) {
-        RollingUpdate rolling = parameters.rolling();
+        RollingUpdatePlan rolling = parameters.rolling();
         return CommandReport.of("ConfigApplied", new Applied(rolling.cluster(), rolling.ids(), parameters.edits()))
                 .line(String.join(", ", rolling.ids()), " of ", rolling.cluster(), " run with: ", parameters.describe())
                 .names(rolling.ids());

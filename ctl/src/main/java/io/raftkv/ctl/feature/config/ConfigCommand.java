@@ -7,7 +7,7 @@ import io.raftkv.config.ConfigProblem;
 import io.raftkv.config.ConfigSources;
 import io.raftkv.config.InvalidConfigException;
 import io.raftkv.config.LoadedConfig;
-import io.raftkv.config.TlsPorts;
+import io.raftkv.config.PortTlsFilesResolver;
 import io.raftkv.ctl.base.output.Cell;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.TextStyle;
@@ -75,7 +75,7 @@ public final class ConfigCommand extends GroupCommand {
         private CommandReport valid(LoadedConfig loaded) throws IOException {
             AgentConfig config = loaded.config();
             List<String> warnings = new ArrayList<>(loaded.warnings());
-            warnings.addAll(TlsPorts.validate(config));
+            warnings.addAll(PortTlsFilesResolver.validate(config));
             String dataDir = config.storage().dataDir().toString();
             CommandReport report = CommandReport.of(
                             "ConfigVerdict",

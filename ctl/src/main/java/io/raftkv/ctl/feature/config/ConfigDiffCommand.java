@@ -19,7 +19,7 @@ import io.raftkv.ctl.feature.config.ConfigDiffCommand.ConfigDiffReport.PendingCh
 import io.raftkv.ctl.service.config.ComparedSettingValue;
 import io.raftkv.ctl.service.config.ConfigComparison;
 import io.raftkv.ctl.service.config.SettingDifference;
-import io.raftkv.disk.TextFile;
+import io.raftkv.disk.TextFileReader;
 import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -92,7 +92,7 @@ public final class ConfigDiffCommand extends CtlCommand {
 
     private ConfigFile localFile() {
         try {
-            ConfigFile read = ConfigFile.read(file.toString(), TextFile.bytes(file));
+            ConfigFile read = ConfigFile.read(file.toString(), TextFileReader.bytes(file));
             if (!read.problems().isEmpty()) {
                 throw new CtlException(
                         ExitCode.USAGE,

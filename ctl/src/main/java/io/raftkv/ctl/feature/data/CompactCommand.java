@@ -14,7 +14,7 @@ import io.raftkv.ctl.base.output.InterruptHook;
 import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import java.io.IOException;
@@ -62,7 +62,7 @@ public final class CompactCommand extends CtlCommand {
                         .filter(NodeStatus::isMember)
                         .sorted(Comparator.comparing(node -> node.id().equals(status.leader())))
                         .toList();
-        if (!new Confirmation(invocation, change).showConsequences().confirm(plan(invocation, nodes))) {
+        if (!new ConfirmationPrompt(invocation, change).showConsequences().confirm(plan(invocation, nodes))) {
             return ExitCode.OK;
         }
         List<CompactResponse> compacted = new ArrayList<>();

@@ -21,7 +21,7 @@ import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.base.output.TextStyle;
 import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
@@ -30,13 +30,13 @@ import io.raftkv.ctl.feature.data.SnapshotCommand.SnapshotDiffCommand;
 import io.raftkv.ctl.feature.data.SnapshotCommand.SnapshotInspectCommand;
 import io.raftkv.ctl.feature.data.SnapshotCommand.SnapshotListCommand;
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.snapshot.ManifestFile;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotCandidate;
 import io.raftkv.snapshot.SnapshotInvalidException;
 import io.raftkv.snapshot.SnapshotManifest;
+import io.raftkv.snapshot.SnapshotManifestCodec;
 import io.raftkv.snapshot.SnapshotStore;
-import io.raftkv.snapshot.SnapshotVerification;
+import io.raftkv.snapshot.SnapshotVerificationLevel;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -91,7 +91,7 @@ public final class SnapshotCommand extends GroupCommand {
                     "Snapshot on " + id + " of " + invocation.context().name(),
                     List.of("take a snapshot on " + id + " (" + source.why() + ")"),
                     List.of());
-            if (!new Confirmation(invocation, change).proceedUnlessDryRun(plan)) {
+            if (!new ConfirmationPrompt(invocation, change).proceedUnlessDryRun(plan)) {
                 return ExitCode.OK;
             }
             invocation.info("Source " + id + " (" + source.why() + ")");
@@ -189,7 +189,7 @@ public final class SnapshotCommand extends GroupCommand {
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
             Path snapshot = snapshot();
-            SnapshotManifest manifest = SnapshotVerification.FULL.verify(new LocalDisk(), snapshot);
+            SnapshotManifest manifest = SnapshotVerificationLevel.FULL.verify(new LocalDisk(), snapshot);
             String members = manifest.members().stream()
                     .map(member -> member.id() + " (" + member.suffrage() + ")")
                     .collect(Collectors.joining(", "));
@@ -341,8 +341,8 @@ public final class SnapshotCommand extends GroupCommand {
             List<Item> items = new ArrayList<>();
             for (int i = 0; i + 2 < parts.length; i += 3) {
                 try {
-                    SnapshotManifest manifest =
-                            ManifestFile.decode(Path.of(parts[i]), parts[i + 2].getBytes(StandardCharsets.UTF_8));
+                    SnapshotManifest manifest = SnapshotManifestCodec.decode(
+                            Path.of(parts[i]), parts[i + 2].getBytes(StandardCharsets.UTF_8));
                     List<String> files = parts[i + 1].lines().toList();
                     Optional<String> problem = manifest.files().stream()
                             .filter(file -> !files.contains(file.name() + " " + file.sizeBytes()))

@@ -16,7 +16,7 @@ import io.raftkv.ctl.service.config.ConfigComparison;
 import io.raftkv.ctl.service.config.SettingDifference;
 import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.Repository;
-import io.raftkv.ctl.service.schedule.ScheduledRuns;
+import io.raftkv.ctl.service.schedule.ScheduleCoverage;
 import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.time.Duration;
@@ -396,7 +396,7 @@ final class ClusterChecks {
             String remedy = "raftkvctl backup create --repo " + location.name();
             if (checkRepository(invocation, location, status.clusterId(), false, remedy, findings)) {
                 checked.add(location.address().key());
-                ScheduledRuns.copyTargets(invocation.environment(), RepositoryOption.owner(invocation, location))
+                ScheduleCoverage.copyTargets(invocation.environment(), RepositoryOption.owner(invocation, location))
                         .forEach(copy -> copies.put(
                                 "raftkvctl backup copy --repo " + location.name() + " --to " + copy.name(), copy));
             }

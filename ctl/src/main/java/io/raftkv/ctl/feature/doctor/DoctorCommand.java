@@ -12,11 +12,11 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.base.output.TextStyle;
 import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.service.diagnosis.ClusterNote;
-import io.raftkv.ctl.service.history.ProblemStartTimes;
+import io.raftkv.ctl.service.history.FindingStartTimeEstimator;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.ZoneId;
@@ -194,7 +194,7 @@ public final class DoctorCommand extends CtlCommand {
                     finding.node() == null ? "" : " " + finding.node(),
                     ": ",
                     finding.evidence());
-            ProblemStartTimes.format(finding.finding())
+            FindingStartTimeEstimator.format(finding.finding())
                     .filter(since -> !finding.evidence().contains(since))
                     .ifPresent(since -> report.line(Cell.of("     since: ", TextStyle.FAINT), since));
             if (finding.meaning() != null) {
@@ -245,7 +245,7 @@ public final class DoctorCommand extends CtlCommand {
         List<String> steps =
                 fixes.stream().map(AutomaticFix::description).distinct().toList();
         Plan plan = new Plan("Repair " + invocation.context().name(), steps, List.of());
-        if (!new Confirmation(invocation, change).confirm(plan)) {
+        if (!new ConfirmationPrompt(invocation, change).confirm(plan)) {
             return;
         }
         for (String step : steps) {

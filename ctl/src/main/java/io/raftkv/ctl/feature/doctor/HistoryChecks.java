@@ -9,10 +9,10 @@ import io.raftkv.ctl.service.history.AnomalyClassification;
 import io.raftkv.ctl.service.history.Baseline;
 import io.raftkv.ctl.service.history.CapacityForecast;
 import io.raftkv.ctl.service.history.CapacityForecast.Full;
+import io.raftkv.ctl.service.history.FindingStartTimeEstimator;
 import io.raftkv.ctl.service.history.Indicator;
 import io.raftkv.ctl.service.history.IndicatorBaselines;
 import io.raftkv.ctl.service.history.NodeHistory;
-import io.raftkv.ctl.service.history.ProblemStartTimes;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -97,8 +97,8 @@ final class HistoryChecks {
     }
 
     private void addStartTimes(List<DoctorFinding> existing) {
-        ProblemStartTimes problemStartTimes =
-                new ProblemStartTimes(status, histories.minutes(), histories.hours(), now);
+        FindingStartTimeEstimator problemStartTimes =
+                new FindingStartTimeEstimator(status, histories.minutes(), histories.hours(), now);
         for (DoctorFinding finding : existing) {
             findings.add(degradations.stream()
                     .filter(degradation -> isAbout(finding, degradation))
@@ -236,7 +236,7 @@ final class HistoryChecks {
     }
 
     private String formatStart(Anomaly anomaly) {
-        return ProblemStartTimes.format(anomaly.since(), now, zone);
+        return FindingStartTimeEstimator.format(anomaly.since(), now, zone);
     }
 
     private void forecastDisks() {

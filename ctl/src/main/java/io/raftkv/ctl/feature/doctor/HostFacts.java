@@ -4,7 +4,7 @@ import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.ClockOffset;
 import io.raftkv.ctl.base.host.Host;
 import io.raftkv.ctl.base.host.HostCommand;
-import io.raftkv.ctl.base.host.Hosts;
+import io.raftkv.ctl.base.host.HostConnector;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -68,7 +68,7 @@ record HostFacts(
             done
             """;
 
-    static HostFacts collect(Hosts hosts, NodeEntry node, List<Integer> ports) {
+    static HostFacts collect(HostConnector hosts, NodeEntry node, List<Integer> ports) {
         Host host = hosts.host(node);
         ClockOffset clock = host.clock();
         List<String> arguments =

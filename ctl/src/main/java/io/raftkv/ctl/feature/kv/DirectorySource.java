@@ -3,7 +3,7 @@ package io.raftkv.ctl.feature.kv;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanSize;
-import io.raftkv.disk.TextFile;
+import io.raftkv.disk.TextFileReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitResult;
@@ -98,7 +98,7 @@ final class DirectorySource implements RecordSource {
         SourceFile entry = files.get(position++);
         return new TransferRecord(
                 entry.key().getBytes(StandardCharsets.UTF_8),
-                TextFile.bytes(entry.file(), SizeLimits.VALUE_BYTES_MAX),
+                TextFileReader.bytes(entry.file(), SizeLimits.VALUE_BYTES_MAX),
                 Optional.empty(),
                 entry.file().toString());
     }

@@ -51,7 +51,7 @@ public final class ExportDecoder {
     private final Set<String> ignoredFields = new LinkedHashSet<>();
     private final String name;
     private final ImportFileOptions options;
-    private final Set<SourceStore> candidateFormats = EnumSet.of(SourceStore.ETCD, SourceStore.CONSUL);
+    private final Set<SourceStoreKind> candidateFormats = EnumSet.of(SourceStoreKind.ETCD, SourceStoreKind.CONSUL);
     private boolean fromEtcd;
     private long withValue;
     private long withLease;
@@ -75,8 +75,11 @@ public final class ExportDecoder {
     Optional<KeyRecord> read(JsonNode record, boolean inEtcdResponse) {
         // Only Consul's API response has these two fields. Its export has neither.
         boolean fromConsul = record.has("lockindex") && record.has("createindex");
-        SourceStore store = options.store()
-                .orElse(inEtcdResponse ? SourceStore.ETCD : fromConsul ? SourceStore.CONSUL : SourceStore.RAFTKV);
+        SourceStoreKind store = options.store()
+                .orElse(
+                        inEtcdResponse
+                                ? SourceStoreKind.ETCD
+                                : fromConsul ? SourceStoreKind.CONSUL : SourceStoreKind.RAFTKV);
         if (record instanceof ObjectNode fields && fields.has("mod_revision") && !fields.has("value")) {
             fields.put("value", ""); // etcd omits empty values
             fromEtcd = true;
@@ -90,13 +93,13 @@ public final class ExportDecoder {
             }
         });
         withValue += item.value().length > 0 ? 1 : 0;
-        if (store == SourceStore.ETCD) {
+        if (store == SourceStoreKind.ETCD) {
             fromEtcd = true;
-        } else if (store == SourceStore.CONSUL) {
+        } else if (store == SourceStoreKind.CONSUL) {
             withFlags += record.path("flags").asText("0").equals("0") ? 0 : 1;
             withReplacedKey += record.path("key").asText("").indexOf(REPLACEMENT_CHARACTER) >= 0 ? 1 : 0;
         }
-        candidateFormats.removeIf(other -> store != SourceStore.RAFTKV || !other.mayHaveWritten(record));
+        candidateFormats.removeIf(other -> store != SourceStoreKind.RAFTKV || !other.mayHaveWritten(record));
         if (item.isOfSession()) {
             sessionKeys++;
             return Optional.empty();
@@ -145,7 +148,7 @@ public final class ExportDecoder {
                     name + ": no key has a value; the export may have been created with etcdctl get --keys-only",
                     "export the keys with their values; if all of them are empty, add --from=etcd");
         }
-        for (SourceStore other : candidateFormats) {
+        for (SourceStoreKind other : candidateFormats) {
             throw new CtlException(
                     ExitCode.USAGE,
                     name + ": the format is ambiguous: the values may be plain text, or base64 as exported by " + other,
@@ -169,7 +172,7 @@ public final class ExportDecoder {
             }
         } else if (withLease + withForeignSession == 0) {
             warnings.add("--lease-ttl has no effect: no key in " + name + " has an etcd lease or a Consul session"
-                    + (options.store().equals(Optional.of(SourceStore.CONSUL))
+                    + (options.store().equals(Optional.of(SourceStoreKind.CONSUL))
                             ? "; consul kv export omits sessions, but GET /v1/kv/?recurse includes them"
                             : ""));
         }

@@ -9,4 +9,4 @@ import java.util.Optional;
  * @param store the store that produced the export
  * @param leased the TTL for keys with an etcd lease or a Consul session, whose duration is never exported
  */
-record ImportFileOptions(Optional<SourceStore> store, KeyTtl leased) {}
+record ImportFileOptions(Optional<SourceStoreKind> store, KeyTtl leased) {}

@@ -14,7 +14,7 @@ import io.raftkv.api.Json;
 import io.raftkv.ctl.base.client.KeyTtl;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.service.keys.KeyRecord;
-import io.raftkv.disk.TextFile;
+import io.raftkv.disk.TextFileReader;
 import io.raftkv.util.Check;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -48,7 +48,7 @@ interface ImportRecordReader {
 
     /** @param name the file name used in messages */
     static ImportRecordReader of(String name, InputStream in, ImportFileOptions options) throws IOException {
-        BufferedReader text = new BufferedReader(TextFile.reader(name, in), 1 << 16);
+        BufferedReader text = new BufferedReader(TextFileReader.reader(name, in), 1 << 16);
         int linesBefore = 0;
         int first = ' ';
         while (first >= 0 && Character.isWhitespace(first)) {
@@ -63,8 +63,8 @@ interface ImportRecordReader {
         if (first == '{' || first == '[') {
             return new JsonRecordReader(name, text, linesBefore, new ExportDecoder(name, options));
         }
-        Optional<SourceStore> from = options.store();
-        if (from.isPresent() && from.get() != SourceStore.RAFTKV) {
+        Optional<SourceStoreKind> from = options.store();
+        if (from.isPresent() && from.get() != SourceStoreKind.RAFTKV) {
             throw new CtlException(
                     ExitCode.USAGE,
                     name + " is not JSON, so it cannot be an export from " + from.get(),

@@ -1,7 +1,7 @@
 package io.raftkv.ctl.feature.kv;
 
 import io.raftkv.ctl.service.repository.BackupChain;
-import io.raftkv.ctl.service.repository.BackupChains;
+import io.raftkv.ctl.service.repository.BackupChainResolver;
 import io.raftkv.ctl.service.repository.CatalogEntry;
 import java.time.Instant;
 import java.util.Comparator;
@@ -111,7 +111,7 @@ record KeyHistoryPlan(List<CatalogEntry> entries, Optional<LiveWalRange> liveWal
     private List<BackupChain> chains(long epoch) {
         List<CatalogEntry> own =
                 entries.stream().filter(entry -> entry.epoch() == epoch).toList();
-        BackupChains chains = BackupChains.of(own);
+        BackupChainResolver chains = BackupChainResolver.of(own);
         return own.stream().flatMap(entry -> chains.chain(entry.id()).stream()).toList();
     }
 

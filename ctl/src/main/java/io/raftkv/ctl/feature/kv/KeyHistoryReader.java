@@ -20,11 +20,11 @@ import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Output;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.OperationProgress;
-import io.raftkv.ctl.cli.StepProgress;
+import io.raftkv.ctl.cli.OperationProgressPrinter;
+import io.raftkv.ctl.cli.StepProgressDisplay;
 import io.raftkv.ctl.feature.kv.KeyHistoryBuffer.Gap;
 import io.raftkv.ctl.service.backup.TemporaryRestoreDirectory;
-import io.raftkv.ctl.service.repository.BackupChains;
+import io.raftkv.ctl.service.repository.BackupChainResolver;
 import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.RepositoryLock;
 import io.raftkv.disk.LocalDisk;
@@ -98,7 +98,7 @@ final class KeyHistoryReader {
                         directory,
                         leftover -> output.warnUnlessQuiet(
                                 "removed temporary files left by a killed command: " + leftover));
-                StepProgress progress = new StepProgress(output)) {
+                StepProgressDisplay progress = new StepProgressDisplay(output)) {
             OfflineAgentRunner agent =
                     new OfflineAgentRunner(invocation.hosts().thisMachine(), program.toString(), false);
             reader.run(agent.exitWithParent(), workspace, progress);
@@ -116,7 +116,7 @@ final class KeyHistoryReader {
         return lock::close;
     }
 
-    private void run(OfflineAgentRunner agent, TemporaryRestoreDirectory workspace, StepProgress progress)
+    private void run(OfflineAgentRunner agent, TemporaryRestoreDirectory workspace, StepProgressDisplay progress)
             throws IOException {
         boolean reachedEnd = false;
         for (Optional<KeyHistorySegment> next = plan.next(position);
@@ -158,7 +158,7 @@ final class KeyHistoryReader {
 
     /** @return false if a source could not be read, in which case the plan has been updated */
     private boolean unpack(
-            KeyHistorySegment keyHistorySegment, TemporaryRestoreDirectory workspace, StepProgress progress)
+            KeyHistorySegment keyHistorySegment, TemporaryRestoreDirectory workspace, StepProgressDisplay progress)
             throws IOException {
         Path log = workspace.path().resolve("log.tar.gz");
         if (keyHistorySegment.fromLiveWal() && !fetch(keyHistorySegment, log, workspace, progress)) {
@@ -199,7 +199,7 @@ final class KeyHistoryReader {
         }
     }
 
-    private void unpack(List<Path> files, TemporaryRestoreDirectory workspace, StepProgress progress)
+    private void unpack(List<Path> files, TemporaryRestoreDirectory workspace, StepProgressDisplay progress)
             throws IOException {
         Optional<BackupKey> key = sources.archives().flatMap(ClusterArchives::key);
         if (files.size() == 1) {
@@ -213,7 +213,10 @@ final class KeyHistoryReader {
     }
 
     private boolean fetch(
-            KeyHistorySegment keyHistorySegment, Path log, TemporaryRestoreDirectory workspace, StepProgress progress)
+            KeyHistorySegment keyHistorySegment,
+            Path log,
+            TemporaryRestoreDirectory workspace,
+            StepProgressDisplay progress)
             throws IOException {
         LiveWalSource node = sources.liveSource().orElseThrow();
         List<CatalogEntry> archives = keyHistorySegment.archives();
@@ -261,7 +264,7 @@ final class KeyHistoryReader {
                 "--keep-state", kept.toString(), "--work-dir", workspace.path().toString(), "--"));
         arguments.add(workspace.data().toString());
         OfflineRunResult result;
-        try (OperationProgress waiting = new OperationProgress(output)) {
+        try (OperationProgressPrinter waiting = new OperationProgressPrinter(output)) {
             ProgressListener listener = waiting.started(parts, "replay");
             result = agent.run(arguments, line -> {
                 onLine(keyHistorySegment, line);
@@ -362,7 +365,7 @@ final class KeyHistoryReader {
     }
 
     private Optional<String> defect(Predicate<CatalogEntry> wanted) {
-        BackupChains chains = BackupChains.of(plan.entries());
+        BackupChainResolver chains = BackupChainResolver.of(plan.entries());
         return sources.unreachable()
                 .map(CtlException::getMessage)
                 .or(() -> sources.archives().map(ClusterArchives::all).orElse(List.of()).stream()
@@ -371,7 +374,7 @@ final class KeyHistoryReader {
                         .findFirst());
     }
 
-    private Optional<String> defect(CatalogEntry entry, BackupChains chains) {
+    private Optional<String> defect(CatalogEntry entry, BackupChainResolver chains) {
         if (corruptArchives.containsKey(entry.id())) {
             return Optional.of(corruptArchives.get(entry.id()));
         }

@@ -15,11 +15,11 @@ import io.raftkv.ctl.base.output.HumanSize;
 import io.raftkv.ctl.base.output.OutputFormat;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.KeyPrefix;
+import io.raftkv.ctl.cli.KeyPrefixResolver;
 import io.raftkv.ctl.cli.Redacted;
 import io.raftkv.ctl.feature.kv.KvCommand.KvGetCommand;
 import io.raftkv.ctl.feature.kv.KvCommand.KvListCommand;
@@ -27,7 +27,7 @@ import io.raftkv.ctl.feature.kv.KvCommand.KvPutCommand;
 import io.raftkv.ctl.service.keys.KeyPager;
 import io.raftkv.ctl.service.keys.KeyRecord;
 import io.raftkv.ctl.service.keys.TtlSupportCheck;
-import io.raftkv.disk.TextFile;
+import io.raftkv.disk.TextFileReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -190,7 +190,7 @@ public final class KvCommand extends GroupCommand {
                     "Put " + key.text() + " in " + invocation.context().name(),
                     List.of("write " + content.length + " bytes" + expirySuffix),
                     ttlCheck.consequences());
-            if (!new Confirmation(invocation, change).confirmIfProtected(plan)) {
+            if (!new ConfirmationPrompt(invocation, change).confirmIfProtected(plan)) {
                 return ExitCode.OK;
             }
             WriteCondition writeCondition = condition == null ? WriteCondition.ALWAYS : condition.toCondition();
@@ -209,7 +209,7 @@ public final class KvCommand extends GroupCommand {
                 if (value != null) {
                     throw new CtlException(ExitCode.USAGE, "specify a value or --file, not both");
                 }
-                return TextFile.bytes(file, SizeLimits.VALUE_BYTES_MAX);
+                return TextFileReader.bytes(file, SizeLimits.VALUE_BYTES_MAX);
             }
             if (value != null && !value.equals("-")) {
                 return value.getBytes(StandardCharsets.UTF_8);
@@ -221,7 +221,7 @@ public final class KvCommand extends GroupCommand {
                         "raftkvctl kv put KEY VALUE, --file FILE, or - for stdin");
             }
             byte[] content =
-                    TextFile.bytes("stdin", invocation.output().console().in(), SizeLimits.VALUE_BYTES_MAX);
+                    TextFileReader.bytes("stdin", invocation.output().console().in(), SizeLimits.VALUE_BYTES_MAX);
             if (content.length == 0) {
                 throw new CtlException(
                         ExitCode.USAGE,
@@ -285,7 +285,7 @@ public final class KvCommand extends GroupCommand {
             boolean withValues = values || invocation.output().format() == OutputFormat.WIDE;
             int page = KeyPager.firstPageSize(withValues);
             KeyQuery query = new KeyQuery(
-                    KeyPrefix.choose(invocation, prefix, prefixOption),
+                    KeyPrefixResolver.choose(invocation, prefix, prefixOption),
                     Optional.ofNullable(start),
                     Optional.ofNullable(end),
                     reverse,

@@ -9,10 +9,10 @@ import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.KeyPrefix;
+import io.raftkv.ctl.cli.KeyPrefixResolver;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -64,7 +64,8 @@ final class KvDeleteCommand extends CtlCommand {
     protected ExitCode run(Invocation invocation) throws IOException {
         if (prefixOption != null) {
             deletePrefix(
-                    invocation, KeyPrefix.choose(invocation, key, prefixOption).orElseThrow());
+                    invocation,
+                    KeyPrefixResolver.choose(invocation, key, prefixOption).orElseThrow());
         } else if (key != null) {
             deleteKey(invocation);
         } else {
@@ -76,7 +77,7 @@ final class KvDeleteCommand extends CtlCommand {
     private void deleteKey(Invocation invocation) throws IOException {
         Plan plan =
                 new Plan("Delete " + key + " in " + invocation.context().name(), List.of("delete the key"), List.of());
-        if (!new Confirmation(invocation, change).confirmIfProtected(plan)) {
+        if (!new ConfirmationPrompt(invocation, change).confirmIfProtected(plan)) {
             return;
         }
         boolean existed = delete(invocation.client());
@@ -84,7 +85,7 @@ final class KvDeleteCommand extends CtlCommand {
                 .line(key, existed ? "  deleted" : "  no such key existed")
                 .name(key));
         if (!existed && !base64) {
-            KeyPrefix.warnIfPrefix(invocation, key);
+            KeyPrefixResolver.warnIfPrefix(invocation, key);
         }
     }
 
@@ -113,7 +114,7 @@ final class KvDeleteCommand extends CtlCommand {
                     "the prefix is empty, which would delete every key",
                     "check for an unset shell variable");
         }
-        PrefixDeletion deletion = new PrefixDeletion(invocation.client(), invocation.output(), prefix);
+        PrefixDeleter deletion = new PrefixDeleter(invocation.client(), invocation.output(), prefix);
         long count = deletion.count();
         String matching = "with the prefix '" + prefix + "'";
         Plan plan = new Plan(
@@ -125,7 +126,7 @@ final class KvDeleteCommand extends CtlCommand {
                         : List.of(
                                 "the deletion is not atomic: keys that are written meanwhile may or may not be deleted",
                                 "locks with this prefix are deleted too"));
-        if ((count > 0 || change.dryRun()) && !new Confirmation(invocation, change).confirm(plan)) {
+        if ((count > 0 || change.dryRun()) && !new ConfirmationPrompt(invocation, change).confirm(plan)) {
             return;
         }
         long deleted = count == 0 ? 0 : deletion.run();

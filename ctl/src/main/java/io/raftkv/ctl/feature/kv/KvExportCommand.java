@@ -13,7 +13,7 @@ import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.base.output.TerminalEscaper;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.KeyPrefix;
+import io.raftkv.ctl.cli.KeyPrefixResolver;
 import io.raftkv.ctl.service.keys.KeyPager;
 import io.raftkv.ctl.service.keys.KeyRecord;
 import io.raftkv.ctl.service.keys.LosslessUtf8;
@@ -89,8 +89,8 @@ final class KvExportCommand extends CtlCommand {
         } else if (file != null && directory != null) {
             invocation.warn("'" + file + "' is ignored, because --dir is given; to select keys, use --prefix");
         }
-        KeyQuery query =
-                KeyQuery.ofPrefix(KeyPrefix.choose(invocation, null, prefix), true, KeyPager.firstPageSize(true));
+        KeyQuery query = KeyQuery.ofPrefix(
+                KeyPrefixResolver.choose(invocation, null, prefix), true, KeyPager.firstPageSize(true));
         KeyPager pages = new KeyPager(invocation.client(), query, 0);
         boolean toStdout = directory == null && (file == null || file.equals("-"));
         Summary summary;

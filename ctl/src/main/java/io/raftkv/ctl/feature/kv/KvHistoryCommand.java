@@ -15,13 +15,13 @@ import io.raftkv.ctl.base.output.TextStyle;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyFileOption;
-import io.raftkv.ctl.cli.KeyPrefix;
+import io.raftkv.ctl.cli.KeyPrefixResolver;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.cli.WorkDirectoryOption;
 import io.raftkv.ctl.feature.kv.KeyHistoryBuffer.Gap;
 import io.raftkv.ctl.feature.kv.KeyHistoryBuffer.KeyEvent;
 import io.raftkv.ctl.feature.kv.KeyHistoryBuffer.KeyHistoryItem;
-import io.raftkv.ctl.service.repository.BackupChains;
+import io.raftkv.ctl.service.repository.BackupChainResolver;
 import io.raftkv.ctl.service.repository.PointNotCoveredException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -121,9 +121,9 @@ final class KvHistoryCommand extends CtlCommand {
             throw new CtlException(
                     ExitCode.USAGE, "no keys were given", "specify one or more keys, or --prefix PREFIX");
         }
-        prefixes.forEach(prefix -> KeyPrefix.warnIfPattern(invocation, prefix));
+        prefixes.forEach(prefix -> KeyPrefixResolver.warnIfPattern(invocation, prefix));
         if (!base64) {
-            keys.forEach(key -> KeyPrefix.warnIfPrefix(invocation, key));
+            keys.forEach(key -> KeyPrefixResolver.warnIfPrefix(invocation, key));
         }
         if (limit < 1 || limit > LIMIT_MAX) {
             throw new CtlException(ExitCode.USAGE, "--limit must be between 1 and " + LIMIT_MAX);
@@ -281,7 +281,7 @@ final class KvHistoryCommand extends CtlCommand {
                     .or(() -> Optional.of("no repository is configured"));
         }
         try {
-            BackupChains.of(sources.archives().get().present()).choose(new RestoreTarget.AtTime(time), "");
+            BackupChainResolver.of(sources.archives().get().present()).choose(new RestoreTarget.AtTime(time), "");
             return Optional.empty();
         } catch (PointNotCoveredException e) {
             boolean coveredByNextBackup = e.after().isEmpty()

@@ -10,7 +10,7 @@ import io.raftkv.ctl.base.output.HumanSize;
 import io.raftkv.ctl.base.output.InterruptHook;
 import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.service.keys.KeyRecord;
@@ -79,7 +79,7 @@ final class KvImportCommand extends CtlCommand {
             paramLabel = "STORE",
             description = "Store that the file was exported from: 'raftkv', 'etcd' or 'consul'. Needed only if the"
                     + " format cannot be detected.")
-    private SourceStore from;
+    private SourceStoreKind from;
 
     @Option(
             names = "--lease-ttl",
@@ -121,7 +121,7 @@ final class KvImportCommand extends CtlCommand {
                     "Import into " + invocation.context().name(),
                     List.of("write the contents of " + name() + contents(source)),
                     consequences);
-            if (!new Confirmation(invocation, change).confirmIfProtected(plan)) {
+            if (!new ConfirmationPrompt(invocation, change).confirmIfProtected(plan)) {
                 checkSizes(invocation, source);
                 return ExitCode.OK;
             }

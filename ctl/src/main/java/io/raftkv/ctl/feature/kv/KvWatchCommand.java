@@ -2,15 +2,15 @@ package io.raftkv.ctl.feature.kv;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.kv.WatchChange;
-import io.raftkv.ctl.base.client.WatchBookmark;
+import io.raftkv.ctl.base.client.WatchChangeBatch;
 import io.raftkv.ctl.base.client.WatchStreamQuery;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.OutputFormat;
-import io.raftkv.ctl.cli.ChildCommand;
 import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.ExternalCommand;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.KeyPrefix;
+import io.raftkv.ctl.cli.KeyPrefixResolver;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;
@@ -57,7 +57,7 @@ final class KvWatchCommand extends CtlCommand {
     @Parameters(
             index = "1..*",
             paramLabel = "COMMAND",
-            description = "Command and arguments to run, after '--'. " + WatchHandler.REVISION_VARIABLE
+            description = "Command and arguments to run, after '--'. " + WatchCommandRunner.REVISION_VARIABLE
                     + " is set in its environment.")
     private List<String> command = List.of();
 
@@ -91,12 +91,12 @@ final class KvWatchCommand extends CtlCommand {
         if (prefixOption != null && prefix != null) {
             List<String> arguments =
                     Stream.concat(Stream.of(prefix), command.stream()).toList();
-            if (ChildCommand.afterDelimiter(spec, arguments).isPresent()) {
+            if (ExternalCommand.afterDelimiter(spec, arguments).isPresent()) {
                 command = arguments;
                 prefix = null;
             }
         }
-        prefix = KeyPrefix.choose(invocation, prefix, prefixOption)
+        prefix = KeyPrefixResolver.choose(invocation, prefix, prefixOption)
                 .orElseThrow(() -> new CtlException(
                         ExitCode.USAGE, "no prefix was given", "raftkvctl kv watch PREFIX, or '' for all keys"));
     }
@@ -106,7 +106,7 @@ final class KvWatchCommand extends CtlCommand {
         boolean values = invocation.output().format() != OutputFormat.NAME;
         try (ReconnectingWatch watch =
                 new ReconnectingWatch(invocation, new WatchStreamQuery(prefix, start, initial, values))) {
-            WatchBookmark bookmark = watch.next();
+            WatchChangeBatch bookmark = watch.next();
             announce(invocation);
             for (; ; bookmark = watch.next()) {
                 if (bookmark.reset() || !bookmark.changes().isEmpty()) {
@@ -126,14 +126,15 @@ final class KvWatchCommand extends CtlCommand {
     }
 
     private void runOnChange(Invocation invocation, List<String> program) throws IOException {
-        try (WatchHandler watchHandler = new WatchHandler(invocation, new ChildCommand(program, invocation));
+        try (WatchCommandRunner watchHandler =
+                        new WatchCommandRunner(invocation, new ExternalCommand(program, invocation));
                 ReconnectingWatch watch = new ReconnectingWatch(
                         invocation, new WatchStreamQuery(prefix, OptionalLong.empty(), false, false))) {
             long first = watch.nextAcrossGaps().revision();
             announce(invocation);
             watchHandler.begin(first);
             while (true) {
-                WatchBookmark bookmark = watch.nextAcrossGaps();
+                WatchChangeBatch bookmark = watch.nextAcrossGaps();
                 if (bookmark.reset() || !bookmark.changes().isEmpty()) {
                     watchHandler.requestRun(bookmark.revision());
                 }
@@ -150,14 +151,14 @@ final class KvWatchCommand extends CtlCommand {
         if (after != null || initial || once) {
             throw new CtlException(ExitCode.USAGE, "--after, --initial and --once cannot be combined with a command");
         }
-        return ChildCommand.afterDelimiter(spec, command)
+        return ExternalCommand.afterDelimiter(spec, command)
                 .orElseThrow(() -> new CtlException(
                         ExitCode.USAGE,
                         "kv watch accepts one prefix; a command must follow --",
                         "raftkvctl kv watch PREFIX -- COMMAND"));
     }
 
-    private static CommandReport report(WatchBookmark bookmark) {
+    private static CommandReport report(WatchChangeBatch bookmark) {
         CommandReport report = CommandReport.of("KeysChanged", bookmark);
         if (bookmark.reset()) {
             report.line(

@@ -2,18 +2,18 @@ package io.raftkv.ctl.feature.kv;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.node.WalResponse;
-import io.raftkv.backup.BackupProgress;
+import io.raftkv.backup.BackupProgressListener;
 import io.raftkv.backup.BackupStart.Continuation;
 import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.client.BackupRequestOptions;
 import io.raftkv.ctl.base.client.BackupStream;
-import io.raftkv.ctl.base.client.BackupTransferOptions;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.SourceNode;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.service.backup.TemporaryRestoreDirectory;
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.snapshot.FileDigest;
+import io.raftkv.snapshot.FileHasher;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -74,16 +74,16 @@ record LiveWalSource(String id, AgentClient agent, LiveWalRange log, boolean led
      *     current state
      * @param file the target file, which must not exist
      */
-    void fetch(Optional<Continuation> after, boolean includeHistory, Path file, BackupProgress progress)
+    void fetch(Optional<Continuation> after, boolean includeHistory, Path file, BackupProgressListener progress)
             throws IOException {
-        BackupTransferOptions terms = new BackupTransferOptions(!led, 0);
+        BackupRequestOptions terms = new BackupRequestOptions(!led, 0);
         try (BackupStream stream =
                 includeHistory && after.isEmpty() ? agent.backupFromOldest(terms) : agent.backup(terms, after)) {
             TemporaryRestoreDirectory.requireDiskSpace(file.getParent(), 2 * stream.contentBytes());
             try (OutputStream target = Files.newOutputStream(file)) {
                 stream.copyTo(target, done -> progress.progress(done, Math.max(done, stream.contentBytes())));
             }
-            stream.verifyChecksum(FileDigest.sha256(new LocalDisk(), file));
+            stream.verifyChecksum(FileHasher.sha256(new LocalDisk(), file));
         }
     }
 }

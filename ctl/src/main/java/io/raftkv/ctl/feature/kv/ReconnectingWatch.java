@@ -4,8 +4,8 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.client.Endpoint;
-import io.raftkv.ctl.base.client.NodeFailure;
-import io.raftkv.ctl.base.client.WatchBookmark;
+import io.raftkv.ctl.base.client.NodeFailureKind;
+import io.raftkv.ctl.base.client.WatchChangeBatch;
 import io.raftkv.ctl.base.client.WatchStream;
 import io.raftkv.ctl.base.client.WatchStreamQuery;
 import io.raftkv.ctl.base.output.CtlException;
@@ -48,7 +48,7 @@ final class ReconnectingWatch implements Closeable {
     }
 
     /** Blocks until the next bookmark arrives. */
-    WatchBookmark next() throws WatchGapException, IOException {
+    WatchChangeBatch next() throws WatchGapException, IOException {
         for (int round = 0; ; round++) {
             CtlException bestError = null;
             for (int tried = 0; tried < endpoints.size(); tried++) {
@@ -56,11 +56,11 @@ final class ReconnectingWatch implements Closeable {
                     return nextFromCurrentNode(round);
                 } catch (CtlException e) {
                     close();
-                    if (NodeFailure.of(e) == NodeFailure.FINAL) {
+                    if (NodeFailureKind.of(e) == NodeFailureKind.FINAL) {
                         throw e;
                     }
                     invocation.output().verbose(endpoints.get(current) + ": " + e.getMessage());
-                    bestError = bestError == null || NodeFailure.of(e).compareTo(NodeFailure.of(bestError)) > 0
+                    bestError = bestError == null || NodeFailureKind.of(e).compareTo(NodeFailureKind.of(bestError)) > 0
                             ? e
                             : bestError;
                     current = (current + 1) % endpoints.size();
@@ -74,23 +74,23 @@ final class ReconnectingWatch implements Closeable {
      * Returns the next bookmark for a caller that does not need the changes themselves. After a gap, resumes at the
      * current revision and returns a reset with no keys.
      */
-    WatchBookmark nextAcrossGaps() throws IOException {
+    WatchChangeBatch nextAcrossGaps() throws IOException {
         try {
             return next();
         } catch (WatchGapException gap) {
             query = query.from(OptionalLong.empty());
-            return new WatchBookmark(nextAcrossGaps().revision(), true, List.of());
+            return new WatchChangeBatch(nextAcrossGaps().revision(), true, List.of());
         }
     }
 
-    private WatchBookmark nextFromCurrentNode(int round) {
+    private WatchChangeBatch nextFromCurrentNode(int round) {
         Endpoint endpoint = endpoints.get(current);
         try {
             if (stream == null) {
                 AgentClient agent = invocation.client().at(endpoint.toString());
                 stream = agent.withTimeout(STREAM_START_TIMEOUT).watch(query);
             }
-            WatchBookmark bookmark = stream.next();
+            WatchChangeBatch bookmark = stream.next();
             if (round > 1 && established) {
                 invocation.info("watch resumed on " + endpoint);
             }
@@ -106,16 +106,16 @@ final class ReconnectingWatch implements Closeable {
 
     /** @param bestError the most informative error of this round */
     private void awaitNextRound(int round, CtlException bestError) throws WatchGapException {
-        NodeFailure nodeFailure = NodeFailure.of(bestError);
-        if (nodeFailure == NodeFailure.GAP && (!established || round >= ROUNDS_BEFORE_GAP)) {
+        NodeFailureKind nodeFailure = NodeFailureKind.of(bestError);
+        if (nodeFailure == NodeFailureKind.GAP && (!established || round >= ROUNDS_BEFORE_GAP)) {
             throw new WatchGapException(query.after().orElseThrow());
         }
-        if (!established && (nodeFailure != NodeFailure.PASSING || initialDeadline.isExpired())) {
-            throw nodeFailure == NodeFailure.NO_ROUTE ? watchesUnsupported(bestError) : bestError;
+        if (!established && (nodeFailure != NodeFailureKind.PASSING || initialDeadline.isExpired())) {
+            throw nodeFailure == NodeFailureKind.NO_ROUTE ? watchesUnsupported(bestError) : bestError;
         }
         if (round == 1
                 && established
-                && nodeFailure != NodeFailure.GAP) { // the first round includes the node that has just failed
+                && nodeFailure != NodeFailureKind.GAP) { // the first round includes the node that has just failed
             invocation.warn("no node can serve the watch (" + bestError.getMessage() + "); retrying");
         }
         Deadline.in(RETRY_DELAY).pause(RETRY_DELAY);

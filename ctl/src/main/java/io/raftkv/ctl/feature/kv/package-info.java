@@ -11,6 +11,6 @@
  *
  * <p>{@link io.raftkv.ctl.feature.kv.KvWatchCommand} shows changes as they happen.
  * {@link io.raftkv.ctl.feature.kv.ReconnectingWatch} fails over between nodes, and
- * {@link io.raftkv.ctl.feature.kv.WatchHandler} runs the user's command after changes.
+ * {@link io.raftkv.ctl.feature.kv.WatchCommandRunner} runs the user's command after changes.
  */
 package io.raftkv.ctl.feature.kv;

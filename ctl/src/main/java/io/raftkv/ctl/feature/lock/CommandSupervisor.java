@@ -4,7 +4,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Output;
-import io.raftkv.ctl.cli.ChildCommand;
+import io.raftkv.ctl.cli.ExternalCommand;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -26,7 +26,7 @@ final class CommandSupervisor {
     private static final Duration KILL_DELAY = Duration.ofSeconds(5);
     private static final Duration KILL_INTERVAL = Duration.ofSeconds(1);
 
-    private final ChildCommand command;
+    private final ExternalCommand command;
     private final HeldLock lock;
     private final SignalInterceptor signalInterceptor;
     private final Output output;
@@ -41,7 +41,7 @@ final class CommandSupervisor {
 
     /** Starts the command. */
     CommandSupervisor(
-            ChildCommand command,
+            ExternalCommand command,
             DetachedShell shell,
             HeldLock lock,
             SignalInterceptor signalInterceptor,

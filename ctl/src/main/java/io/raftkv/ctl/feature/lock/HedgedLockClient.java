@@ -4,7 +4,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.client.LockClient;
-import io.raftkv.ctl.base.client.NodeFailure;
+import io.raftkv.ctl.base.client.NodeFailureKind;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.util.DaemonThreads;
 import java.time.Duration;
@@ -68,15 +68,15 @@ final class HedgedLockClient {
                     preferred = attempt.node();
                     return attempt.response();
                 }
-                NodeFailure nodeFailure = NodeFailure.ofIdempotent(attempt.problem());
-                if (nodeFailure == NodeFailure.FINAL) {
+                NodeFailureKind nodeFailure = NodeFailureKind.ofIdempotent(attempt.problem());
+                if (nodeFailure == NodeFailureKind.FINAL) {
                     preferred = (attempt.node() + 1) % nodes.size(); // in case the caller retries anyway
                     throw attempt.problem();
                 }
-                if (nodeFailure != NodeFailure.PASSING) {
+                if (nodeFailure != NodeFailureKind.PASSING) {
                     failedNodes.add(attempt.node());
                 }
-                best = best == null || nodeFailure.compareTo(NodeFailure.ofIdempotent(best)) >= 0
+                best = best == null || nodeFailure.compareTo(NodeFailureKind.ofIdempotent(best)) >= 0
                         ? attempt.problem()
                         : best;
             }

@@ -7,7 +7,7 @@ import io.raftkv.ctl.base.journal.OperatorIdentity;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.Output;
-import io.raftkv.ctl.cli.ChildCommand;
+import io.raftkv.ctl.cli.ExternalCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.LeafCommand;
 import java.io.IOException;
@@ -91,7 +91,7 @@ public final class LockCommand extends LeafCommand {
 
     @Override
     protected int exitStatus(Invocation invocation) throws IOException {
-        ChildCommand command = new ChildCommand(program(), invocation);
+        ExternalCommand command = new ExternalCommand(program(), invocation);
         LockTimeouts lockTimeouts = timing();
         Deadline waitLimit = Deadline.in(waitLimit());
         validateOptions();
@@ -101,8 +101,7 @@ public final class LockCommand extends LeafCommand {
                 PREFIX + name, OperatorIdentity.of(invocation.environment()), program, Optional.ofNullable(value));
         HedgedLockClient nodes = new HedgedLockClient(invocation.client(), lockTimeouts.hedgeDelay());
         Output output = invocation.output();
-        LockAcquisition acquisition =
-                new LockAcquisition(nodes, lockTimeouts, holderInfo, invocation.timeout(), output);
+        LockAcquirer acquisition = new LockAcquirer(nodes, lockTimeouts, holderInfo, invocation.timeout(), output);
         try (SignalInterceptor signalInterceptor = new SignalInterceptor()) {
             try (HeldLock lock = acquisition.acquire(waitLimit)) {
                 Optional<Integer> interrupted = signalInterceptor.stopInterrupting();
@@ -134,7 +133,7 @@ public final class LockCommand extends LeafCommand {
     }
 
     private List<String> program() {
-        return ChildCommand.afterDelimiter(spec, words)
+        return ExternalCommand.afterDelimiter(spec, words)
                 .orElseThrow(() -> new CtlException(
                         ExitCode.USAGE,
                         "lock requires one name, followed by -- and a command",

@@ -1,7 +1,7 @@
 /**
  * Implements {@code raftkvctl lock}, which runs a command only while a key is attached to this process's session.
  *
- * <p>{@link io.raftkv.ctl.feature.lock.LockAcquisition} acquires the key, and
+ * <p>{@link io.raftkv.ctl.feature.lock.LockAcquirer} acquires the key, and
  * {@link io.raftkv.ctl.feature.lock.LockSession} renews the session and tracks how long it is guaranteed to be valid.
  * Both send requests through {@link io.raftkv.ctl.feature.lock.HedgedLockClient}.
  *

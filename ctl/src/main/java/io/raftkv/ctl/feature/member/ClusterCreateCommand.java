@@ -6,7 +6,7 @@ import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
-import io.raftkv.ctl.base.host.AgentInstallation;
+import io.raftkv.ctl.base.host.AgentInstaller;
 import io.raftkv.ctl.base.host.AgentPackage;
 import io.raftkv.ctl.base.host.Host;
 import io.raftkv.ctl.base.host.HostException;
@@ -18,11 +18,11 @@ import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.InitialAccess;
 import io.raftkv.ctl.cli.InitialAccessCompletions;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.OptionValues;
+import io.raftkv.ctl.cli.OptionValueParser;
 import io.raftkv.ctl.service.config.ConfigEdit;
-import io.raftkv.ctl.service.credentials.ClusterCertificates;
-import io.raftkv.ctl.service.credentials.JwtSecret;
-import io.raftkv.ctl.service.credentials.NodeTlsSettings;
+import io.raftkv.ctl.service.credentials.DesiredTlsSettings;
+import io.raftkv.ctl.service.credentials.JwtSecretProvisioner;
+import io.raftkv.ctl.service.credentials.NodeCertificateProvisioner;
 import io.raftkv.ctl.service.credentials.SecurityMode;
 import io.raftkv.tls.CertificateNames;
 import java.io.IOException;
@@ -102,7 +102,7 @@ final class ClusterCreateCommand extends CtlCommand {
         requireTlsNames(secured);
         AgentPackage agent = AgentPackage.of(file);
         List<NodeEntry> nodes = nodes(secured);
-        OptionValues.parse(() -> ClusterLifecycleOperation.context(name, nodes));
+        OptionValueParser.parse(() -> ClusterLifecycleOperation.context(name, nodes));
         Optional<Context> existing = invocation.contextStore().writable().context(name);
         if (existing.filter(each -> !each.nodes().equals(nodes) && !each.nodes().equals(nodes(!secured)))
                 .isPresent()) {
@@ -117,7 +117,7 @@ final class ClusterCreateCommand extends CtlCommand {
                     + " unsecured to suppress this warning");
         }
         List<JoiningNode> joiningNodes = joiningNodes(invocation, nodes, agent, secured);
-        MemberChange requested = new MemberChange(
+        MemberChangeParameters requested = new MemberChangeParameters(
                 name,
                 null,
                 joiningNodes,
@@ -202,7 +202,7 @@ final class ClusterCreateCommand extends CtlCommand {
                     "the cluster is unsecured: any client that can reach port " + HTTP_PORT + " can read and write");
             return planNotes;
         }
-        ClusterCertificates certificates = invocation.certificates(name);
+        NodeCertificateProvisioner certificates = invocation.certificates(name);
         for (NodeEntry node : nodes) {
             if (certificates.hasExternalCertificate(node)) {
                 planNotes.add(node.id() + ": " + certificates.nodeFile(node)
@@ -225,7 +225,7 @@ final class ClusterCreateCommand extends CtlCommand {
                 checkHost(invocation, node, nodes);
             }
             if (secured) {
-                JwtSecret.distributionStep(invocation.hosts(), nodes).requireReady();
+                JwtSecretProvisioner.distributionStep(invocation.hosts(), nodes).requireReady();
             }
             for (NodeEntry node : nodes) {
                 progress.note("copying " + agent.name() + " to " + node.id());
@@ -262,7 +262,7 @@ final class ClusterCreateCommand extends CtlCommand {
 
     private JoiningNode prepareNode(
             Invocation invocation, NodeEntry node, List<NodeEntry> nodes, AgentPackage agent, boolean secured) {
-        AgentInstallation agentInstallation = invocation.hosts().service(node).software();
+        AgentInstaller agentInstallation = invocation.hosts().service(node).software();
         String installedVersion = agentInstallation.installed().orElse(null);
         String mark = agentInstallation.stage(agent, COPY_TIMEOUT);
         boolean bootstrap = node.equals(nodes.get(0));
@@ -284,11 +284,13 @@ final class ClusterCreateCommand extends CtlCommand {
             if (bootstrap) {
                 requireSecuritySupport(agentInstallation, mark);
             }
-            ClusterCertificates certificates = invocation.certificates(name);
+            NodeCertificateProvisioner certificates = invocation.certificates(name);
             edits.addAll(SecurityMode.UNSECURED.editsTo(
                     SecurityMode.SECURED,
-                    new NodeTlsSettings(
-                            certificates.nodeFile(node), certificates.caFile(node), ClusterCertificates.PEER_NAME)));
+                    new DesiredTlsSettings(
+                            certificates.nodeFile(node),
+                            certificates.caFile(node),
+                            NodeCertificateProvisioner.PEER_NAME)));
         }
         return new JoiningNode(
                 MemberLocation.of(node),
@@ -302,7 +304,7 @@ final class ClusterCreateCommand extends CtlCommand {
                 new AgentInstallSpec(mark, agent.name(), installedVersion, null, null, edits));
     }
 
-    private static void requireSecuritySupport(AgentInstallation agentInstallation, String mark) {
+    private static void requireSecuritySupport(AgentInstaller agentInstallation, String mark) {
         try {
             InitialAccess.requireSecurable(
                     agentInstallation.inspect(mark).program(), "use a newer package or --access unsecured");

@@ -49,7 +49,7 @@ final class ClusterDestroyCommand extends CtlCommand {
             String aside = MemberChangePlanner.setAsidePath(target).orElse(null);
             leavingNodes.add(new LeavingNode(node.id(), MemberLocation.of(node), aside, running, false));
         }
-        MemberChange requested = new MemberChange(
+        MemberChangeParameters requested = new MemberChangeParameters(
                 context.name(),
                 invocation.clusterProbe().collect().clusterId(),
                 List.of(),

@@ -15,7 +15,7 @@ import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.journal.UndoResult;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.HumanDuration;
-import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.Invocation;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -41,13 +41,13 @@ public final class ClusterLifecycleOperation extends MemberChangeOperation {
     }
 
     @Override
-    String title(MemberChange change) {
+    String title(MemberChangeParameters change) {
         return isCreation(change)
                 ? "Create the cluster " + change.cluster() + " of " + String.join(", ", change.joiningIds())
                 : "DESTROY the cluster " + change.cluster();
     }
 
-    private static boolean isCreation(MemberChange change) {
+    private static boolean isCreation(MemberChangeParameters change) {
         return change.departures().isEmpty();
     }
 
@@ -69,14 +69,14 @@ public final class ClusterLifecycleOperation extends MemberChangeOperation {
     }
 
     @Override
-    boolean isPermitted(MemberChange change, Confirmation confirmation, Plan plan) throws IOException {
+    boolean isPermitted(MemberChangeParameters change, ConfirmationPrompt confirmation, Plan plan) throws IOException {
         return isCreation(change)
                 ? confirmation.confirm(plan, null)
                 : confirmation.showConsequences().confirm(plan, change.cluster());
     }
 
     @Override
-    void prepare(MemberChange change) {
+    void prepare(MemberChangeParameters change) {
         if (isCreation(change)) {
             ContextStep context = contextStep(change);
             if (change.closed() != null) {
@@ -95,7 +95,7 @@ public final class ClusterLifecycleOperation extends MemberChangeOperation {
      */
     @Override
     public LeasePolicy lease(JsonNode parameters) {
-        return isCreation(Procedure.readParameters(parameters, MemberChange.class))
+        return isCreation(Procedure.readParameters(parameters, MemberChangeParameters.class))
                 ? LeasePolicy.NONE
                 : new LeasePolicy(step -> step == 1, true, false);
     }
@@ -103,7 +103,7 @@ public final class ClusterLifecycleOperation extends MemberChangeOperation {
     @Override
     public void cleanUp(Operation ended) {
         super.cleanUp(ended);
-        MemberChange change = ended.parameters(MemberChange.class);
+        MemberChangeParameters change = ended.parameters(MemberChangeParameters.class);
         if (change.closed() != null) {
             new SecureBootstrapSteps(invocation, change, ended.id()).cleanUp();
         }
@@ -111,7 +111,7 @@ public final class ClusterLifecycleOperation extends MemberChangeOperation {
 
     @Override
     public CommandReport report(Operation done) {
-        MemberChange change = done.parameters(MemberChange.class);
+        MemberChangeParameters change = done.parameters(MemberChangeParameters.class);
         long millis = Math.max(0, done.lastMillis() - done.begun().atMillis());
         CommandReport report = CommandReport.of(
                 "ClusterChanged",
@@ -136,7 +136,7 @@ public final class ClusterLifecycleOperation extends MemberChangeOperation {
         return report.names(change.leavingIds());
     }
 
-    private ContextStep contextStep(MemberChange change) {
+    private ContextStep contextStep(MemberChangeParameters change) {
         Context context = context(change.cluster(), change.joiningEntries());
         if (change.closed() != null) {
             Path ca = invocation.certificates(change.cluster()).caFile();

@@ -15,10 +15,10 @@ import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.InterruptHook;
 import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.service.credentials.DueCertificateRenewal;
+import io.raftkv.ctl.service.credentials.ExpiringCertificateRenewer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -80,7 +80,7 @@ public class JoinCommand extends CtlCommand {
     protected ExitCode run(Invocation invocation) throws IOException {
         String address = NewHostOptions.raftAddress(host);
         validateOptions();
-        return DueCertificateRenewal.of(
+        return ExpiringCertificateRenewer.of(
                         invocation::contextStore, invocation.hosts(), invocation.output(), invocation.context())
                 .renewAfter(() -> join(invocation, address), change.dryRun());
     }
@@ -90,7 +90,7 @@ public class JoinCommand extends CtlCommand {
         if (install) {
             return install(invocation, status, address);
         }
-        if (!new Confirmation(invocation, change).confirm(plan(invocation, status, address))) {
+        if (!new ConfirmationPrompt(invocation, change).confirm(plan(invocation, status, address))) {
             return ExitCode.OK;
         }
         String url = http == null ? null : Endpoint.parse(http).toString();
@@ -129,8 +129,8 @@ public class JoinCommand extends CtlCommand {
         if (joiningNode.aside() != null) {
             remarks.add("the node's existing data is kept in " + joiningNode.aside());
         }
-        MemberChange requested =
-                new MemberChange(status.name(), status.clusterId(), List.of(joiningNode), List.of(), remarks);
+        MemberChangeParameters requested =
+                new MemberChangeParameters(status.name(), status.clusterId(), List.of(joiningNode), List.of(), remarks);
         return new MemberChangeOperation(invocation).execute(requested, change);
     }
 

@@ -9,7 +9,7 @@ import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
@@ -96,7 +96,7 @@ public final class LeaderCommand extends GroupCommand {
                             "transfer leadership",
                             "wait until the new leader has committed an entry"),
                     List.of("writes pause for a moment"));
-            if (!new Confirmation(invocation, change).confirmIfProtected(plan)) {
+            if (!new ConfirmationPrompt(invocation, change).confirmIfProtected(plan)) {
                 return ExitCode.OK;
             }
             print(

@@ -2,7 +2,7 @@ package io.raftkv.ctl.feature.member;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.NodeEntry;
-import io.raftkv.ctl.base.host.AgentInstallation;
+import io.raftkv.ctl.base.host.AgentInstaller;
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.OperationKind;
 import io.raftkv.ctl.base.journal.Plan;
@@ -11,7 +11,7 @@ import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.OperationRunner;
 import io.raftkv.ctl.cli.UpdateInventoryStep;
@@ -42,13 +42,13 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
     }
 
     /** Shows the plan, asks for confirmation, and runs the operation. */
-    ExitCode execute(MemberChange change, ChangeOptions options) throws IOException {
+    ExitCode execute(MemberChangeParameters change, ChangeOptions options) throws IOException {
         OperationRunner operationRunner = new OperationRunner(invocation);
         String id = operationRunner.store().newId();
         Procedure procedure = procedure(change, id);
         boolean confirmed = false;
         try {
-            confirmed = isPermitted(change, new Confirmation(invocation, options), plan(change, procedure));
+            confirmed = isPermitted(change, new ConfirmationPrompt(invocation, options), plan(change, procedure));
         } finally {
             if (!confirmed) {
                 tidy(change); // the binary was already copied to the host for inspection
@@ -61,7 +61,7 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
         return ExitCode.OK;
     }
 
-    private Plan plan(MemberChange change, Procedure procedure) {
+    private Plan plan(MemberChangeParameters change, Procedure procedure) {
         List<String> consequences = new ArrayList<>(procedure.consequences());
         for (JoiningNode joiningNode : change.arrivals()) {
             if (joiningNode.outfit() != null) {
@@ -73,19 +73,19 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
         return new Plan(procedure.title(), procedure.stepNames(), consequences);
     }
 
-    private AgentInstallation software(JoiningNode joiningNode) {
+    private AgentInstaller software(JoiningNode joiningNode) {
         return invocation.hosts().service(joiningNode.place().entry()).software();
     }
 
-    boolean isPermitted(MemberChange change, Confirmation confirmation, Plan plan) throws IOException {
+    boolean isPermitted(MemberChangeParameters change, ConfirmationPrompt confirmation, Plan plan) throws IOException {
         return confirmation.confirm(plan);
     }
 
     /** Creates any prerequisites before the operation journal is started. */
-    void prepare(MemberChange change) {}
+    void prepare(MemberChangeParameters change) {}
 
     /** @return {@link ExitCode#PARTIAL} if a host that should be wiped was unreachable */
-    ExitCode executeAndWipe(MemberChange change, ChangeOptions options) throws IOException {
+    ExitCode executeAndWipe(MemberChangeParameters change, ChangeOptions options) throws IOException {
         ExitCode code = execute(change, options);
         boolean left = change.departures().stream().anyMatch(leavingNode -> leavingNode.place() == null);
         return left && !options.dryRun() ? ExitCode.PARTIAL : code;
@@ -93,15 +93,15 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
 
     @Override
     public Procedure rebuild(Operation operation) {
-        return procedure(operation.parameters(MemberChange.class), operation.id());
+        return procedure(operation.parameters(MemberChangeParameters.class), operation.id());
     }
 
-    private Procedure procedure(MemberChange change, String operation) {
+    private Procedure procedure(MemberChangeParameters change, String operation) {
         MemberChangeSteps steps = new MemberChangeSteps(
                 change,
                 operation,
                 invocation.cluster(),
-                joiningNode -> new HostNodeSetup(invocation, operation, joiningNode));
+                joiningNode -> new HostNodeProvisioner(invocation, operation, joiningNode));
         return Procedure.ofContext(
                 name(), title(change), change.cluster(), change.clusterId(), change, steps(steps), change.remarks());
     }
@@ -112,7 +112,7 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
         return steps;
     }
 
-    String title(MemberChange change) {
+    String title(MemberChangeParameters change) {
         String left = String.join(", ", change.leavingIds());
         String joining = String.join(", ", change.joiningIds());
         if (change.leavingIds().isEmpty()) {
@@ -125,7 +125,7 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
                 : "Replace " + left + " of " + change.cluster() + " by " + joining;
     }
 
-    private Optional<Step> inventoryStep(MemberChange change) {
+    private Optional<Step> inventoryStep(MemberChangeParameters change) {
         List<NodeEntry> joining = change.arrivals().stream()
                 .filter(joiningNode -> !joiningNode.comesBack())
                 .map(joiningNode -> joiningNode.place().entry())
@@ -176,10 +176,10 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
     /** Deletes the copied binaries that are no longer needed. */
     @Override
     public void cleanUp(Operation ended) {
-        tidy(ended.parameters(MemberChange.class));
+        tidy(ended.parameters(MemberChangeParameters.class));
     }
 
-    private void tidy(MemberChange change) {
+    private void tidy(MemberChangeParameters change) {
         for (JoiningNode joiningNode : change.arrivals()) {
             if (joiningNode.outfit() != null) {
                 software(joiningNode).prune();
@@ -189,7 +189,7 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
 
     @Override
     public CommandReport report(Operation done) {
-        MemberChange change = done.parameters(MemberChange.class);
+        MemberChangeParameters change = done.parameters(MemberChangeParameters.class);
         List<String> aside = Stream.concat(
                         change.arrivals().stream()
                                 .filter(joiningNode -> joiningNode.aside() != null)

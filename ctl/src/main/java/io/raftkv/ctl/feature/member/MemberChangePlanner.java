@@ -11,7 +11,7 @@ import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.AgentBinaryReport;
-import io.raftkv.ctl.base.host.AgentInstallation;
+import io.raftkv.ctl.base.host.AgentInstaller;
 import io.raftkv.ctl.base.host.AgentPackage;
 import io.raftkv.ctl.base.host.Host;
 import io.raftkv.ctl.base.host.HostException;
@@ -24,7 +24,7 @@ import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.service.config.ConfigEdit;
 import io.raftkv.ctl.service.config.NodeStartupConfig;
-import io.raftkv.ctl.service.credentials.JoiningNodeCertificate;
+import io.raftkv.ctl.service.credentials.JoiningNodeCertificateIssuer;
 import io.raftkv.datadir.DataLocation;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -141,7 +141,7 @@ final class MemberChangePlanner {
                     addresses(status.members().stream().filter(NodeStatus::isUp).toList()));
             requireConnectivityFromMembers(List.of(address, authority(complete.http())));
             preflight.requireClockInSync(templateHost);
-            if (JoiningNodeCertificate.of(
+            if (JoiningNodeCertificateIssuer.of(
                             invocation.certificates(), template.entry(), template.configuration(), complete)
                     .isEmpty()) {
                 preflight.requireCertificates(
@@ -290,7 +290,7 @@ final class MemberChangePlanner {
     }
 
     private AgentInstallSpec installation(
-            AgentInstallation agentInstallation,
+            AgentInstaller agentInstallation,
             TemplateNode template,
             Optional<AgentPackage> given,
             List<ConfigEdit> edits)
@@ -302,7 +302,7 @@ final class MemberChangePlanner {
         } else {
             Path directory = Files.createTempDirectory("raftkvctl");
             try {
-                AgentInstallation source =
+                AgentInstaller source =
                         invocation.hosts().service(template.entry()).software();
                 mark = agentInstallation.stage(source.fetch(directory), COPY_TIMEOUT);
             } finally {
@@ -316,7 +316,7 @@ final class MemberChangePlanner {
     }
 
     /** Returns the package's version, which must match the cluster's because all members share one log. */
-    private String version(AgentInstallation agentInstallation, String mark, TemplateNode template) {
+    private String version(AgentInstaller agentInstallation, String mark, TemplateNode template) {
         String cluster = template.node().version();
         AgentBinaryReport report;
         try {

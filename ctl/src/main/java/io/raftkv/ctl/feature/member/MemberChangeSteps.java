@@ -36,7 +36,10 @@ import java.util.function.Function;
  * @param setups creates the host setup for a joining node
  */
 record MemberChangeSteps(
-        MemberChange change, String operation, Cluster cluster, Function<JoiningNode, NodeSetup> setups) {
+        MemberChangeParameters change,
+        String operation,
+        Cluster cluster,
+        Function<JoiningNode, NodeProvisioner> setups) {
     private static final String VOTER = "Voter";
     private static final String NONVOTER = "Nonvoter";
     private static final Duration INSTALL_TIMEOUT = Duration.ofMinutes(10);
@@ -91,7 +94,7 @@ record MemberChangeSteps(
         AgentInstallSpec installation = joiningNode.outfit();
         ManagedNode node = cluster.node(joiningNode.place().entry());
         DataLocation location = location(node, joiningNode.aside());
-        NodeSetup setup = setups.apply(joiningNode);
+        NodeProvisioner setup = setups.apply(joiningNode);
         if (installation != null) {
             steps.add(install(node, installation));
         }
@@ -216,12 +219,13 @@ record MemberChangeSteps(
     }
 
     /** Marks the data directory as join-only. */
-    private static void makeReadyToJoin(ManagedNode node, DataLocation location, NodeSetup setup) throws IOException {
+    private static void makeReadyToJoin(ManagedNode node, DataLocation location, NodeProvisioner setup)
+            throws IOException {
         node.data(location).move(DataMove.PROVIDE);
         setup.writeJoinMarker();
     }
 
-    private static boolean isReadyToJoin(ManagedNode node, NodeSetup setup) throws IOException {
+    private static boolean isReadyToJoin(ManagedNode node, NodeProvisioner setup) throws IOException {
         return hasJoined(node) || setup.hasJoinMarker();
     }
 
@@ -230,7 +234,7 @@ record MemberChangeSteps(
      *
      * @param joins whether to mark the data directory as join-only
      */
-    record ConfigureStep(String name, ManagedNode node, DataLocation location, NodeSetup setup, boolean joins)
+    record ConfigureStep(String name, ManagedNode node, DataLocation location, NodeProvisioner setup, boolean joins)
             implements Step {
         @Override
         public boolean isComplete() throws IOException {
@@ -287,7 +291,8 @@ record MemberChangeSteps(
      * Removes a node that will rejoin with the same ID. Completion is verified from the data directory, because the
      * node later becomes a member again.
      */
-    record RemoveForRejoinStep(String name, Cluster cluster, ManagedNode node, DataLocation location, NodeSetup setup)
+    record RemoveForRejoinStep(
+            String name, Cluster cluster, ManagedNode node, DataLocation location, NodeProvisioner setup)
             implements MemberRemovalStep {
         @Override
         public boolean isComplete() throws IOException {

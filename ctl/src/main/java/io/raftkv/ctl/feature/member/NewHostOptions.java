@@ -5,7 +5,7 @@ import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.AgentPackage;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.cli.OptionValues;
+import io.raftkv.ctl.cli.OptionValueParser;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -45,7 +45,7 @@ final class NewHostOptions {
 
     /** Creates an inventory entry that uses sudo, which is skipped if the SSH user is root. */
     static NodeEntry entry(String id, Endpoint http, String ssh) {
-        return OptionValues.parse(
+        return OptionValueParser.parse(
                 () -> new NodeEntry(id, http.toString(), Optional.of(ssh), Optional.empty(), Optional.empty(), true));
     }
 

@@ -6,7 +6,7 @@ import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import java.io.IOException;
@@ -34,7 +34,7 @@ public final class PromoteCommand extends CtlCommand {
                 "Promote " + id + " in " + invocation.context().name(),
                 List.of("make " + id + " a voter, if it is at most 100 entries behind"),
                 List.of(MemberChangePlanner.describeQuorumChange(status, 1)));
-        if (!new Confirmation(invocation, change).confirm(plan)) {
+        if (!new ConfirmationPrompt(invocation, change).confirm(plan)) {
             return ExitCode.OK;
         }
         PromoteResponse response = invocation.changeMembers("promote " + id, leader -> leader.promote(id));

@@ -9,7 +9,7 @@ import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import java.io.IOException;
@@ -66,7 +66,7 @@ public class RemoveCommand extends CtlCommand {
         if (acceptDataLoss == null) {
             MemberChangePlanner.requireQuorum(status, node);
         }
-        if (!new Confirmation(invocation, change).confirm(plan(invocation, status, node))) {
+        if (!new ConfirmationPrompt(invocation, change).confirm(plan(invocation, status, node))) {
             return ExitCode.OK;
         }
         RemoveResponse response = invocation.changeMembers(
@@ -107,8 +107,8 @@ public class RemoveCommand extends CtlCommand {
         });
         LeavingNode leavingNode =
                 new MemberChangePlanner(invocation, status).planRemoval(id, true, deleteData, remarks);
-        MemberChange requested =
-                new MemberChange(status.name(), status.clusterId(), List.of(), List.of(leavingNode), remarks);
+        MemberChangeParameters requested =
+                new MemberChangeParameters(status.name(), status.clusterId(), List.of(), List.of(leavingNode), remarks);
         return new MemberChangeOperation(invocation).executeAndWipe(requested, change);
     }
 

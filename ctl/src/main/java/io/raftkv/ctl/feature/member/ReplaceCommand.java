@@ -72,7 +72,7 @@ public final class ReplaceCommand extends CtlCommand {
         ClusterStatus status = invocation.clusterProbe().collect();
         MemberChangePlanner planner = new MemberChangePlanner(invocation, status);
         List<String> remarks = new ArrayList<>();
-        MemberChange requested =
+        MemberChangeParameters requested =
                 newId == null ? planRebuild(status, planner, remarks) : planReplacement(status, planner, remarks);
         MemberChangeOperation kind = new MemberChangeOperation(invocation);
         return wipe ? kind.executeAndWipe(requested, change) : kind.execute(requested, change);
@@ -100,7 +100,7 @@ public final class ReplaceCommand extends CtlCommand {
         }
     }
 
-    private MemberChange planRebuild(ClusterStatus status, MemberChangePlanner planner, List<String> remarks)
+    private MemberChangeParameters planRebuild(ClusterStatus status, MemberChangePlanner planner, List<String> remarks)
             throws IOException {
         JoiningNode joiningNode = planner.planRejoin(id);
         boolean voter = status.node(id).filter(NodeStatus::isVoter).isPresent();
@@ -114,11 +114,11 @@ public final class ReplaceCommand extends CtlCommand {
                 joiningNode.aside() == null
                         ? "there is no data on its disk"
                         : "its old data is kept in " + joiningNode.aside());
-        return new MemberChange(status.name(), status.clusterId(), List.of(joiningNode), List.of(), remarks);
+        return new MemberChangeParameters(status.name(), status.clusterId(), List.of(joiningNode), List.of(), remarks);
     }
 
-    private MemberChange planReplacement(ClusterStatus status, MemberChangePlanner planner, List<String> remarks)
-            throws IOException {
+    private MemberChangeParameters planReplacement(
+            ClusterStatus status, MemberChangePlanner planner, List<String> remarks) throws IOException {
         NodeStatus old = MemberChangePlanner.member(status, id);
         boolean nonvoter = !old.isVoter() && !old.isChanging();
         String address = NewHostOptions.raftAddress(host);
@@ -127,6 +127,7 @@ public final class ReplaceCommand extends CtlCommand {
         remarks.add(newId + " joins before " + id
                 + " leaves, so the cluster never tolerates fewer failures than it does now");
         LeavingNode leavingNode = planner.planRemoval(id, wipe, false, remarks);
-        return new MemberChange(status.name(), status.clusterId(), List.of(joiningNode), List.of(leavingNode), remarks);
+        return new MemberChangeParameters(
+                status.name(), status.clusterId(), List.of(joiningNode), List.of(leavingNode), remarks);
     }
 }

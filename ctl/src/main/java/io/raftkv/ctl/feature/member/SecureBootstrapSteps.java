@@ -13,8 +13,8 @@ import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.cli.InitialAccess;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
-import io.raftkv.ctl.service.credentials.ClusterCertificates;
-import io.raftkv.ctl.service.credentials.JwtSecret;
+import io.raftkv.ctl.service.credentials.JwtSecretProvisioner;
+import io.raftkv.ctl.service.credentials.NodeCertificateProvisioner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,11 +25,11 @@ import java.util.Optional;
 /** Provides the additional steps that make a new cluster secured from its first start. */
 final class SecureBootstrapSteps {
     private final Invocation invocation;
-    private final MemberChange change;
+    private final MemberChangeParameters change;
     private final String operation;
-    private final ClusterCertificates certificates;
+    private final NodeCertificateProvisioner certificates;
 
-    SecureBootstrapSteps(Invocation invocation, MemberChange change, String operation) {
+    SecureBootstrapSteps(Invocation invocation, MemberChangeParameters change, String operation) {
         this.invocation = invocation;
         this.change = change;
         this.operation = operation;
@@ -47,7 +47,7 @@ final class SecureBootstrapSteps {
     List<Step> credentialSteps() {
         List<Step> steps = new ArrayList<>();
         change.arrivals().forEach(joiningNode -> steps.add(new CertificateStep(joiningNode)));
-        steps.add(JwtSecret.distributionStep(invocation.hosts(), change.joiningEntries()));
+        steps.add(JwtSecretProvisioner.distributionStep(invocation.hosts(), change.joiningEntries()));
         return steps;
     }
 
@@ -64,7 +64,7 @@ final class SecureBootstrapSteps {
         change.arrivals().forEach(joiningNode -> new CertificateStep(joiningNode).cleanUp());
     }
 
-    private record CreateCaStep(String name, ClusterCertificates certificates) implements Step {
+    private record CreateCaStep(String name, NodeCertificateProvisioner certificates) implements Step {
         @Override
         public boolean isComplete() {
             return certificates.hasAuthority();

@@ -4,7 +4,7 @@
  * <p>{@link io.raftkv.ctl.feature.member.MemberChangePlanner} inspects the cluster and its hosts to plan a change.
  * {@link io.raftkv.ctl.feature.member.MemberChangeSteps} turns the plan into steps that act on the
  * {@link io.raftkv.ctl.base.cluster.Cluster} and each {@link io.raftkv.ctl.base.cluster.ManagedNode}.
- * {@link io.raftkv.ctl.feature.member.NodeSetup} configures a new host.
+ * {@link io.raftkv.ctl.feature.member.NodeProvisioner} configures a new host.
  *
  * <p>Invariants: a new node becomes a voter before any node leaves; a host is wiped only after no member lists its
  * node; data is set aside unless deletion is requested; a rebuilt node starts with a data directory that can only join,

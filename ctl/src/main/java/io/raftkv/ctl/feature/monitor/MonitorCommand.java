@@ -17,7 +17,7 @@ import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.PrometheusOptions;
 import io.raftkv.ctl.feature.monitor.MonitorCommand.MonitorCheckCommand;
 import io.raftkv.ctl.feature.monitor.MonitorCommand.MonitorGenerateCommand;
-import io.raftkv.disk.TextFile;
+import io.raftkv.disk.TextFileReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -62,7 +62,7 @@ public final class MonitorCommand extends GroupCommand {
 
         private static boolean hasContent(Path file, String text) throws IOException {
             byte[] expected = text.getBytes(StandardCharsets.UTF_8);
-            return Files.size(file) == expected.length && Arrays.equals(TextFile.bytes(file), expected);
+            return Files.size(file) == expected.length && Arrays.equals(TextFileReader.bytes(file), expected);
         }
 
         @Override

@@ -12,10 +12,10 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.InterruptHook;
 import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.service.rolling.NodeDrain;
+import io.raftkv.ctl.service.rolling.NodeDrainer;
 import io.raftkv.ctl.service.rolling.QuorumSafetyCheck;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -61,7 +61,7 @@ final class NodeDrainCommand extends CtlCommand {
         if (outageReason.isPresent() && !acceptOutage) {
             throw new CtlException(ExitCode.REFUSED, outageReason.get(), "to drain it anyway: --accept-outage");
         }
-        Confirmation confirmation = new Confirmation(invocation, change);
+        ConfirmationPrompt confirmation = new ConfirmationPrompt(invocation, change);
         Plan plan = plan(invocation, clusterStatus, outageReason);
         boolean permitted =
                 outageReason.isPresent() ? confirmation.confirm(plan) : confirmation.confirmIfProtected(plan);
@@ -76,7 +76,7 @@ final class NodeDrainCommand extends CtlCommand {
     }
 
     private DrainResponse drain(Invocation invocation, Cluster cluster, boolean outage) {
-        NodeDrain drain = new NodeDrain(cluster, id, Set.of());
+        NodeDrainer drain = new NodeDrainer(cluster, id, Set.of());
         String description = "drain " + id + " of " + invocation.context().name();
         try (InterruptHook ignored = InterruptHook.withMessage(
                         invocation.output(),
@@ -137,7 +137,7 @@ final class NodeDrainCommand extends CtlCommand {
 
     private static CommandReport report(DrainResponse response) {
         return CommandReport.of("NodeDrain", response)
-                .line(response.nodeId(), "  ", response.status(), "  ", NodeDrain.describeRemaining(response))
+                .line(response.nodeId(), "  ", response.status(), "  ", NodeDrainer.describeRemaining(response))
                 .name(response.nodeId());
     }
 }

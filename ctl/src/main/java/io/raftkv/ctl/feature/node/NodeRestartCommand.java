@@ -6,11 +6,11 @@ import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.journal.Procedure;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.OperationRunner;
-import io.raftkv.ctl.service.rolling.RollingUpdate;
+import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -47,9 +47,9 @@ final class NodeRestartCommand extends CtlCommand {
             throw new CtlException(ExitCode.USAGE, "specify a node ID or --all");
         }
         ClusterStatus status = invocation.clusterProbe().collect();
-        List<String> ids = RollingUpdate.selectNodes(
+        List<String> ids = RollingUpdatePlan.selectNodes(
                 invocation.context().name(), invocation.output(), status, all ? List.of() : List.of(id));
-        RollingUpdate rolling = RollingUpdate.plan(
+        RollingUpdatePlan rolling = RollingUpdatePlan.plan(
                 invocation.context().name(),
                 invocation.cluster(),
                 invocation.client(),
@@ -58,7 +58,7 @@ final class NodeRestartCommand extends CtlCommand {
                 ids);
         RollingRestartOperation kind = new RollingRestartOperation(invocation);
         Procedure procedure = kind.procedure(rolling);
-        if (new Confirmation(invocation, change).permitsRolling(Plan.of(procedure), rolling)) {
+        if (new ConfirmationPrompt(invocation, change).permitsRolling(Plan.of(procedure), rolling)) {
             new OperationRunner(invocation).executeAndPrint(kind, procedure);
         }
         return ExitCode.OK;

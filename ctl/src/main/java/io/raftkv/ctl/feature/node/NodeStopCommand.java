@@ -13,7 +13,7 @@ import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.InterruptHook;
 import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
@@ -65,7 +65,7 @@ final class NodeStopCommand extends CtlCommand {
         if (before.isDown()) {
             invocation.info("the service of " + node.id() + " is already down");
         }
-        if (!new Confirmation(invocation, change).confirm(plan(invocation, entry, clusterStatus, refusal))) {
+        if (!new ConfirmationPrompt(invocation, change).confirm(plan(invocation, entry, clusterStatus, refusal))) {
             return ExitCode.OK;
         }
         NodeStateWaiter waiter = new NodeStateWaiter(invocation, TIMEOUT);

@@ -11,7 +11,7 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import java.io.IOException;
@@ -58,7 +58,7 @@ final class NodeUndrainCommand extends CtlCommand {
                 "Undrain " + id + " of " + invocation.context().name(),
                 List.of(id + ": accept client requests", "wait until it is ready"),
                 List.of());
-        if (!new Confirmation(invocation, change).proceedUnlessDryRun(plan)) {
+        if (!new ConfirmationPrompt(invocation, change).proceedUnlessDryRun(plan)) {
             return ExitCode.OK;
         }
         if (!node.isDraining()) {

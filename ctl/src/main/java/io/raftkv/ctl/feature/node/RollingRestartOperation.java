@@ -13,7 +13,7 @@ import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.service.rolling.NodeUpdate;
-import io.raftkv.ctl.service.rolling.RollingUpdate;
+import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
 import io.raftkv.ctl.service.rolling.RollingUpdateTarget;
 import java.io.IOException;
 import java.time.Duration;
@@ -38,7 +38,7 @@ public final class RollingRestartOperation implements OperationKind {
 
     @Override
     public Procedure rebuild(Operation operation) {
-        Procedure current = procedure(operation.parameters(RollingUpdate.class));
+        Procedure current = procedure(operation.parameters(RollingUpdatePlan.class));
         List<Step> steps = LegacyRestartStep.of(operation.begun().steps(), current.steps());
         return new Procedure(
                 current.kind(),
@@ -50,7 +50,7 @@ public final class RollingRestartOperation implements OperationKind {
                 current.consequences());
     }
 
-    Procedure procedure(RollingUpdate change) {
+    Procedure procedure(RollingUpdatePlan change) {
         NodeUpdate edit = new Restart(this::service);
         return Procedure.ofContext(
                 name(),
@@ -64,7 +64,7 @@ public final class RollingRestartOperation implements OperationKind {
 
     @Override
     public LeasePolicy lease(JsonNode parameters) {
-        return RollingUpdate.of(parameters).lease();
+        return RollingUpdatePlan.of(parameters).lease();
     }
 
     private String service(String node) {
@@ -72,7 +72,7 @@ public final class RollingRestartOperation implements OperationKind {
         return "service " + entry.serviceName() + " on " + entry.ssh().orElse("this machine");
     }
 
-    private static String title(RollingUpdate change) {
+    private static String title(RollingUpdatePlan change) {
         List<String> ids = change.ids();
         return ids.size() == 1
                 ? "Restart " + ids.get(0) + " of " + change.cluster()
@@ -81,7 +81,7 @@ public final class RollingRestartOperation implements OperationKind {
 
     @Override
     public CommandReport report(Operation done) {
-        RollingUpdate change = done.parameters(RollingUpdate.class);
+        RollingUpdatePlan change = done.parameters(RollingUpdatePlan.class);
         long millis = done.lastMillis() - done.begun().atMillis();
         return CommandReport.of("Restarted", new RestartResult(change.ids(), millis))
                 .line(

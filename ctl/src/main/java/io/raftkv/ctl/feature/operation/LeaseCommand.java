@@ -2,11 +2,11 @@ package io.raftkv.ctl.feature.operation;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.LeaseResponse;
-import io.raftkv.ctl.base.cluster.CurrentLease;
+import io.raftkv.ctl.base.cluster.LeaseAdminClient;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
@@ -49,16 +49,16 @@ public final class LeaseCommand extends GroupCommand {
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
-            LeaseResponse lease = CurrentLease.read(invocation.client());
+            LeaseResponse lease = LeaseAdminClient.read(invocation.client());
             if (!lease.held()) {
                 invocation.info("no operation holds the lease");
                 invocation.print(CommandReport.of("LeaseBroken", new RevokedLease(lease.lease(), null, null)));
                 return ExitCode.OK;
             }
-            if (!new Confirmation(invocation, change).confirm(plan(invocation, lease), lease.holder())) {
+            if (!new ConfirmationPrompt(invocation, change).confirm(plan(invocation, lease), lease.holder())) {
                 return ExitCode.OK;
             }
-            CurrentLease.revoke(invocation.client(), lease);
+            LeaseAdminClient.revoke(invocation.client(), lease);
             invocation.print(CommandReport.of(
                             "LeaseBroken", new RevokedLease(lease.lease(), lease.holder(), lease.operation()))
                     .line("lease ", lease.lease(), " of ", lease.holder(), " was revoked; the next operation can start")
@@ -76,7 +76,7 @@ public final class LeaseCommand extends GroupCommand {
                             "if " + lease.holder()
                                     + " is still running, its next change is rejected and its operation"
                                     + " remains incomplete",
-                            "if you do not break the lease: " + CurrentLease.formatExpiry(lease)));
+                            "if you do not break the lease: " + LeaseAdminClient.formatExpiry(lease)));
         }
     }
 
@@ -88,14 +88,14 @@ public final class LeaseCommand extends GroupCommand {
     static final class LeaseShowCommand extends CtlCommand {
         @Override
         protected ExitCode run(Invocation invocation) {
-            LeaseResponse lease = CurrentLease.read(invocation.client());
+            LeaseResponse lease = LeaseAdminClient.read(invocation.client());
             CommandReport report = CommandReport.of("Lease", lease);
             if (!lease.held()) {
                 report.line("free: no operation holds the lease");
             } else {
                 report.line("lease ", lease.lease(), "  ", lease.holder(), "  ", lease.operation())
                         .line("  since  ", lease.since())
-                        .line("  status ", CurrentLease.formatExpiry(lease))
+                        .line("  status ", LeaseAdminClient.formatExpiry(lease))
                         .line("  if that process is no longer running, break its lease: raftkvctl lease break")
                         .name(lease.holder());
             }

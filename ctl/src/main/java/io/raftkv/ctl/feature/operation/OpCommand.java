@@ -11,7 +11,7 @@ import io.raftkv.ctl.base.journal.StepState;
 import io.raftkv.ctl.base.journal.StoredOperation;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
@@ -83,7 +83,7 @@ public final class OpCommand extends GroupCommand {
                     invocation.kindOf(open.operation()).requireRollbackPossible(open.operation());
                 }
                 if (!finished
-                        && !new Confirmation(invocation, change)
+                        && !new ConfirmationPrompt(invocation, change)
                                 .showConsequences()
                                 .confirm(plan(invocation, open.operation()))) {
                     return ExitCode.OK;
@@ -91,7 +91,7 @@ public final class OpCommand extends GroupCommand {
                 Operation ended = asItStands
                         ? operationRunner.abandon(open)
                         : operationRunner.abort(invocation.kindOf(open.operation()), open);
-                invocation.print(OperationReport.of(
+                invocation.print(OperationFormatter.of(
                         new StoredOperation(id, Optional.of(ended), Optional.empty(), Optional.empty())));
                 return ended.notUndone().isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
             }
@@ -138,7 +138,7 @@ public final class OpCommand extends GroupCommand {
                                     || each.isUnfinished()
                                     || each.operation().isEmpty())
                             .toList();
-            invocation.print(OperationReport.list(
+            invocation.print(OperationFormatter.list(
                     stored,
                     unfinishedOnly
                             ? "there is no unfinished operation on this machine"
@@ -170,7 +170,8 @@ public final class OpCommand extends GroupCommand {
                 OperationKind kind = invocation.kindOf(open.operation());
                 boolean finished = open.operation().ended().isPresent();
                 if (!finished
-                        && !new Confirmation(invocation, change).confirmIfProtected(plan(kind, open.operation()))) {
+                        && !new ConfirmationPrompt(invocation, change)
+                                .confirmIfProtected(plan(kind, open.operation()))) {
                     return ExitCode.OK;
                 }
                 Operation done = operationRunner.resume(kind, open);
@@ -204,7 +205,7 @@ public final class OpCommand extends GroupCommand {
             if (stored.operation().isEmpty()) {
                 throw new CtlException(ExitCode.DAMAGED, stored.problem().orElseThrow());
             }
-            invocation.print(OperationReport.of(stored));
+            invocation.print(OperationFormatter.of(stored));
             return ExitCode.OK;
         }
     }

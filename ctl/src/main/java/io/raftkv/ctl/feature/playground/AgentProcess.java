@@ -1,9 +1,9 @@
 package io.raftkv.ctl.feature.playground;
 
-import io.raftkv.config.EnvironmentFile;
-import io.raftkv.ctl.base.host.DetachedSession;
+import io.raftkv.config.EnvironmentFileReader;
 import io.raftkv.ctl.base.host.LiveProcessState;
 import io.raftkv.ctl.base.host.ProcessIdentity;
+import io.raftkv.ctl.base.host.SetsidCommandWrapper;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,13 +65,14 @@ final class AgentProcess {
     void start(Path agent) throws IOException {
         List<String> command = new ArrayList<>(List.of(agent.toString()));
         command.addAll(arguments());
-        ProcessBuilder builder = new ProcessBuilder(DetachedSession.of(command))
+        ProcessBuilder builder = new ProcessBuilder(SetsidCommandWrapper.of(command))
                 .directory(directory.path().toFile())
                 .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(directory.log().toFile()))
                 .redirectErrorStream(true);
         builder.environment().keySet().removeIf(name -> name.startsWith("RAFTKV_"));
-        builder.environment().putAll(EnvironmentFile.serviceEnvironment(Optional.of(directory.config()), Map.of()));
+        builder.environment()
+                .putAll(EnvironmentFileReader.serviceEnvironment(Optional.of(directory.config()), Map.of()));
         // The JVM refuses to start with two garbage collectors.
         boolean collectorChosen = Stream.of("JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")
                 .anyMatch(name -> COLLECTOR

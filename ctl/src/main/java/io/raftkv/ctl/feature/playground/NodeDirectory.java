@@ -4,7 +4,7 @@ import io.raftkv.config.ConfigFile;
 import io.raftkv.ctl.base.context.ClientTlsFiles;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.host.ProcessIdentity;
-import io.raftkv.disk.TextFile;
+import io.raftkv.disk.TextFileReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -96,7 +96,7 @@ record NodeDirectory(Path path) {
     private Map<String, Optional<String>> settings() {
         Map<String, Optional<String>> settings = new HashMap<>();
         try {
-            ConfigFile.read(config().toString(), TextFile.bytes(config()))
+            ConfigFile.read(config().toString(), TextFileReader.bytes(config()))
                     .settings()
                     .forEach(setting -> settings.put(setting.key(), setting.value()));
         } catch (IOException removed) {

@@ -39,11 +39,11 @@ public final class PlaygroundCommand extends GroupCommand {
             footer = {"raftkvctl playground list -o wide"})
     static final class PlaygroundListCommand extends CtlCommand {
         @Mixin
-        private PlaygroundLocation location;
+        private PlaygroundSelectionOptions location;
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
-            invocation.print(PlaygroundReport.of(location.require(invocation.environment())));
+            invocation.print(PlaygroundStatusFormatter.of(location.require(invocation.environment())));
             return ExitCode.OK;
         }
     }
@@ -59,7 +59,7 @@ public final class PlaygroundCommand extends GroupCommand {
             })
     static final class PlaygroundStopCommand extends CtlCommand {
         @Mixin
-        private PlaygroundLocation location;
+        private PlaygroundSelectionOptions location;
 
         @Option(names = "--keep", description = "Keep the files so that you can start the playground again.")
         private boolean keep;
@@ -94,7 +94,7 @@ public final class PlaygroundCommand extends GroupCommand {
         }
 
         private void remove(Playground playground, Invocation invocation) throws IOException, InterruptedException {
-            PlaygroundContext.remove(playground, invocation.contextStore());
+            PlaygroundContextUpdater.remove(playground, invocation.contextStore());
             playground.remove();
             location.unregister(invocation.environment());
             invocation.success("playground '" + playground.name() + "' was removed");
@@ -148,7 +148,7 @@ public final class PlaygroundCommand extends GroupCommand {
     /** The base class for commands that send a signal to playground nodes. */
     abstract static class NodeSignalCommand extends CtlCommand {
         @Mixin
-        private PlaygroundLocation location;
+        private PlaygroundSelectionOptions location;
 
         @Parameters(paramLabel = "NODE", arity = "1..*", description = "IDs of playground nodes.")
         private List<String> ids;

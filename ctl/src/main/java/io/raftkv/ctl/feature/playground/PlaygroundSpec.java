@@ -2,7 +2,7 @@ package io.raftkv.ctl.feature.playground;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.raftkv.api.Json;
-import io.raftkv.ctl.base.host.FreePorts;
+import io.raftkv.ctl.base.host.FreePortFinder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +22,7 @@ record PlaygroundSpec(String name, String agent, List<PlaygroundNode> nodes) {
 
     /** Creates a definition with nodes {@code node1}, {@code node2} and so on, using ports that are currently free. */
     static PlaygroundSpec of(String name, Path agent, int count) throws IOException {
-        List<Integer> ports = FreePorts.choose(2 * count);
+        List<Integer> ports = FreePortFinder.choose(2 * count);
         List<PlaygroundNode> nodes = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             nodes.add(new PlaygroundNode("node" + (i + 1), ports.get(2 * i), ports.get(2 * i + 1)));

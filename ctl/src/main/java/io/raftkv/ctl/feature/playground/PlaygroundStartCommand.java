@@ -1,7 +1,7 @@
 package io.raftkv.ctl.feature.playground;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.node.BinaryFormats;
+import io.raftkv.api.node.AgentBinaryInfo;
 import io.raftkv.ctl.base.host.AgentBinaryLocator;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.CtlCommand;
@@ -39,7 +39,7 @@ final class PlaygroundStartCommand extends CtlCommand {
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(3);
 
     @Mixin
-    private PlaygroundLocation location;
+    private PlaygroundSelectionOptions location;
 
     @Option(
             names = "--nodes",
@@ -72,7 +72,7 @@ final class PlaygroundStartCommand extends CtlCommand {
         } else {
             playground = location.require(environment);
         }
-        invocation.print(PlaygroundReport.of(playground));
+        invocation.print(PlaygroundStatusFormatter.of(playground));
         return ExitCode.OK;
     }
 
@@ -82,11 +82,11 @@ final class PlaygroundStartCommand extends CtlCommand {
             throw new CtlException(ExitCode.USAGE, "--nodes must be between 1 and " + NODES_MAX + ", not " + count);
         }
         Map<String, String> environment = invocation.environment();
-        PlaygroundContext.requireNameAvailable(location.name(), invocation.contextStore());
+        PlaygroundContextUpdater.requireNameAvailable(location.name(), invocation.contextStore());
         Path agent = AgentBinaryLocator.find(environment);
-        Optional<BinaryFormats> program =
+        Optional<AgentBinaryInfo> program =
                 // If the binary cannot run, the node's log reports the cause.
-                PlaygroundAgentInstallation.formatsOf(agent);
+                PlaygroundAgentInstaller.formatsOf(agent);
         if (access != null && access.isSecured()) {
             program.ifPresent(known -> InitialAccess.requireSecurable(known, "omit --access, or use a newer agent"));
         }
@@ -105,7 +105,7 @@ final class PlaygroundStartCommand extends CtlCommand {
             }
             startAndAwait(playground, playground.nodes(), invocation)
                     .awaitAllVoting(playground.nodes().get(0));
-            PlaygroundContext.add(playground, invocation);
+            PlaygroundContextUpdater.add(playground, invocation);
             if (access != null && access.isSecured()) {
                 logIn(securedSetup);
             }
@@ -120,7 +120,7 @@ final class PlaygroundStartCommand extends CtlCommand {
         try {
             securedSetup.logIn();
         } catch (IOException | RuntimeException e) {
-            PlaygroundContext.remove(
+            PlaygroundContextUpdater.remove(
                     securedSetup.playground(), securedSetup.invocation().contextStore());
             throw e;
         }
@@ -144,7 +144,7 @@ final class PlaygroundStartCommand extends CtlCommand {
                 ? playground.nodes()
                 : only.stream().map(playground::node).toList();
         startAndAwait(playground, selected, invocation);
-        PlaygroundContext.add(playground, invocation);
+        PlaygroundContextUpdater.add(playground, invocation);
     }
 
     private static ReadinessWaiter startAndAwait(
@@ -163,12 +163,13 @@ final class PlaygroundStartCommand extends CtlCommand {
     /** Removes a playground whose startup did not complete because an agent failed or the user pressed Ctrl-C. */
     static final class FailedStartCleanup implements AutoCloseable {
         private final Playground playground;
-        private final PlaygroundLocation location;
+        private final PlaygroundSelectionOptions location;
         private final Map<String, String> environment;
         private final Thread shutdownHook;
         private volatile boolean finished;
 
-        FailedStartCleanup(Playground playground, PlaygroundLocation location, Map<String, String> environment) {
+        FailedStartCleanup(
+                Playground playground, PlaygroundSelectionOptions location, Map<String, String> environment) {
             this.playground = playground;
             this.location = location;
             this.environment = environment;

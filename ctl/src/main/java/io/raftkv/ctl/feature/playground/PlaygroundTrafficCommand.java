@@ -9,7 +9,7 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.OptionValues;
+import io.raftkv.ctl.cli.OptionValueParser;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -43,7 +43,7 @@ final class PlaygroundTrafficCommand extends CtlCommand {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
 
     @Mixin
-    private PlaygroundLocation location;
+    private PlaygroundSelectionOptions location;
 
     @Option(
             names = "--duration",
@@ -112,7 +112,7 @@ final class PlaygroundTrafficCommand extends CtlCommand {
     }
 
     private Duration parsedDuration() {
-        return OptionValues.parse("--duration", () -> HumanDuration.parse(duration));
+        return OptionValueParser.parse("--duration", () -> HumanDuration.parse(duration));
     }
 
     private static void acknowledged(String key, Invocation invocation) {

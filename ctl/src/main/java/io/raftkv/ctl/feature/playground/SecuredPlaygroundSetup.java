@@ -5,9 +5,9 @@ import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.service.config.ConfigEdit;
-import io.raftkv.ctl.service.credentials.ClusterCertificates;
-import io.raftkv.ctl.service.credentials.JwtSecret;
-import io.raftkv.ctl.service.credentials.NodeTlsSettings;
+import io.raftkv.ctl.service.credentials.DesiredTlsSettings;
+import io.raftkv.ctl.service.credentials.JwtSecretProvisioner;
+import io.raftkv.ctl.service.credentials.NodeCertificateProvisioner;
 import io.raftkv.ctl.service.credentials.SecurityMode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 record SecuredPlaygroundSetup(Invocation invocation, Playground playground) {
     /** Writes the certificates, secret and security settings. Must be called before any node has started. */
     void prepare() throws IOException {
-        ClusterCertificates certificates = certificates();
+        NodeCertificateProvisioner certificates = certificates();
         certificates.ensureAuthority();
         List<NodeEntry> entries = new ArrayList<>();
         for (PlaygroundNode node : playground.nodes()) {
@@ -33,15 +33,17 @@ record SecuredPlaygroundSetup(Invocation invocation, Playground playground) {
             certificates.issue(entry, List.of());
             List<ConfigEdit> edits = new ArrayList<>(SecurityMode.UNSECURED.editsTo(
                     SecurityMode.SECURED,
-                    new NodeTlsSettings(
-                            certificates.nodeFile(entry), certificates.caFile(entry), ClusterCertificates.PEER_NAME)));
+                    new DesiredTlsSettings(
+                            certificates.nodeFile(entry),
+                            certificates.caFile(entry),
+                            NodeCertificateProvisioner.PEER_NAME)));
             if (playground.nodes().size() > 1) {
                 edits.add(new ConfigEdit("raft.join_addr", joinAddresses(node)));
             }
             Path config = files.config();
             Files.writeString(config, ConfigEdit.apply(config.toString(), Files.readString(config), edits));
         }
-        JwtSecret.distributionStep(invocation.hosts(), entries).execute(ProgressListener.NONE);
+        JwtSecretProvisioner.distributionStep(invocation.hosts(), entries).execute(ProgressListener.NONE);
     }
 
     private String joinAddresses(PlaygroundNode node) {
@@ -68,7 +70,7 @@ record SecuredPlaygroundSetup(Invocation invocation, Playground playground) {
         return certificates().caFile();
     }
 
-    private ClusterCertificates certificates() {
+    private NodeCertificateProvisioner certificates() {
         return invocation.certificates(playground.name());
     }
 }

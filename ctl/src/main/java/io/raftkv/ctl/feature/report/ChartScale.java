@@ -18,10 +18,10 @@ enum ChartScale {
 
     String label(double value) {
         return switch (this) {
-            case NUMBER, WHOLE -> MaintenanceReportFormat.rounded(value);
-            case PERCENT -> MaintenanceReportFormat.rounded(value) + "%";
-            case BYTES -> MaintenanceReportFormat.bytes(value);
-            case MICROS -> MaintenanceReportFormat.micros(value);
+            case NUMBER, WHOLE -> ReportValueFormat.rounded(value);
+            case PERCENT -> ReportValueFormat.rounded(value) + "%";
+            case BYTES -> ReportValueFormat.bytes(value);
+            case MICROS -> ReportValueFormat.micros(value);
         };
     }
 

@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param values the samples; a missing minute or hour leaves a gap in the line
  */
 record ChartSeries(
-        String name, SeriesShape shape, NavigableMap<Instant, Double> values, Optional<ChartProjection> projection) {
+        String name, SeriesShape shape, NavigableMap<Instant, Double> values, Optional<ChartForecast> projection) {
     ChartSeries(String name, SeriesShape shape, NavigableMap<Instant, Double> values) {
         this(name, shape, values, Optional.empty());
     }

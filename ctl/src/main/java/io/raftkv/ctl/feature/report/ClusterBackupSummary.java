@@ -1,6 +1,6 @@
 package io.raftkv.ctl.feature.report;
 
-import io.raftkv.ctl.service.schedule.ScheduledRuns;
+import io.raftkv.ctl.service.schedule.ScheduleCoverage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -23,5 +23,5 @@ record ClusterBackupSummary(
         boolean lastRunFailed,
         Optional<Instant> goodDrill,
         Optional<Instant> failedDrill,
-        ScheduledRuns scheduled,
+        ScheduleCoverage scheduled,
         Duration maxAge) {}

@@ -40,12 +40,10 @@ final class DailyChecks extends MaintenanceChecks {
         }
         List<FiredAlert> all = reportData.alerts().found();
         List<FiredAlert> fired = firedSince(reportData.period().since());
-        item.summary(MaintenanceReportFormat.count(fired.size(), "alert") + " fired"
+        item.summary(ReportValueFormat.count(fired.size(), "alert") + " fired"
                 + (fired.isEmpty()
                         ? ""
-                        : ": "
-                                + MaintenanceReportFormat.byFrequency(
-                                        fired.stream().map(FiredAlert::name))));
+                        : ": " + ReportValueFormat.byFrequency(fired.stream().map(FiredAlert::name))));
         addTrend(item, "alert", all.stream().map(FiredAlert::since).toList());
         all.stream()
                 .filter(alert -> alert.until() == null)
@@ -95,7 +93,7 @@ final class DailyChecks extends MaintenanceChecks {
                 .ifPresent(hour -> reportEvent(
                         item,
                         hour.getKey(),
-                        MaintenanceReportFormat.number(hour.getValue())
+                        ReportValueFormat.number(hour.getValue())
                                 + " requests failed or were rejected in the hour starting "
                                 + reportData.minute(hour.getKey()),
                         timelineCommand(hour.getKey())));
@@ -103,8 +101,8 @@ final class DailyChecks extends MaintenanceChecks {
     }
 
     private static String failures(ClusterMetricsHistory history) {
-        return MaintenanceReportFormat.count(history.sum(List.of(HistoryMetric.REFUSALS)), "rejected request") + " and "
-                + MaintenanceReportFormat.count(history.sum(List.of(HistoryMetric.ERRORS)), "error");
+        return ReportValueFormat.count(history.sum(List.of(HistoryMetric.REFUSALS)), "rejected request") + " and "
+                + ReportValueFormat.count(history.sum(List.of(HistoryMetric.ERRORS)), "error");
     }
 
     private ChecklistResult disk() {
@@ -118,7 +116,7 @@ final class DailyChecks extends MaintenanceChecks {
                 .filter(node -> node.diskFreeBytes() != null)
                 .min(Comparator.comparing(NodeStatus::diskFreeBytes))
                 .ifPresent(node -> {
-                    item.summary(node.id() + " has " + MaintenanceReportFormat.bytes(node.diskFreeBytes()) + " free ("
+                    item.summary(node.id() + " has " + ReportValueFormat.bytes(node.diskFreeBytes()) + " free ("
                             + node.diskUsedPercent() + "% used)"
                             + (nodes.size() > 1 ? ", the least of all nodes" : ""));
                     reportData
@@ -126,7 +124,7 @@ final class DailyChecks extends MaintenanceChecks {
                             .ofNode(node.id())
                             .changePerWeek(HistoryMetric.FREE_BYTES)
                             .ifPresent(change -> item.trend("free space " + (change > 0 ? "up" : "down") + " "
-                                    + MaintenanceReportFormat.bytes(Math.abs(change)) + " per week"));
+                                    + ReportValueFormat.bytes(Math.abs(change)) + " per week"));
                 });
         for (ClusterFinding finding : reportData.status().findings()) {
             if (isAboutDisk(finding) && finding.isFailure()) {
@@ -144,7 +142,6 @@ final class DailyChecks extends MaintenanceChecks {
     }
 
     private static String describe(ClusterFinding finding) {
-        return (finding.node() == null ? "" : finding.node() + ": ")
-                + MaintenanceReportFormat.redact(finding.evidence());
+        return (finding.node() == null ? "" : finding.node() + ": ") + ReportValueFormat.redact(finding.evidence());
     }
 }

@@ -132,7 +132,7 @@ final class HtmlReportRenderer {
         add("""
                 <p class="faint">Charts preserve peak values. Gaps indicate downtime or missing samples.<br>
                 <span class="trouble">●</span> incident &ensp; ○ node start or leader change</p><div class="plots">""");
-        html.append(new ReportCharts(reportData)
+        html.append(new ReportChartRenderer(reportData)
                 .html(events.stream()
                         .map(each -> new ChartMarker(each.time(), each.isTrouble(), each.words()))
                         .toList()));
@@ -160,7 +160,7 @@ final class HtmlReportRenderer {
         if (events.size() > EVENTS_MAX) {
             add(
                     "<div class=\"faint\">%s more: <code>raftkvctl timeline --since %s</code></div>",
-                    MaintenanceReportFormat.number(events.size() - EVENTS_MAX), maintenanceReport.since());
+                    ReportValueFormat.number(events.size() - EVENTS_MAX), maintenanceReport.since());
         }
         add("</section>");
     }

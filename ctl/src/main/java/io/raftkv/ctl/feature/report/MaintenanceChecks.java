@@ -63,7 +63,7 @@ abstract class MaintenanceChecks {
         groups.forEach((description, all) -> {
             Instant last = all.get(all.size() - 1).time();
             String frequency =
-                    all.size() == 1 ? "" : " " + MaintenanceReportFormat.number(all.size()) + " times, most recently";
+                    all.size() == 1 ? "" : " " + ReportValueFormat.number(all.size()) + " times, most recently";
             reportEvent(item, last, description + frequency + " on " + reportData.minute(last), timelineCommand(last));
         });
     }
@@ -82,7 +82,7 @@ abstract class MaintenanceChecks {
         if (!reportData.clusterStart().isAfter(reportData.previousPeriodStart())) {
             TimeRange before = new TimeRange(
                     reportData.previousPeriodStart(), reportData.period().since());
-            item.trend(MaintenanceReportFormat.count(
+            item.trend(ReportValueFormat.count(
                             times.stream().filter(before::contains).count(), noun)
                     + " recorded in the previous period");
         }
@@ -123,22 +123,23 @@ abstract class MaintenanceChecks {
     }
 
     /** Schedules a manual task one interval after the first event that triggered it. */
-    void scheduleTriggered(ChecklistResultBuilder item, String noun, List<TaskTrigger> causes, String task) {
+    void scheduleTriggered(ChecklistResultBuilder item, String noun, List<MaintenanceCause> causes, String task) {
         Optional<Instant> done = lastDone(item, Optional.empty());
-        List<TaskTrigger> open = causes.stream()
+        List<MaintenanceCause> open = causes.stream()
                 .filter(taskTrigger -> done.isEmpty() || taskTrigger.time().isAfter(done.get()))
                 .toList();
         String since = done.isPresent() ? " since then" : " recorded";
         if (open.isEmpty()) {
-            item.summary(MaintenanceReportFormat.count(0, noun) + since);
+            item.summary(ReportValueFormat.count(0, noun) + since);
             return;
         }
-        item.summary(MaintenanceReportFormat.count(open.size(), noun) + since + ": "
-                + MaintenanceReportFormat.byFrequency(open.stream().map(TaskTrigger::description)));
+        item.summary(ReportValueFormat.count(open.size(), noun) + since + ": "
+                + ReportValueFormat.byFrequency(open.stream().map(MaintenanceCause::description)));
         item.later();
         scheduleAfter(
                 item,
-                Collections.min(open, Comparator.comparing(TaskTrigger::time)).time(),
+                Collections.min(open, Comparator.comparing(MaintenanceCause::time))
+                        .time(),
                 task);
     }
 }

@@ -78,15 +78,15 @@ record MaintenanceReport(
 
     String headline() {
         return switch (overallVerdict()) {
-            case DUE -> MaintenanceReportFormat.count(due, "item") + (due == 1 ? " is due" : " are due");
+            case DUE -> ReportValueFormat.count(due, "item") + (due == 1 ? " is due" : " are due");
             case UNKNOWN -> "Nothing is due, but some checks are incomplete";
             default -> "Nothing is due";
         };
     }
 
     String period(ZoneId zone) {
-        return MaintenanceReportFormat.minute(Instant.parse(since), zone) + " to "
-                + MaintenanceReportFormat.minute(Instant.parse(until), zone) + " (" + zone.getId() + ")";
+        return ReportValueFormat.minute(Instant.parse(since), zone) + " to "
+                + ReportValueFormat.minute(Instant.parse(until), zone) + " (" + zone.getId() + ")";
     }
 
     CommandReport report(ZoneId zone, OutputFormat format) {

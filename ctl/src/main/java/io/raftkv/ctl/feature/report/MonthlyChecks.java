@@ -48,27 +48,26 @@ final class MonthlyChecks extends MaintenanceChecks {
         if (reportData.requests().isBlind()) {
             return item.build();
         }
-        List<AuditLogRequest> done = reportData.requests().found().stream()
-                .filter(AuditLogRequest::succeeded)
+        List<ReportedAuditEntry> done = reportData.requests().found().stream()
+                .filter(ReportedAuditEntry::succeeded)
                 .toList();
-        List<AuditLogRequest> recent = since(done, reportData.period().since());
-        item.summary(MaintenanceReportFormat.count(recent.size(), "administrative request")
+        List<ReportedAuditEntry> recent = since(done, reportData.period().since());
+        item.summary(ReportValueFormat.count(recent.size(), "administrative request")
                 + (recent.isEmpty()
                         ? ""
-                        : " by "
-                                + MaintenanceReportFormat.byFrequency(
-                                        recent.stream().map(AuditLogRequest::who))));
+                        : " by " + ReportValueFormat.byFrequency(recent.stream().map(ReportedAuditEntry::who))));
         addTrend(
                 item,
                 "administrative request",
-                done.stream().map(AuditLogRequest::time).toList());
-        List<AuditLogRequest> denied = reportData.requests().found().stream()
+                done.stream().map(ReportedAuditEntry::time).toList());
+        List<ReportedAuditEntry> denied = reportData.requests().found().stream()
                 .filter(each -> each.denials() > 0)
                 .toList();
-        List<AuditLogRequest> recentlyDenied = since(denied, reportData.period().since());
-        item.summary(MaintenanceReportFormat.count(
+        List<ReportedAuditEntry> recentlyDenied =
+                since(denied, reportData.period().since());
+        item.summary(ReportValueFormat.count(
                         recentlyDenied.stream()
-                                .mapToLong(AuditLogRequest::denials)
+                                .mapToLong(ReportedAuditEntry::denials)
                                 .sum(),
                         "request")
                 + " denied" + (recentlyDenied.isEmpty() ? "" : ", from " + addresses(recentlyDenied)));
@@ -81,14 +80,14 @@ final class MonthlyChecks extends MaintenanceChecks {
                 .entrySet()
                 .stream()
                 .filter(hour -> hour.getValue().stream()
-                                .mapToLong(AuditLogRequest::denials)
+                                .mapToLong(ReportedAuditEntry::denials)
                                 .sum()
                         >= HOURLY_DENIAL_THRESHOLD)
                 .findFirst()
                 .ifPresent(hour -> reportEvent(
                         item,
                         hour.getValue().stream()
-                                .map(AuditLogRequest::time)
+                                .map(ReportedAuditEntry::time)
                                 .max(Comparator.naturalOrder())
                                 .orElseThrow(),
                         "many requests from " + addresses(hour.getValue()) + " were denied in the hour starting "
@@ -96,26 +95,26 @@ final class MonthlyChecks extends MaintenanceChecks {
                         list));
         Set<String> known = done.stream()
                 .filter(each -> each.time().isBefore(reportData.period().since()))
-                .map(AuditLogRequest::who)
+                .map(ReportedAuditEntry::who)
                 .collect(Collectors.toSet());
         List<String> unknown = recent.stream()
-                .map(AuditLogRequest::who)
+                .map(ReportedAuditEntry::who)
                 .filter(identity -> !known.contains(identity))
                 .distinct()
                 .toList();
         if (!known.isEmpty() && !unknown.isEmpty()) {
-            item.note("new identities in this period: " + MaintenanceReportFormat.truncatedList(unknown), list);
+            item.note("new identities in this period: " + ReportValueFormat.truncatedList(unknown), list);
         }
         return item.build();
     }
 
-    private static List<AuditLogRequest> since(List<AuditLogRequest> requests, Instant time) {
+    private static List<ReportedAuditEntry> since(List<ReportedAuditEntry> requests, Instant time) {
         return requests.stream().filter(each -> !each.time().isBefore(time)).toList();
     }
 
-    private static String addresses(List<AuditLogRequest> requests) {
-        return MaintenanceReportFormat.truncatedList(
-                requests.stream().map(AuditLogRequest::address).distinct().toList());
+    private static String addresses(List<ReportedAuditEntry> requests) {
+        return ReportValueFormat.truncatedList(
+                requests.stream().map(ReportedAuditEntry::address).distinct().toList());
     }
 
     private ChecklistResult tokens() {
@@ -125,10 +124,10 @@ final class MonthlyChecks extends MaintenanceChecks {
             return item.build();
         }
         List<TokenUsageSummary> tokens = reportData.tokens().found();
-        item.summary(MaintenanceReportFormat.count(tokens.size(), "token"));
+        item.summary(ReportValueFormat.count(tokens.size(), "token"));
         tokens.stream().min(Comparator.comparing(TokenUsageSummary::renewed)).ifPresent(oldest -> {
             item.summary("the oldest secret (" + oldest.name() + ") was issued " + reportData.ago(oldest.renewed()));
-            item.trend(MaintenanceReportFormat.count(
+            item.trend(ReportValueFormat.count(
                             tokens.stream()
                                     .map(TokenUsageSummary::renewed)
                                     .filter(reportData.period()::contains)
@@ -164,7 +163,7 @@ final class MonthlyChecks extends MaintenanceChecks {
                 .filter(filter)
                 .map(TokenUsageSummary::name)
                 .toList();
-        return names.isEmpty() ? Optional.empty() : Optional.of(MaintenanceReportFormat.truncatedList(names));
+        return names.isEmpty() ? Optional.empty() : Optional.of(ReportValueFormat.truncatedList(names));
     }
 
     private ChecklistResult docs() {
@@ -172,18 +171,18 @@ final class MonthlyChecks extends MaintenanceChecks {
         item.unchecked(reportData.histories().gaps());
         item.unchecked(reportData.requests().gaps());
         item.unchecked(reportData.commands().gaps());
-        List<TaskTrigger> changes = new ArrayList<>();
+        List<MaintenanceCause> changes = new ArrayList<>();
         reportData.requests().found().stream()
                 .filter(request -> request.succeeded() && MEMBERSHIP.containsKey(request.route()))
-                .forEach(request -> changes.add(new TaskTrigger(request.time(), MEMBERSHIP.get(request.route()))));
+                .forEach(request -> changes.add(new MaintenanceCause(request.time(), MEMBERSHIP.get(request.route()))));
         reportData.events(Instant.EPOCH).stream()
                 .filter(each -> each.kind() == ReportEventKind.UPGRADE)
-                .forEach(each -> changes.add(new TaskTrigger(each.time(), "a node's version changed")));
+                .forEach(each -> changes.add(new MaintenanceCause(each.time(), "a node's version changed")));
         reportData.commands().found().stream()
                 .filter(completedCommand ->
                         completedCommand.ours() && CompletedCommand.CHANGES.contains(completedCommand.name()))
                 .forEach(completedCommand ->
-                        changes.add(new TaskTrigger(completedCommand.time(), completedCommand.name())));
+                        changes.add(new MaintenanceCause(completedCommand.time(), completedCommand.name())));
         scheduleTriggered(item, "cluster change", changes, "update your cluster documentation");
         return item.build();
     }
@@ -232,14 +231,14 @@ final class MonthlyChecks extends MaintenanceChecks {
             return item.build();
         }
         ClusterMetricsHistory current = reportData.current();
-        item.summary(MaintenanceReportFormat.count(
+        item.summary(ReportValueFormat.count(
                         current.highest(HistoryMetric.KEYS).lastEntry().getValue(), "key") + " with "
-                + MaintenanceReportFormat.bytes(
+                + ReportValueFormat.bytes(
                         current.highest(HistoryMetric.DATA_BYTES).lastEntry().getValue()) + " of data");
         current.changePerWeek(HistoryMetric.KEYS).ifPresent(keys -> {
             long bytes = current.changePerWeek(HistoryMetric.DATA_BYTES).orElseThrow();
-            item.trend((keys < 0 ? "" : "+") + MaintenanceReportFormat.number(keys) + " keys and "
-                    + (bytes < 0 ? "" : "+") + MaintenanceReportFormat.bytes(bytes) + " per week");
+            item.trend((keys < 0 ? "" : "+") + ReportValueFormat.number(keys) + " keys and " + (bytes < 0 ? "" : "+")
+                    + ReportValueFormat.bytes(bytes) + " per week");
         });
         SortedMap<String, CapacityForecast> memory = new TreeMap<>();
         reportData

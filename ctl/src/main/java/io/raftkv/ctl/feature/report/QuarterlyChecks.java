@@ -32,12 +32,12 @@ final class QuarterlyChecks extends MaintenanceChecks {
                 || (securityMode.raft() != null && securityMode.raft() != SecurityStage.CLOSED));
         if (!unauthenticated.isEmpty()) {
             item.note(
-                    "authentication is not required on " + MaintenanceReportFormat.truncatedList(unauthenticated),
+                    "authentication is not required on " + ReportValueFormat.truncatedList(unauthenticated),
                     "raftkvctl access enable");
         }
         if (!plaintext.isEmpty()) {
             item.note(
-                    "plaintext connections are accepted on " + MaintenanceReportFormat.truncatedList(plaintext),
+                    "plaintext connections are accepted on " + ReportValueFormat.truncatedList(plaintext),
                     "raftkvctl access enable");
         }
         if (unauthenticated.isEmpty()
@@ -51,7 +51,7 @@ final class QuarterlyChecks extends MaintenanceChecks {
                 .map(TokenUsageSummary::name)
                 .toList();
         if (!admins.isEmpty()) {
-            item.summary("administrators: " + MaintenanceReportFormat.truncatedList(admins));
+            item.summary("administrators: " + ReportValueFormat.truncatedList(admins));
         }
         reportData.security().found().stream()
                 .flatMap(nodeSecuritySummary -> nodeSecuritySummary.certificates().stream()
@@ -102,11 +102,11 @@ final class QuarterlyChecks extends MaintenanceChecks {
         if (hasHistory(item)) {
             ClusterMetricsHistory current = reportData.current();
             long busiest = busiest(current);
-            item.summary(MaintenanceReportFormat.count(busiest, "request") + " in the busiest " + current.step());
+            item.summary(ReportValueFormat.count(busiest, "request") + " in the busiest " + current.step());
             reportData
                     .previousPeriod()
                     .ifPresent(before -> item.trend("requests in the busiest " + current.step() + " "
-                            + MaintenanceReportFormat.change(busiest(before), busiest)));
+                            + ReportValueFormat.change(busiest(before), busiest)));
             current.peak(HistoryMetric.CPU_PERCENT)
                     .ifPresent(peak -> item.summary("peak agent CPU usage " + peak.getValue() + "% of one core"));
         }
@@ -152,12 +152,13 @@ final class QuarterlyChecks extends MaintenanceChecks {
     private ChecklistResult runbooks() {
         ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.RUNBOOKS);
         item.unchecked(reportData.histories().gaps());
-        List<TaskTrigger> incidents = reportData.events(Instant.EPOCH).stream()
+        List<MaintenanceCause> incidents = reportData.events(Instant.EPOCH).stream()
                 .filter(ReportEvent::isTrouble)
-                .map(each -> new TaskTrigger(each.time(), each.words()))
+                .map(each -> new MaintenanceCause(each.time(), each.words()))
                 .toList();
         scheduleTriggered(item, "incident", incidents, "update your runbooks with the lessons learned");
-        addTrend(item, "incident", incidents.stream().map(TaskTrigger::time).toList());
+        addTrend(
+                item, "incident", incidents.stream().map(MaintenanceCause::time).toList());
         return item.build();
     }
 }

@@ -28,11 +28,11 @@ import io.raftkv.ctl.service.audit.CommandAuditEntry;
 import io.raftkv.ctl.service.audit.NodeAuditLogReader;
 import io.raftkv.ctl.service.audit.UserAuditLog;
 import io.raftkv.ctl.service.credentials.SecurityMode;
-import io.raftkv.ctl.service.history.AlertHistory;
 import io.raftkv.ctl.service.history.FiredAlert;
 import io.raftkv.ctl.service.history.HistoryClient;
 import io.raftkv.ctl.service.history.NodeHistory;
 import io.raftkv.ctl.service.history.NodeHistoryQuery;
+import io.raftkv.ctl.service.history.PrometheusAlertReader;
 import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.time.Duration;
@@ -109,7 +109,7 @@ final class ReportCollector {
     }
 
     static String describe(Exception problem) {
-        return MaintenanceReportFormat.redact(ErrorMessages.of(problem));
+        return ReportValueFormat.redact(ErrorMessages.of(problem));
     }
 
     private PartialResult<NodeHistory> histories(
@@ -127,7 +127,7 @@ final class ReportCollector {
                             .missing()
                             .<PartialResult<NodeHistory>>map(reason -> reason.equals(NodeHistory.TOO_OLD)
                                     ? PartialResult.absent(reason)
-                                    : PartialResult.failure(MaintenanceReportFormat.redact(reason)))
+                                    : PartialResult.failure(ReportValueFormat.redact(reason)))
                             .orElse(PartialResult.of(List.of(nodeHistory))));
         }
         return PartialResult.ofNodes(results);
@@ -156,14 +156,14 @@ final class ReportCollector {
         Instant since =
                 Collections.min(List.of(previousPeriodStart, period.until().minus(Cadence.DAILY.length())));
         try (PrometheusClient client = PrometheusOptions.client(server, invocation)) {
-            return PartialResult.of(
-                    AlertHistory.of(client, invocation.context().name(), status, new TimeRange(since, period.until())));
+            return PartialResult.of(PrometheusAlertReader.of(
+                    client, invocation.context().name(), status, new TimeRange(since, period.until())));
         } catch (IOException | CtlException e) {
             return PartialResult.failure(describe(e));
         }
     }
 
-    private PartialResult<AuditLogRequest> requests() {
+    private PartialResult<ReportedAuditEntry> requests() {
         PartialResult<AuditEntry> lines = queryAgents((id, agent) -> {
             List<AuditEntry> entries = NodeAuditLogReader.read(agent, earliest, AUDIT_LINES_MAX);
             String oldest = entries.size() < AUDIT_LINES_MAX
@@ -182,10 +182,10 @@ final class ReportCollector {
                 .toList());
     }
 
-    private static AuditLogRequest request(AuditRow row) {
+    private static ReportedAuditEntry request(AuditRow row) {
         boolean denied = row.result().equals(ErrorCode.UNAUTHENTICATED.name())
                 || row.result().equals(ErrorCode.FORBIDDEN.name());
-        return new AuditLogRequest(
+        return new ReportedAuditEntry(
                 Instant.parse(row.time()),
                 HostOutputRedactor.of(String.valueOf(row.who())),
                 String.valueOf(row.from()).replaceFirst(" via .*", ""),

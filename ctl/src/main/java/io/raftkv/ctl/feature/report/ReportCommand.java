@@ -12,7 +12,7 @@ import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.base.output.TimeRange;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.OptionValues;
+import io.raftkv.ctl.cli.OptionValueParser;
 import io.raftkv.ctl.cli.PrometheusOptions;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.disk.AtomicFile;
@@ -104,7 +104,7 @@ public final class ReportCommand extends CtlCommand {
 
     private ExitCode report(Invocation invocation) throws IOException {
         TimeRange period = period();
-        Duration maxAge = OptionValues.parse("--max-backup-age", () -> HumanDuration.parse(maxBackupAge));
+        Duration maxAge = OptionValueParser.parse("--max-backup-age", () -> HumanDuration.parse(maxBackupAge));
         Optional<Path> page = Optional.ofNullable(html).map(ReportCommand::target);
         Optional<PrometheusEndpoint> server = prometheus.server(invocation);
         ReportData reportData;
@@ -120,7 +120,7 @@ public final class ReportCommand extends CtlCommand {
                     .collect(
                             !noHosts,
                             server,
-                            new BackupInventory(invocation, id, maxAge).collect(repository),
+                            new BackupSummaryCollector(invocation, id, maxAge).collect(repository),
                             id.map(known -> new SignOffStore(invocation.environment(), known).read(invocation::warn))
                                     .orElse(Map.of()));
         }
@@ -177,7 +177,7 @@ public final class ReportCommand extends CtlCommand {
             throw new CtlException(
                     ExitCode.USAGE, "--done cannot be combined with --html, because it does not generate a report");
         }
-        List<ChecklistItem> items = OptionValues.parse(
+        List<ChecklistItem> items = OptionValueParser.parse(
                 "--done",
                 () -> done.stream().map(ChecklistItem::fromId).distinct().toList());
         String id = clusterId(invocation, invocation.clusterProbe().collect())

@@ -37,7 +37,7 @@ record ReportData(
         PartialResult<NodeHistory> histories,
         ClusterMetricsHistory detail,
         PartialResult<FiredAlert> alerts,
-        PartialResult<AuditLogRequest> requests,
+        PartialResult<ReportedAuditEntry> requests,
         PartialResult<CompletedCommand> commands,
         PartialResult<NodeSnapshotSummary> snapshots,
         PartialResult<NodeSecuritySummary> security,
@@ -134,11 +134,11 @@ record ReportData(
     }
 
     String day(Instant time) {
-        return MaintenanceReportFormat.day(time, zone);
+        return ReportValueFormat.day(time, zone);
     }
 
     String minute(Instant time) {
-        return MaintenanceReportFormat.minute(time, zone);
+        return ReportValueFormat.minute(time, zone);
     }
 
     String ago(Instant time) {

@@ -1,7 +1,7 @@
 package io.raftkv.ctl.feature.report;
 
 import io.raftkv.api.Json;
-import io.raftkv.ctl.base.context.StateDirectory;
+import io.raftkv.ctl.base.context.StateDirectoryLocator;
 import io.raftkv.disk.AtomicFile;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.LocalDisk;
@@ -20,7 +20,9 @@ final class SignOffStore {
 
     /** Creates a store keyed by cluster ID, which survives a restore and is independent of context names. */
     SignOffStore(Map<String, String> environment, String clusterId) {
-        directory = StateDirectory.of(environment).resolve("sign-offs").resolve(clusterId.replaceAll("[^\\w-]", "_"));
+        directory = StateDirectoryLocator.of(environment)
+                .resolve("sign-offs")
+                .resolve(clusterId.replaceAll("[^\\w-]", "_"));
     }
 
     void record(ChecklistItem checklistItem, SignOff signOff) throws IOException {

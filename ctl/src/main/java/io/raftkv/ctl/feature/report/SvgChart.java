@@ -85,7 +85,7 @@ record SvgChart(String title, String about, ChartScale scale, List<ChartSeries> 
                                 + "<circle cx=\"%2$.1f%%\" cy=\"-9\" r=\"3\"/></g>\n",
                         mark.trouble() ? "trouble" : "change",
                         100 * axis.position(mark.time()),
-                        HtmlFormat.text(MaintenanceReportFormat.minute(mark.time(), axis.zone()) + " " + mark.label()),
+                        HtmlFormat.text(ReportValueFormat.minute(mark.time(), axis.zone()) + " " + mark.label()),
                         HEIGHT))
                 .collect(Collectors.joining());
     }
@@ -138,7 +138,7 @@ record SvgChart(String title, String about, ChartScale scale, List<ChartSeries> 
         if (one.projection().isEmpty() || one.values().isEmpty()) {
             return "";
         }
-        ChartProjection forecast = one.projection().get();
+        ChartForecast forecast = one.projection().get();
         Map.Entry<Instant, Double> last = one.values().lastEntry();
         String start = HtmlFormat.format("M%.0f %.1f", WIDTH * axis.position(last.getKey()), y(last.getValue(), ticks));
         Function<Instant, String> towards = full -> {

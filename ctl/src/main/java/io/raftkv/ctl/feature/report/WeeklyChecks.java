@@ -34,19 +34,19 @@ final class WeeklyChecks extends MaintenanceChecks {
         }
         ClusterMetricsHistory current = reportData.current();
         long requests = current.sum(ClusterMetricsHistory.REQUESTS);
-        item.summary(MaintenanceReportFormat.count(requests, "request"));
+        item.summary(ReportValueFormat.count(requests, "request"));
         reportData
                 .previousPeriod()
-                .ifPresent(before -> item.trend("requests "
-                        + MaintenanceReportFormat.change(before.sum(ClusterMetricsHistory.REQUESTS), requests)));
+                .ifPresent(before -> item.trend(
+                        "requests " + ReportValueFormat.change(before.sum(ClusterMetricsHistory.REQUESTS), requests)));
         time(item, "put", HistoryMetric.PUT_P99_MICROS);
         time(item, "get", HistoryMetric.GET_P99_MICROS);
         long gets = current.sum(List.of(HistoryMetric.GETS));
         if (gets > 0) {
             item.summary("cache hit rate "
-                    + MaintenanceReportFormat.percent(current.sum(List.of(HistoryMetric.CACHE_HITS)), gets));
+                    + ReportValueFormat.percent(current.sum(List.of(HistoryMetric.CACHE_HITS)), gets));
         }
-        item.summary(MaintenanceReportFormat.count(current.leaderChanges(), "leader change"));
+        item.summary(ReportValueFormat.count(current.leaderChanges(), "leader change"));
         return item.build();
     }
 
@@ -55,13 +55,13 @@ final class WeeklyChecks extends MaintenanceChecks {
         if (median == 0) {
             return;
         }
-        item.summary(operation + " p99 typically " + MaintenanceReportFormat.micros(median) + ", peak "
-                + MaintenanceReportFormat.micros(
+        item.summary(operation + " p99 typically " + ReportValueFormat.micros(median) + ", peak "
+                + ReportValueFormat.micros(
                         reportData.current().peak(time).orElseThrow().getValue()));
         long before =
                 reportData.previousPeriod().map(history -> history.median(time)).orElse(0L);
         if (before > 0) {
-            item.trend(operation + " p99 " + MaintenanceReportFormat.change(before, median));
+            item.trend(operation + " p99 " + ReportValueFormat.change(before, median));
         }
         Instant weekAgo = reportData.now().minus(Cadence.WEEKLY.length());
         ClusterMetricsHistory open = reportData.hours().from(reportData.openSince(ChecklistItem.SPEED));
@@ -69,12 +69,12 @@ final class WeeklyChecks extends MaintenanceChecks {
         long previous = reportData.hours().before(weekAgo).median(time);
         if (open.median(time) > SLOW_MICROS && open.highest(time).size() >= HOURS_MIN) {
             item.due(
-                    "recent " + operation + " p99 latency is " + MaintenanceReportFormat.micros(open.median(time)),
+                    "recent " + operation + " p99 latency is " + ReportValueFormat.micros(open.median(time)),
                     "raftkvctl doctor");
         } else if (previous > 0 && recent >= Math.max(SIGNIFICANT_MICROS, 2 * previous)) {
             item.note(
-                    operation + " p99 latency was " + MaintenanceReportFormat.micros(recent)
-                            + " in the last week, up from " + MaintenanceReportFormat.micros(previous),
+                    operation + " p99 latency was " + ReportValueFormat.micros(recent) + " in the last week, up from "
+                            + ReportValueFormat.micros(previous),
                     "raftkvctl doctor");
         }
     }
@@ -101,8 +101,7 @@ final class WeeklyChecks extends MaintenanceChecks {
                             + " is dated in the future, so its age is not known",
                     status);
         } else {
-            item.summary(MaintenanceReportFormat.count(
-                            clusterBackupSummary.verified().size(), "verified backup") + " in "
+            item.summary(ReportValueFormat.count(clusterBackupSummary.verified().size(), "verified backup") + " in "
                     + clusterBackupSummary.name() + ", the newest created " + reportData.ago(newest.get()));
             if (newest.get().plus(clusterBackupSummary.maxAge()).isBefore(reportData.now())) {
                 item.due("the newest backup in " + clusterBackupSummary.name() + " is too old", remedy);
@@ -125,8 +124,8 @@ final class WeeklyChecks extends MaintenanceChecks {
                 .toList();
         if (full.size() > 1) {
             long size = full.get(full.size() - 1).sizeBytes();
-            item.trend("full backup size " + MaintenanceReportFormat.bytes(size) + ", "
-                    + MaintenanceReportFormat.change(full.get(0).sizeBytes(), size) + " since "
+            item.trend("full backup size " + ReportValueFormat.bytes(size) + ", "
+                    + ReportValueFormat.change(full.get(0).sizeBytes(), size) + " since "
                     + reportData.day(full.get(0).time()));
         }
     }
@@ -136,11 +135,11 @@ final class WeeklyChecks extends MaintenanceChecks {
         item.unchecked(reportData.snapshots().gaps());
         if (hasHistory(item)) {
             long taken = reportData.current().sum(List.of(HistoryMetric.SNAPSHOTS));
-            item.summary(MaintenanceReportFormat.count(taken, "snapshot") + " taken");
+            item.summary(ReportValueFormat.count(taken, "snapshot") + " taken");
             reportData
                     .previousPeriod()
-                    .ifPresent(before -> item.trend(
-                            MaintenanceReportFormat.count(before.sum(List.of(HistoryMetric.SNAPSHOTS)), "snapshot")
+                    .ifPresent(before ->
+                            item.trend(ReportValueFormat.count(before.sum(List.of(HistoryMetric.SNAPSHOTS)), "snapshot")
                                     + " in the previous period"));
         }
         List<NodeSnapshotSummary> nodes = reportData.snapshots().found();
@@ -150,7 +149,7 @@ final class WeeklyChecks extends MaintenanceChecks {
                         + furthest.newest()
                                 .map(time -> " took its latest snapshot " + reportData.ago(time))
                                 .orElse(" has no snapshot yet")
-                        + " (log entries not covered: " + MaintenanceReportFormat.number(furthest.logEntries()) + ")"));
+                        + " (log entries not covered: " + ReportValueFormat.number(furthest.logEntries()) + ")"));
         List<ReportEvent> problems = reportData.events(Instant.EPOCH).stream()
                 .filter(each -> each.kind() == ReportEventKind.SNAPSHOT)
                 .toList();
@@ -163,7 +162,7 @@ final class WeeklyChecks extends MaintenanceChecks {
         String remedy = "raftkvctl snapshot create --node " + node.node();
         if (node.logEntries() > LOG_ENTRIES_MAX) {
             item.note(
-                    node.node() + " has " + MaintenanceReportFormat.number(node.logEntries())
+                    node.node() + " has " + ReportValueFormat.number(node.logEntries())
                             + " log entries that no snapshot covers",
                     remedy);
         }

@@ -41,7 +41,7 @@ final class BootstrapNodeSelector {
             });
         }
         List<String> order = new ArrayList<>(List.of(bootstrapNode.joiner().node()));
-        order.addAll(JoinOrder.of(
+        order.addAll(JoinOrderPlanner.of(
                 bootstrapNode.joiner().url(),
                 others.stream().map(BootstrapCandidate::joiner).toList(),
                 excluded));

@@ -8,7 +8,7 @@ import io.raftkv.backup.VerifiedBackup;
 import io.raftkv.ctl.base.host.CopySource;
 import io.raftkv.ctl.base.host.Host;
 import io.raftkv.ctl.base.host.HostCommand;
-import io.raftkv.ctl.base.host.HostFile;
+import io.raftkv.ctl.base.host.HostFileSpec;
 import io.raftkv.ctl.base.host.HostFileView;
 import io.raftkv.ctl.base.host.OfflineAgentRunner;
 import io.raftkv.ctl.base.journal.ProgressListener;
@@ -94,6 +94,6 @@ record HostUnpacker(Host host, OfflineAgentRunner agent, Optional<RestorePoint> 
                 return count;
             }
         };
-        host.copy(source, archive.toString(), HostFile.of(destination.toString(), "0600"), HostCommand.NO_LIMIT);
+        host.copy(source, archive.toString(), HostFileSpec.of(destination.toString(), "0600"), HostCommand.NO_LIMIT);
     }
 }

@@ -8,7 +8,7 @@ import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.host.AgentBinaryLocator;
 import io.raftkv.ctl.base.output.Output;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.StepProgress;
+import io.raftkv.ctl.cli.StepProgressDisplay;
 import io.raftkv.ctl.service.backup.TemporaryRestoreDirectory;
 import io.raftkv.ctl.service.backup.ThrowawayAgent;
 import io.raftkv.ctl.service.backup.UnrestorableException;
@@ -53,7 +53,7 @@ final class PointInTimeView implements AutoCloseable {
                 directory,
                 leftover ->
                         output.warnUnlessQuiet("removed the files of an earlier command that was killed: " + leftover));
-        try (StepProgress progress = new StepProgress(output)) {
+        try (StepProgressDisplay progress = new StepProgressDisplay(output)) {
             RestorePoint point;
             try (Closeable archiveLock = archiveLock(selection, output)) {
                 point = new RestorePointSearch(new LocalDisk(), key)

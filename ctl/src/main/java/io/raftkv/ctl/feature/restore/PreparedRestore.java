@@ -9,7 +9,7 @@ import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.HostException;
 import io.raftkv.ctl.base.host.HostProblem;
-import io.raftkv.ctl.base.host.NodeFiles;
+import io.raftkv.ctl.base.host.NodeFileAccess;
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.journal.Procedure;
@@ -17,7 +17,7 @@ import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
-import io.raftkv.ctl.cli.OperationProgress;
+import io.raftkv.ctl.cli.OperationProgressPrinter;
 import io.raftkv.ctl.cli.OperationRunner;
 import io.raftkv.ctl.service.config.NodeStartupConfig;
 import io.raftkv.ctl.service.repository.Repository;
@@ -95,7 +95,7 @@ record PreparedRestore(
                 options.newClusterId().map(UUID::toString).orElse(null),
                 nodes == null ? null : invocation.context().name(),
                 nodes == null
-                        ? List.of(destination(null, NodeFiles.LOCAL, options.dataDirectory(), false))
+                        ? List.of(destination(null, NodeFileAccess.LOCAL, options.dataDirectory(), false))
                         : destinations(nodes),
                 subject.contentBytes(),
                 selection
@@ -143,7 +143,7 @@ record PreparedRestore(
         if (described.isPresent()) {
             return described.get();
         }
-        try (OperationProgress progress = new OperationProgress(invocation.output())) {
+        try (OperationProgressPrinter progress = new OperationProgressPrinter(invocation.output())) {
             return RestorePreview.of(new RestorePointSearch(new LocalDisk(), key)
                     .find(selection.archives(), selection.target(), progress.started(0, "verify")::bytes));
         }
@@ -183,7 +183,7 @@ record PreparedRestore(
         return destinations;
     }
 
-    private static RestoreDestination destination(String node, NodeFiles files, Path data, boolean running)
+    private static RestoreDestination destination(String node, NodeFileAccess files, Path data, boolean running)
             throws IOException {
         Optional<Path> aside = files.setAsidePath(data);
         return new RestoreDestination(

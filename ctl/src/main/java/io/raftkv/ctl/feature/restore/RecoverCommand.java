@@ -2,7 +2,7 @@ package io.raftkv.ctl.feature.restore;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
@@ -73,12 +73,12 @@ public final class RecoverCommand extends GroupCommand {
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
-            QuorumRecovery recovery = QuorumRecovery.prepare(
+            PreparedQuorumRecovery recovery = PreparedQuorumRecovery.prepare(
                     invocation, new DataLossConsent(lost, accepted), Optional.ofNullable(use), repository);
             if (!change.dryRun()) {
                 recovery.requireConsent();
             }
-            Confirmation confirmation = new Confirmation(invocation, change).showConsequences();
+            ConfirmationPrompt confirmation = new ConfirmationPrompt(invocation, change).showConsequences();
             if (!confirmation.confirm(change.dryRun() ? recovery.dryRunPlan() : recovery.plan())) {
                 return ExitCode.OK;
             }

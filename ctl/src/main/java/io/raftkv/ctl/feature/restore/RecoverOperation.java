@@ -48,7 +48,7 @@ public final class RecoverOperation implements OperationKind {
         NodeGroup nodes = NodeGroup.of(invocation, parameters.places());
         NodeEntry survivor =
                 NodeArgument.entry(invocation.context(), parameters.chosen().node());
-        StoppedMember chosen = new StoppedMember(invocation, survivor);
+        OfflineRecoveryRunner chosen = new OfflineRecoveryRunner(invocation, survivor);
         List<Step> steps = new ArrayList<>(RecoverySteps.of(parameters, id, nodes, chosen));
         if (!parameters.lost().isEmpty()) {
             String stepName =

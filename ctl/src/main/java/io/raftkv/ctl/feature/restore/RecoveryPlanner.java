@@ -8,7 +8,7 @@ import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.service.config.NodeJoinSettings;
 import io.raftkv.ctl.service.config.NodeStartupConfig;
-import io.raftkv.ctl.service.repository.BackupChains;
+import io.raftkv.ctl.service.repository.BackupChainResolver;
 import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.Repository;
 import io.raftkv.util.ErrorMessages;
@@ -98,7 +98,7 @@ record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOp
                 .flatMap(node -> invocation.context().node(node).stream())
                 .map(NodeStartupConfig::url)
                 .collect(Collectors.toSet());
-        return JoinOrder.of(NodeStartupConfig.url(entry(chosen.node())), joiners, lost);
+        return JoinOrderPlanner.of(NodeStartupConfig.url(entry(chosen.node())), joiners, lost);
     }
 
     /** Suggests a restore instead if a backup has newer data than the selected survivor. */
@@ -118,7 +118,7 @@ record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOp
                     : Optional.of("UNKNOWN: whether a backup has newer data, because " + ErrorMessages.of(e));
         }
         List<CatalogEntry> present = opened.availableEntries();
-        BackupChains chains = BackupChains.of(present);
+        BackupChainResolver chains = BackupChainResolver.of(present);
         Optional<CatalogEntry> newest = present.stream()
                 .filter(entry -> entry.clusterId().equals(chosen.clusterId()))
                 .filter(entry -> chains.chain(entry.id()).isPresent())

@@ -34,7 +34,8 @@ final class RecoverySteps {
      * @param nodes the nodes, in the order of the parameters
      * @param chosen the member that the cluster is recovered from
      */
-    static List<Step> of(RecoveryParameters parameters, String operation, NodeGroup nodes, StoppedMember chosen) {
+    static List<Step> of(
+            RecoveryParameters parameters, String operation, NodeGroup nodes, OfflineRecoveryRunner chosen) {
         ManagedNode first = nodes.bootstrapNode();
         List<String> previouslyRunning = parameters.places().stream()
                 .filter(RestoreDestination::ran)
@@ -91,7 +92,12 @@ final class RecoverySteps {
      * @param epochBefore the member's previous epoch; a higher epoch shows that the step is complete
      */
     record OpenEpochStep(
-            String name, String clusterId, long epochBefore, ManagedNode node, StoppedMember member, Timeouts timeouts)
+            String name,
+            String clusterId,
+            long epochBefore,
+            ManagedNode node,
+            OfflineRecoveryRunner member,
+            Timeouts timeouts)
             implements Step {
         /**
          * Reads the epoch from the files if the node is stopped, and otherwise from its agent, which may still be

@@ -3,7 +3,7 @@ package io.raftkv.ctl.feature.restore;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
@@ -90,7 +90,7 @@ public final class RestoreCommand extends GroupCommand {
          * Asks for confirmation. Overwriting a different cluster requires its ID, which cannot be typed out of habit.
          */
         private boolean isPermitted(Invocation invocation, PreparedRestore restore) throws IOException {
-            Confirmation confirmation = new Confirmation(invocation, change).showConsequences();
+            ConfirmationPrompt confirmation = new ConfirmationPrompt(invocation, change).showConsequences();
             Optional<String> other = restore.otherCluster();
             if (other.isEmpty()) {
                 return confirmation.confirm(restore.plan());

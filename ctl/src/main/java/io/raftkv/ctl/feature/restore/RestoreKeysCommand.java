@@ -8,10 +8,10 @@ import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.BackupIdCompletions;
 import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.KeyPrefix;
+import io.raftkv.ctl.cli.KeyPrefixResolver;
 import io.raftkv.ctl.cli.RecentBackupOptions;
 import io.raftkv.ctl.cli.WorkDirectoryOption;
 import io.raftkv.ctl.service.keys.TtlSupportCheck;
@@ -118,8 +118,8 @@ final class RestoreKeysCommand extends CtlCommand {
                     "no keys were given",
                     "specify KEYs or --prefix PREFIX; for the whole cluster: raftkvctl restore run");
         }
-        prefixes.forEach(prefix -> KeyPrefix.warnIfPattern(invocation, prefix));
-        keys.forEach(key -> KeyPrefix.warnIfPrefix(invocation, key));
+        prefixes.forEach(prefix -> KeyPrefixResolver.warnIfPattern(invocation, prefix));
+        keys.forEach(key -> KeyPrefixResolver.warnIfPrefix(invocation, key));
         point.withBackups(backups);
         Path directory = workDirectory.choose(invocation);
         Optional<String> liveClusterId =
@@ -136,7 +136,7 @@ final class RestoreKeysCommand extends CtlCommand {
                         report(invocation, restored.point(), changes, new KeyRestoreResult(0, KeyListPreview.NONE)));
                 return changes.absent().isEmpty() ? ExitCode.OK : ExitCode.NOT_FOUND;
             }
-            if (!new Confirmation(invocation, change).showConsequences().confirm(plan)) {
+            if (!new ConfirmationPrompt(invocation, change).showConsequences().confirm(plan)) {
                 return ExitCode.OK;
             }
             timed.requireSupport();

@@ -7,7 +7,7 @@ import io.raftkv.backup.RestorePoint;
 import io.raftkv.ctl.base.client.RejoinAdvice;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.AgentBinaryLocator;
-import io.raftkv.ctl.base.host.NodeFiles;
+import io.raftkv.ctl.base.host.NodeFileAccess;
 import io.raftkv.ctl.base.host.OfflineAgentRunner;
 import io.raftkv.ctl.base.journal.LeasePolicy;
 import io.raftkv.ctl.base.journal.Operation;
@@ -77,7 +77,7 @@ public final class RestoreOperation implements OperationKind {
         List<Step> steps = wholeCluster ? ofCluster(restore, parameters) : restore.ofDirectory();
         List<String> consequences = new ArrayList<>(consequences(parameters, notes));
         if (wholeCluster && invocation.hasToken()) {
-            consequences.add(TokenCarryOver.CONSEQUENCE);
+            consequences.add(TokenPreserver.CONSEQUENCE);
         }
         String target =
                 wholeCluster ? parameters.cluster() : parameters.places().get(0).data();
@@ -93,7 +93,7 @@ public final class RestoreOperation implements OperationKind {
 
     private List<Step> ofCluster(RestoreSteps restore, RestoreParameters parameters) {
         NodeGroup nodes = NodeGroup.of(invocation, parameters.places());
-        return restore.ofCluster(nodes, new TokenCarryOver(invocation, nodes)::writeTo);
+        return restore.ofCluster(nodes, new TokenPreserver(invocation, nodes)::writeTo);
     }
 
     /** Downloads remote archives again on resume, because local copies are deleted when their process exits. */
@@ -269,8 +269,8 @@ public final class RestoreOperation implements OperationKind {
     @Override
     public void cleanUp(Operation ended) throws IOException {
         RestoreParameters parameters = ended.parameters(RestoreParameters.class);
-        NodeFiles files = parameters.cluster() == null
-                ? NodeFiles.LOCAL
+        NodeFileAccess files = parameters.cluster() == null
+                ? NodeFileAccess.LOCAL
                 : NodeGroup.of(invocation, parameters.places()).bootstrapNode().files();
         files.data(parameters.places().get(0).forOperation(ended.id())).move(DataMove.TIDY);
     }

@@ -6,7 +6,7 @@ import io.raftkv.ctl.base.context.TildeExpander;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanTime;
 import io.raftkv.ctl.cli.KeyFileOption;
-import io.raftkv.ctl.cli.OptionValues;
+import io.raftkv.ctl.cli.OptionValueParser;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.service.repository.BackupId;
 import io.raftkv.ctl.service.repository.Repository;
@@ -63,10 +63,10 @@ final class RestorePointOptions {
             throw new CtlException(ExitCode.USAGE, "specify only one of --to-index, --to-time and --latest");
         }
         if (toIndex != null) {
-            return Optional.of(OptionValues.parse(() -> new RestoreTarget.AtIndex(toIndex)));
+            return Optional.of(OptionValueParser.parse(() -> new RestoreTarget.AtIndex(toIndex)));
         }
         if (toTime != null) {
-            Instant time = OptionValues.parse(() -> HumanTime.parse(toTime, startedAt, ZoneId.systemDefault()));
+            Instant time = OptionValueParser.parse(() -> HumanTime.parse(toTime, startedAt, ZoneId.systemDefault()));
             return Optional.of(new RestoreTarget.AtTime(time));
         }
         return latest ? Optional.of(RestoreTarget.LATEST) : Optional.empty();

@@ -1,6 +1,6 @@
 package io.raftkv.ctl.feature.restore;
 
-import io.raftkv.backup.ArchivedState;
+import io.raftkv.backup.ArchivedStateSummary;
 import io.raftkv.backup.BackupManifest;
 import io.raftkv.backup.RestorePoint;
 import io.raftkv.ctl.service.repository.BackupChain;
@@ -28,7 +28,7 @@ record RestorePointSummary(
     }
 
     /** Creates a summary from a manifest. It equals the summary of the verified archive. */
-    public static RestorePointSummary of(BackupManifest manifest, ArchivedState state) {
+    public static RestorePointSummary of(BackupManifest manifest, ArchivedStateSummary state) {
         return new RestorePointSummary(
                 manifest.clusterId().toString(),
                 manifest.last().term(),
@@ -58,7 +58,7 @@ record RestorePointSummary(
     }
 
     public static RestorePointSummary of(RestorePoint point) {
-        ArchivedState state = point.state().orElseGet(() -> ArchivedState.of(point.snapshot()));
+        ArchivedStateSummary state = point.state().orElseGet(() -> ArchivedStateSummary.of(point.snapshot()));
         return new RestorePointSummary(
                 point.clusterId().toString(),
                 point.last().term(),

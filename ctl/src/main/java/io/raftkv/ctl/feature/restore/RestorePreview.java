@@ -1,6 +1,6 @@
 package io.raftkv.ctl.feature.restore;
 
-import io.raftkv.backup.ArchivedState;
+import io.raftkv.backup.ArchivedStateSummary;
 import io.raftkv.backup.BackupKey;
 import io.raftkv.backup.BackupManifest;
 import io.raftkv.backup.BackupVerifier;
@@ -75,7 +75,7 @@ record RestorePreview(
                 .flatMap(manifest -> manifest.stateAtLast().map(state -> fromManifest(archive, manifest, state)));
     }
 
-    private static RestorePreview fromManifest(Path archive, BackupManifest manifest, ArchivedState state) {
+    private static RestorePreview fromManifest(Path archive, BackupManifest manifest, ArchivedStateSummary state) {
         return new RestorePreview(
                 List.of(archive),
                 RestorePointSummary.of(manifest, state),

@@ -8,7 +8,7 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.service.repository.BackupChain;
-import io.raftkv.ctl.service.repository.BackupChains;
+import io.raftkv.ctl.service.repository.BackupChainResolver;
 import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.ChainSelection;
 import io.raftkv.ctl.service.repository.PointNotCoveredException;
@@ -135,10 +135,10 @@ record RestoreSelection(
             throws IOException {
         List<CatalogEntry> available = repository.availableEntries();
         if (id.isPresent()) {
-            return chainOf(repository, repository.require(id.get()), BackupChains.of(available), target);
+            return chainOf(repository, repository.require(id.get()), BackupChainResolver.of(available), target);
         }
         List<CatalogEntry> candidates = candidates(repository, available, liveClusterId, pinnedClusterId);
-        BackupChains chains = BackupChains.of(candidates);
+        BackupChainResolver chains = BackupChainResolver.of(candidates);
         if (target.isPresent()) {
             ChainSelection chainSelection = choose(chains, available, target.get(), repository.location());
             chainSelection.others().forEach(other -> notes.add(alternative(other)));
@@ -155,7 +155,7 @@ record RestoreSelection(
         return newest;
     }
 
-    private static String skipReason(BackupChains chains, CatalogEntry skipped) {
+    private static String skipReason(BackupChainResolver chains, CatalogEntry skipped) {
         return chains.chain(skipped.id())
                 .flatMap(chain -> chain.end().checkFailure())
                 .map(failure -> failure + "; to use it anyway, specify its ID")
@@ -207,13 +207,13 @@ record RestoreSelection(
      * Selects a chain. If the target cluster has backups, another cluster's backup is used only when named explicitly.
      */
     private static ChainSelection choose(
-            BackupChains own, List<CatalogEntry> available, RestoreTarget target, String location) {
+            BackupChainResolver own, List<CatalogEntry> available, RestoreTarget target, String location) {
         try {
             return own.choose(target, location);
         } catch (PointNotCoveredException e) {
             CatalogEntry other;
             try {
-                other = BackupChains.of(available)
+                other = BackupChainResolver.of(available)
                         .choose(target, location)
                         .chain()
                         .end();
@@ -230,7 +230,7 @@ record RestoreSelection(
     }
 
     private static BackupChain chainOf(
-            Repository repository, CatalogEntry named, BackupChains chains, Optional<RestoreTarget> target) {
+            Repository repository, CatalogEntry named, BackupChainResolver chains, Optional<RestoreTarget> target) {
         if (target.isPresent()) {
             return chains.chooseWith(named.id(), target.get(), repository.location())
                     .chain();

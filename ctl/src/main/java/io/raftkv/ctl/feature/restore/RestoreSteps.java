@@ -8,7 +8,7 @@ import io.raftkv.ctl.base.cluster.Cluster;
 import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.cluster.NodeSteps;
 import io.raftkv.ctl.base.cluster.SetAsideStep;
-import io.raftkv.ctl.base.host.NodeFiles;
+import io.raftkv.ctl.base.host.NodeFileAccess;
 import io.raftkv.ctl.base.host.OfflineAgentRunner;
 import io.raftkv.ctl.base.host.PrestartedCommand;
 import io.raftkv.ctl.base.journal.ProgressListener;
@@ -40,7 +40,7 @@ record RestoreSteps(
 
     /** Returns the steps for one local data directory, whose agent the operator stops and starts. */
     public List<Step> ofDirectory() {
-        MovableDataDirectory data = NodeFiles.LOCAL.data(destination(0));
+        MovableDataDirectory data = NodeFileAccess.LOCAL.data(destination(0));
         Precondition unused = () -> data.move(DataMove.REQUIRE_UNUSED);
         String swap = destination(0)
                 .aside()

@@ -189,7 +189,7 @@ final class SurvivorProbe {
             ServiceStatus status = service.status();
             starting = status.state() == ServiceState.STARTING;
             if (status.isDown() || status.isAwaitingRestart()) {
-                return new StoppedMember(invocation, node)
+                return new OfflineRecoveryRunner(invocation, node)
                         .read()
                         .map(survivor -> new ProbeResult(Optional.of(survivor), !status.isDown(), null))
                         .orElseGet(() -> ProbeResult.gone("there is no data in " + node.dataDirectory()));

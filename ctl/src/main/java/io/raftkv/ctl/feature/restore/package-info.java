@@ -8,7 +8,7 @@
  *
  * <p>Recovery decisions are pure functions: {@link io.raftkv.ctl.feature.restore.QuorumLossCheck} checks that quorum is
  * lost, {@link io.raftkv.ctl.feature.restore.SurvivorSelection} selects the member with the newest data, and
- * {@link io.raftkv.ctl.feature.restore.JoinOrder} orders the rejoining nodes.
+ * {@link io.raftkv.ctl.feature.restore.JoinOrderPlanner} orders the rejoining nodes.
  * {@link io.raftkv.ctl.feature.restore.RecoverySteps} executes the recovery. No other survivor's data is touched until
  * the selected member is serving, and no data is deleted ({@code agent/docs/start-rules.md}, "Forced recovery").
  *

@@ -38,10 +38,10 @@ public final class HealthCommand extends CtlCommand {
             ClusterStatus status = survey.collectWithRetry();
             boolean healthy = status.verdict() == ClusterVerdict.HEALTHY;
             if (!repeated) {
-                invocation.print(StatusReport.health(status));
+                invocation.print(StatusFormatter.health(status));
                 return healthy ? ExitCode.OK : ExitCode.UNHEALTHY;
             }
-            invocation.output().printRefreshed(StatusReport.health(status));
+            invocation.output().printRefreshed(StatusFormatter.health(status));
             if (healthy && exitWhenHealthy) {
                 return ExitCode.OK;
             }

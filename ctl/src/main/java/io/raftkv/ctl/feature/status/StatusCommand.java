@@ -52,19 +52,19 @@ public final class StatusCommand extends CtlCommand {
 
     /** Status information that rarely changes, which {@code --watch} caches between refreshes. */
     private record Notices(
-            List<ClusterFinding> reminders, List<ClusterNote> notes, FindingStartTimes since, Deadline stale) {
+            List<ClusterFinding> reminders, List<ClusterNote> notes, FindingStartTimeAnnotator since, Deadline stale) {
         private static final Duration CACHE_TTL = Duration.ofMinutes(1);
 
         static Notices of(Invocation invocation, ClusterStatus status) {
             return new Notices(
-                    ExpiryWarnings.of(invocation, status),
+                    CredentialExpiryCheck.of(invocation, status),
                     ClusterNote.of(invocation.context(), invocation.hosts(), invocation::agentOf, status),
-                    new FindingStartTimes(invocation, status),
+                    new FindingStartTimeAnnotator(invocation, status),
                     Deadline.in(CACHE_TTL));
         }
 
         CommandReport report(ClusterStatus status) {
-            return StatusReport.status(since.withStartTimes(status), reminders, notes);
+            return StatusFormatter.status(since.withStartTimes(status), reminders, notes);
         }
     }
 }

@@ -268,7 +268,7 @@ public final class TopCommand extends CtlCommand {
                             activity.id(),
                             activity.id().equals(clusterActivity.leader()) ? TextStyle.STRONG : TextStyle.PLAIN),
                     activity.role(),
-                    Cell.of(activity.state(), StatusReport.style(activity.state())),
+                    Cell.of(activity.state(), StatusFormatter.style(activity.state())),
                     activity.operations() == null ? null : Math.round(activity.operations()),
                     activity.p99Millis() == null
                             ? null

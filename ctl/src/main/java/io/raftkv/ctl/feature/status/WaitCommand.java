@@ -64,7 +64,7 @@ public final class WaitCommand extends CtlCommand {
                                             + ": " + detail,
                                     "raftkvctl status"));
         }
-        invocation.print(StatusReport.health(last[0]));
+        invocation.print(StatusFormatter.health(last[0]));
         return ExitCode.OK;
     }
 

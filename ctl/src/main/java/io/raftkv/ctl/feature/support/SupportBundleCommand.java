@@ -59,7 +59,8 @@ final class SupportBundleCommand extends CtlCommand {
                 .since();
         Duration deadline = invocation.explicitTimeout().orElse(DEADLINE);
         String context = invocation.context().name();
-        try (BundleArchive file = BundleArchive.prepare(target == null ? Path.of("") : target, context, now)) {
+        try (BundleArchiveWriter file =
+                BundleArchiveWriter.prepare(target == null ? Path.of("") : target, context, now)) {
             SupportBundle bundle = new SupportBundle(context, now, from, collect(invocation, from, deadline));
             invocation.print(bundle.report(file.path(), file.write(bundle.files())));
             return bundle.isComplete() ? ExitCode.OK : ExitCode.PARTIAL;

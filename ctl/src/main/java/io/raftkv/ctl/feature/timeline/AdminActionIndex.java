@@ -44,7 +44,7 @@ final class AdminActionIndex {
     /** @param grouped whether to merge each request into the command or operation that it belongs to */
     AdminActionIndex(TimelineSources sources, boolean grouped) {
         sources.commands().forEach(command -> add(command, sources.operations()));
-        for (TimelineRequest request : sources.requests()) {
+        for (TimelineAuditEntry request : sources.requests()) {
             if (isDenied(request.entry())) {
                 denials.add(denial(request));
             } else if (grouped) {
@@ -134,7 +134,7 @@ final class AdminActionIndex {
         return request.status() == 401 || request.status() == 403;
     }
 
-    private static TimelineEntry denial(TimelineRequest request) {
+    private static TimelineEntry denial(TimelineAuditEntry request) {
         AuditEntry entry = request.entry();
         String summary = AdminAction.actor(entry) + " was denied access (" + entry.code() + ")";
         return TimelineEntry.at(request.time(), TimelineCategory.ACTION, TimelineSeverity.ROUTINE, null, summary)

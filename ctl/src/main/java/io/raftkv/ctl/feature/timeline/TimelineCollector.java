@@ -18,11 +18,11 @@ import io.raftkv.ctl.service.audit.AuditRow;
 import io.raftkv.ctl.service.audit.CommandAuditEntry;
 import io.raftkv.ctl.service.audit.NodeAuditLogReader;
 import io.raftkv.ctl.service.audit.UserAuditLog;
-import io.raftkv.ctl.service.history.AlertHistory;
 import io.raftkv.ctl.service.history.FiredAlert;
 import io.raftkv.ctl.service.history.HistoryClient;
 import io.raftkv.ctl.service.history.NodeHistory;
 import io.raftkv.ctl.service.history.NodeHistoryQuery;
+import io.raftkv.ctl.service.history.PrometheusAlertReader;
 import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.time.Duration;
@@ -163,7 +163,7 @@ final class TimelineCollector {
         }
     }
 
-    private static List<TimelineRequest> requests(List<NodeData> nodeData) {
+    private static List<TimelineAuditEntry> requests(List<NodeData> nodeData) {
         Map<String, Duration> clockOffsets = nodeData.stream()
                 .map(NodeData::hours)
                 .collect(Collectors.toMap(NodeHistory::id, NodeHistory::clockAhead, (one, other) -> one));
@@ -171,10 +171,10 @@ final class TimelineCollector {
                         .flatMap(each -> each.auditEntries().stream())
                         .toList())
                 .stream()
-                .map(entry -> new TimelineRequest(
+                .map(entry -> new TimelineAuditEntry(
                         Instant.parse(entry.time()).minus(clockOffsets.getOrDefault(entry.node(), Duration.ZERO)),
                         entry))
-                .sorted(Comparator.comparing(TimelineRequest::time))
+                .sorted(Comparator.comparing(TimelineAuditEntry::time))
                 .toList();
     }
 
@@ -232,7 +232,7 @@ final class TimelineCollector {
 
     private List<FiredAlert> alerts(PrometheusEndpoint server) {
         try (PrometheusClient client = PrometheusOptions.client(server, invocation)) {
-            return AlertHistory.of(client, invocation.context().name(), status, timeRange);
+            return PrometheusAlertReader.of(client, invocation.context().name(), status, timeRange);
         } catch (CtlException | IOException e) {
             if (e instanceof CtlException error && error.exitCode() == ExitCode.USAGE) {
                 throw error;

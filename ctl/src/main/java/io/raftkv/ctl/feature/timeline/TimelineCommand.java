@@ -58,9 +58,9 @@ public final class TimelineCommand extends CtlCommand {
         TimelineCollector timelineCollector = new TimelineCollector(invocation, status, timeRange, now);
         TimelineSources sources = timelineCollector.collect(prometheus.server(invocation));
         List<TimelineEntry> entries =
-                all ? Timeline.ungrouped(sources, timeRange) : Timeline.grouped(sources, timeRange);
+                all ? TimelineBuilder.ungrouped(sources, timeRange) : TimelineBuilder.grouped(sources, timeRange);
         invocation.print(
-                new TimelineReport(invocation.context().name(), timeRange, zone, sources, timelineCollector.gaps())
+                new TimelineFormatter(invocation.context().name(), timeRange, zone, sources, timelineCollector.gaps())
                         .render(entries));
         boolean complete =
                 timelineCollector.gaps().stream().allMatch(gap -> gap.reason().equals(NodeHistory.TOO_OLD));

@@ -24,7 +24,7 @@ record TimelineSources(
         List<NodeHistory> hours,
         List<NodeHistory> minutes,
         Set<String> down,
-        List<TimelineRequest> requests,
+        List<TimelineAuditEntry> requests,
         List<CommandAuditEntry> commands,
         List<StoredOperation> operations,
         List<FiredAlert> alerts) {

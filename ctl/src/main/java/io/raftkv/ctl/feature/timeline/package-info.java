@@ -1,8 +1,8 @@
 /**
  * Implements {@code raftkvctl timeline}, which shows a cluster's events in chronological order.
  *
- * <p>{@link TimelineCollector} queries the nodes, this user's audit log and Prometheus. {@link Timeline} turns the
- * results into entries, and {@link TimelineReport} formats them. Only the first has side effects.
+ * <p>{@link TimelineCollector} queries the nodes, this user's audit log and Prometheus. {@link TimelineBuilder} turns the
+ * results into entries, and {@link TimelineFormatter} formats them. Only the first has side effects.
  *
  * <p>Invariants: all times are adjusted to the local clock. A failure is never merged into an operation. Missing data
  * is reported. Log text is never parsed.

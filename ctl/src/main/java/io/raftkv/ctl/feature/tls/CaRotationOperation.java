@@ -12,7 +12,7 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.service.credentials.CertificateAuthority;
 import io.raftkv.ctl.service.rolling.NodeUpdate;
-import io.raftkv.ctl.service.rolling.RollingUpdate;
+import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +44,7 @@ public final class CaRotationOperation implements OperationKind {
     }
 
     Procedure procedure(CaRotationParameters change) {
-        RollingUpdate rolling = change.rolling();
+        RollingUpdatePlan rolling = change.rolling();
         CaRotationSteps rotationSteps = new CaRotationSteps(invocation, change);
         List<Step> steps = new ArrayList<>();
         List<String> consequences = new ArrayList<>();
@@ -135,7 +135,7 @@ public final class CaRotationOperation implements OperationKind {
     @Override
     public CommandReport report(Operation done) {
         CaRotationParameters change = done.parameters(CaRotationParameters.class);
-        RollingUpdate rolling = change.rolling();
+        RollingUpdatePlan rolling = change.rolling();
         if (change.reach() != CaRotationStage.END) {
             throw new CtlException(
                     ExitCode.PARTIAL,

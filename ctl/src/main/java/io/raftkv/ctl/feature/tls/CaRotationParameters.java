@@ -1,6 +1,6 @@
 package io.raftkv.ctl.feature.tls;
 
-import io.raftkv.ctl.service.rolling.RollingUpdate;
+import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
 import java.util.List;
 
 /**
@@ -12,7 +12,7 @@ import java.util.List;
  * @param clientCertificates whether the nodes request client certificates
  */
 record CaRotationParameters(
-        RollingUpdate rolling,
+        RollingUpdatePlan rolling,
         List<String> former,
         boolean makes,
         boolean crossSigned,

@@ -9,10 +9,10 @@ import io.raftkv.ctl.base.context.ClientTlsFiles;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
-import io.raftkv.ctl.service.credentials.CaRotation;
 import io.raftkv.ctl.service.credentials.CertificateAuthority;
+import io.raftkv.ctl.service.credentials.LocalCaRotator;
 import io.raftkv.ctl.service.credentials.TlsDirectory;
-import io.raftkv.ctl.service.rolling.RollingUpdate;
+import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
 import io.raftkv.tls.CertificateChain;
 import io.raftkv.tls.PemFiles;
 import java.io.IOException;
@@ -37,7 +37,7 @@ final class CaRotationPlanner {
     CaRotationPlanner(Invocation invocation) throws IOException {
         this.invocation = invocation;
         this.authority = ContextCaLoader.load(invocation);
-        List<X509Certificate> begun = new CaRotation(authority.directory()).former();
+        List<X509Certificate> begun = new LocalCaRotator(authority.directory()).former();
         this.createsCa = begun.isEmpty();
         this.former = createsCa ? List.of(authority.own().certificate()) : begun;
     }
@@ -51,8 +51,8 @@ final class CaRotationPlanner {
         ClusterStatus status =
                 invocation.clusterProbe().withTimeout(REQUEST_TIMEOUT).collect();
         List<String> ids =
-                RollingUpdate.selectNodes(invocation.context().name(), invocation.output(), status, List.of());
-        RollingUpdate rolling = RollingUpdate.plan(
+                RollingUpdatePlan.selectNodes(invocation.context().name(), invocation.output(), status, List.of());
+        RollingUpdatePlan rolling = RollingUpdatePlan.plan(
                 invocation.context().name(),
                 invocation.cluster(),
                 invocation.client(),

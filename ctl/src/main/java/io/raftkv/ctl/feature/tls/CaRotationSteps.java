@@ -8,8 +8,8 @@ import io.raftkv.ctl.base.journal.UndoResult;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
-import io.raftkv.ctl.service.credentials.CaRotation;
 import io.raftkv.ctl.service.credentials.CertificateAuthority;
+import io.raftkv.ctl.service.credentials.LocalCaRotator;
 import io.raftkv.ctl.service.credentials.TlsDirectory;
 import io.raftkv.ctl.service.rolling.NodeUpdate;
 import io.raftkv.ctl.service.rolling.RollingUpdateTarget;
@@ -31,12 +31,12 @@ final class CaRotationSteps {
 
     private final Invocation invocation;
     private final CaRotationParameters parameters;
-    private final CaRotation caRotation;
+    private final LocalCaRotator caRotation;
 
     CaRotationSteps(Invocation invocation, CaRotationParameters parameters) {
         this.invocation = invocation;
         this.parameters = parameters;
-        this.caRotation = new CaRotation(ContextCaLoader.directory(invocation));
+        this.caRotation = new LocalCaRotator(ContextCaLoader.directory(invocation));
     }
 
     Step createCa() {

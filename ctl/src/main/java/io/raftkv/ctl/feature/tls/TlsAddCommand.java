@@ -5,7 +5,7 @@ import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
@@ -78,14 +78,18 @@ final class TlsAddCommand extends CtlCommand {
                     file,
                     ca,
                     PemFiles.fingerprint(issued.certificate()),
-                    CertificateDates.notAfterMillis(issued.certificate()),
+                    CertificateDateConverter.notAfterMillis(issued.certificate()),
                     names);
         }
 
         CommandReport report() {
             String hosts = names.isEmpty() ? "" : ", for " + String.join(", ", names);
             return CommandReport.of("Certificate", this)
-                    .line(name, " has a certificate valid until ", CertificateDates.toLocalDate(notAfterMs), hosts)
+                    .line(
+                            name,
+                            " has a certificate valid until ",
+                            CertificateDateConverter.toLocalDate(notAfterMs),
+                            hosts)
                     .line("certificate and key: ", file)
                     .line("CA: ", ca)
                     .name(name);
@@ -186,6 +190,6 @@ final class TlsAddCommand extends CtlCommand {
                         + invocation.context().name(),
                 steps,
                 hosts.isEmpty() ? List.of() : List.of("the certificate is valid for " + String.join(", ", hosts)));
-        return new Confirmation(invocation, change).confirmIfProtected(plan);
+        return new ConfirmationPrompt(invocation, change).confirmIfProtected(plan);
     }
 }

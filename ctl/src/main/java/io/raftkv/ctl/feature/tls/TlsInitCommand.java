@@ -6,11 +6,11 @@ import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.service.credentials.CaRotation;
 import io.raftkv.ctl.service.credentials.CertificateAuthority;
+import io.raftkv.ctl.service.credentials.LocalCaRotator;
 import io.raftkv.ctl.service.credentials.TlsDirectory;
 import io.raftkv.tls.CertificateNames;
 import io.raftkv.tls.PemFiles;
@@ -60,12 +60,12 @@ final class TlsInitCommand extends CtlCommand {
         }
         Path directory = ContextCaLoader.directory(invocation);
         if (replace) {
-            replace(invocation, new CaRotation(directory));
+            replace(invocation, new LocalCaRotator(directory));
             return ExitCode.OK;
         }
         boolean creates = !Files.exists(directory);
         Plan plan = new Plan("Create a CA for " + context, List.of("write it to " + directory), List.of());
-        if (!creates || new Confirmation(invocation, change).proceedUnlessDryRun(plan)) {
+        if (!creates || new ConfirmationPrompt(invocation, change).proceedUnlessDryRun(plan)) {
             CertificateAuthority authority =
                     creates ? CertificateAuthority.create(directory, context) : ContextCaLoader.load(invocation);
             invocation.print(report(context, authority, creates));
@@ -73,7 +73,7 @@ final class TlsInitCommand extends CtlCommand {
         return ExitCode.OK;
     }
 
-    private void replace(Invocation invocation, CaRotation caRotation) throws IOException {
+    private void replace(Invocation invocation, LocalCaRotator caRotation) throws IOException {
         String context = invocation.context().name();
         List<X509Certificate> known = caRotation.known();
         Set<X509Certificate> former = new LinkedHashSet<>(known);
@@ -95,7 +95,7 @@ final class TlsInitCommand extends CtlCommand {
         }
         if (creates) {
             List<X509Certificate> replaced = List.copyOf(former);
-            if (!new Confirmation(invocation, change).confirm(plan(context, caRotation, replaced))) {
+            if (!new ConfirmationPrompt(invocation, change).confirm(plan(context, caRotation, replaced))) {
                 return;
             }
             CertificateAuthority.makeDirectory(caRotation.directory());
@@ -130,7 +130,7 @@ final class TlsInitCommand extends CtlCommand {
         }
     }
 
-    private static Plan plan(String context, CaRotation caRotation, List<X509Certificate> former) {
+    private static Plan plan(String context, LocalCaRotator caRotation, List<X509Certificate> former) {
         List<String> names = former.stream().map(CertificateNames::issuer).toList();
         return new Plan(
                 "Create a CA for " + context + " to replace " + String.join(", ", names),
@@ -146,14 +146,14 @@ final class TlsInitCommand extends CtlCommand {
                 authority.certificateFile(),
                 authority.directory().resolve(CertificateAuthority.KEY),
                 PemFiles.fingerprint(certificate),
-                CertificateDates.notAfterMillis(certificate),
+                CertificateDateConverter.notAfterMillis(certificate),
                 created);
         return CommandReport.of("Authority", initResult)
                 .line(
                         context,
                         created ? " now has a CA" : " already has a CA",
                         ", valid until ",
-                        CertificateDates.toLocalDate(initResult.notAfterMs()))
+                        CertificateDateConverter.toLocalDate(initResult.notAfterMs()))
                 .line("clients need ", initResult.certificate())
                 .line("keep ", initResult.key(), " secret, and store a copy of its directory in a safe place")
                 .name(initResult.certificate().toString());

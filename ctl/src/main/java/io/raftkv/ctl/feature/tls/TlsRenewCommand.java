@@ -9,7 +9,7 @@ import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
@@ -105,7 +105,7 @@ final class TlsRenewCommand extends CtlCommand {
         CaRotationParameters parameters = new CaRotationPlanner(invocation).plan(clientsReady);
         CaRotationOperation kind = new CaRotationOperation(invocation);
         Procedure procedure = kind.procedure(parameters);
-        Confirmation confirmation = new Confirmation(invocation, change);
+        ConfirmationPrompt confirmation = new ConfirmationPrompt(invocation, change);
         Plan plan = Plan.of(procedure);
         if (parameters.reach() == CaRotationStage.END
                 ? confirmation.permitsRolling(plan, parameters.rolling())
@@ -136,7 +136,7 @@ final class TlsRenewCommand extends CtlCommand {
                 outcomes.add(Outcome.failed(node.id(), e));
             }
         }
-        if (!new Confirmation(invocation, change).confirmIfProtected(plan(invocation, due, outcomes))) {
+        if (!new ConfirmationPrompt(invocation, change).confirmIfProtected(plan(invocation, due, outcomes))) {
             return ExitCode.OK;
         }
         outcomes.addAll(Parallel.map(due, node -> renew(authority, node)));
@@ -178,7 +178,7 @@ final class TlsRenewCommand extends CtlCommand {
         return new Outcome(
                 node.id(),
                 PemFiles.fingerprint(issued.certificate()),
-                CertificateDates.notAfterMillis(issued.certificate()),
+                CertificateDateConverter.notAfterMillis(issued.certificate()),
                 problem.isEmpty(),
                 problem.orElse(null));
     }
@@ -188,7 +188,9 @@ final class TlsRenewCommand extends CtlCommand {
         for (Outcome each : outcomes) {
             table.row(
                     each.node(),
-                    each.notAfterMs() == null ? "none" : "until " + CertificateDates.toLocalDate(each.notAfterMs()),
+                    each.notAfterMs() == null
+                            ? "none"
+                            : "until " + CertificateDateConverter.toLocalDate(each.notAfterMs()),
                     each.inUse() ? "yes" : each.notAfterMs() == null ? "no" : "not confirmed");
         }
         invocation.print(CommandReport.of("Renewal", new Renewal(outcomes))

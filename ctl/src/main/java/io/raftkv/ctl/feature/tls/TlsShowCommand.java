@@ -119,7 +119,7 @@ final class TlsShowCommand extends CtlCommand {
                         PemFiles.fingerprint(leaf),
                         CertificateNames.issuer(leaf),
                         CertificateNames.of(leaf).names(),
-                        CertificateDates.notAfterMillis(leaf),
+                        CertificateDateConverter.notAfterMillis(leaf),
                         null,
                         List.of(),
                         null,
@@ -155,7 +155,7 @@ final class TlsShowCommand extends CtlCommand {
                 port.file(), Instant.ofEpochMilli(first.notBeforeMs()), Instant.ofEpochMilli(first.notAfterMs()));
         Instant now = Instant.now();
         Duration remaining = expiry.remaining(now);
-        String day = CertificateDates.toLocalDate(first.notAfterMs()).toString();
+        String day = CertificateDateConverter.toLocalDate(first.notAfterMs()).toString();
         String cause = first.notAfterMs() < port.notAfterMs() ? ", limited by " + first.subject() : "";
         if (remaining.isNegative()) {
             return Cell.of(day + " (expired)" + cause, TextStyle.BAD);

@@ -13,7 +13,7 @@ import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
@@ -23,8 +23,8 @@ import io.raftkv.ctl.cli.RequiredBackup;
 import io.raftkv.ctl.feature.upgrade.UpgradeCommand.UpgradePlanCommand;
 import io.raftkv.ctl.feature.upgrade.UpgradeCommand.UpgradeRollbackCommand;
 import io.raftkv.ctl.feature.upgrade.UpgradeCommand.UpgradeRunCommand;
-import io.raftkv.ctl.service.credentials.DueCertificateRenewal;
-import io.raftkv.ctl.service.rolling.RollingUpdate;
+import io.raftkv.ctl.service.credentials.ExpiringCertificateRenewer;
+import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -78,7 +78,7 @@ public final class UpgradeCommand extends GroupCommand {
         protected ExitCode run(Invocation invocation) throws IOException {
             AgentPackage agent = subject.agent();
             ClusterStatus status = invocation.clusterProbe().collect();
-            RollingUpdate rolling = planRestarts(invocation, status, subject.nodes);
+            RollingUpdatePlan rolling = planRestarts(invocation, status, subject.nodes);
             UpgradePreflightResult upgradePreflightResult =
                     new UpgradePreflight(invocation, status).checkPackage(rolling.ids(), agent);
             Table table =
@@ -133,7 +133,7 @@ public final class UpgradeCommand extends GroupCommand {
         protected ExitCode run(Invocation invocation) throws IOException {
             AgentPackage agent = subject.agent();
             ClusterStatus status = invocation.clusterProbe().collect();
-            RollingUpdate rolling = planRestarts(invocation, status, subject.nodes);
+            RollingUpdatePlan rolling = planRestarts(invocation, status, subject.nodes);
             Optional<RequiredBackup> need = backup.requiredBackup(invocation, status);
             UpgradePreflightResult upgradePreflightResult =
                     new UpgradePreflight(invocation, status).checkPackage(rolling.ids(), agent);
@@ -177,7 +177,7 @@ public final class UpgradeCommand extends GroupCommand {
                 return abort(invocation, operationRunner, unfinished.get());
             }
             ClusterStatus status = invocation.clusterProbe().collect();
-            RollingUpdate rolling = planRestarts(invocation, status, nodes);
+            RollingUpdatePlan rolling = planRestarts(invocation, status, nodes);
             UpgradePreflightResult upgradePreflightResult =
                     new UpgradePreflight(invocation, status).checkPrevious(rolling.ids());
             return runUpgrade(invocation, change, rolling, upgradePreflightResult, Optional.empty(), Optional.empty());
@@ -212,7 +212,7 @@ public final class UpgradeCommand extends GroupCommand {
                         "Roll back " + id + ": " + open.operation().begun().title(),
                         List.of("reinstall the previous version on each upgraded node, in reverse order"),
                         List.of());
-                if (!new Confirmation(invocation, change).confirm(plan)) {
+                if (!new ConfirmationPrompt(invocation, change).confirm(plan)) {
                     return ExitCode.OK;
                 }
                 Operation ended = operationRunner.abort(kind, open);
@@ -225,30 +225,31 @@ public final class UpgradeCommand extends GroupCommand {
     private static ExitCode runUpgrade(
             Invocation invocation,
             ChangeOptions change,
-            RollingUpdate rolling,
+            RollingUpdatePlan rolling,
             UpgradePreflightResult upgradePreflightResult,
             Optional<RequiredBackup> backup,
-            Optional<DueCertificateRenewal> certificates)
+            Optional<ExpiringCertificateRenewer> certificates)
             throws IOException {
         UpgradeOperation kind = new UpgradeOperation(invocation);
         Procedure procedure = kind.procedure(rolling, upgradePreflightResult);
         Plan basePlan = backup.map(requiredBackup -> requiredBackup.prependTo(Plan.of(procedure)))
                 .orElseGet(() -> Plan.of(procedure));
         Plan plan = certificates.map(due -> due.addedTo(basePlan)).orElse(basePlan);
-        if (!new Confirmation(invocation, change).permitsRolling(plan, rolling)) {
+        if (!new ConfirmationPrompt(invocation, change).permitsRolling(plan, rolling)) {
             return ExitCode.OK;
         }
         if (backup.isPresent()) {
             backup.get().create(invocation);
         }
-        certificates.ifPresent(DueCertificateRenewal::renew);
+        certificates.ifPresent(ExpiringCertificateRenewer::renew);
         new OperationRunner(invocation).executeAndPrint(kind, procedure);
         return ExitCode.OK;
     }
 
-    private static RollingUpdate planRestarts(Invocation invocation, ClusterStatus status, List<String> only) {
-        List<String> ids = RollingUpdate.selectNodes(invocation.context().name(), invocation.output(), status, only);
-        return RollingUpdate.plan(
+    private static RollingUpdatePlan planRestarts(Invocation invocation, ClusterStatus status, List<String> only) {
+        List<String> ids =
+                RollingUpdatePlan.selectNodes(invocation.context().name(), invocation.output(), status, only);
+        return RollingUpdatePlan.plan(
                 invocation.context().name(),
                 invocation.cluster(),
                 invocation.client(),
@@ -257,8 +258,8 @@ public final class UpgradeCommand extends GroupCommand {
                 ids);
     }
 
-    private static DueCertificateRenewal dueCertificates(Invocation invocation) {
-        return DueCertificateRenewal.of(
+    private static ExpiringCertificateRenewer dueCertificates(Invocation invocation) {
+        return ExpiringCertificateRenewer.of(
                 invocation::contextStore, invocation.hosts(), invocation.output(), invocation.context());
     }
 }

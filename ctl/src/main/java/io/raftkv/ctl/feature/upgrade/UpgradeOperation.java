@@ -6,7 +6,7 @@ import io.raftkv.api.Json;
 import io.raftkv.api.node.VersionResponse;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.context.NodeEntry;
-import io.raftkv.ctl.base.host.AgentInstallation;
+import io.raftkv.ctl.base.host.AgentInstaller;
 import io.raftkv.ctl.base.journal.LeasePolicy;
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.OperationKind;
@@ -17,7 +17,7 @@ import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.service.rolling.NodeUpdate;
-import io.raftkv.ctl.service.rolling.RollingUpdate;
+import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
 import io.raftkv.ctl.service.rolling.RollingUpdateTarget;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -67,8 +67,8 @@ public final class UpgradeOperation implements OperationKind {
             return onRequest.isEmpty() ? Optional.empty() : Optional.of(ROLLBACK_WARNING);
         }
 
-        RollingUpdate rolling() {
-            return RollingUpdate.of(nodes);
+        RollingUpdatePlan rolling() {
+            return RollingUpdatePlan.of(nodes);
         }
 
         BinaryReplacement of(String node) {
@@ -87,7 +87,7 @@ public final class UpgradeOperation implements OperationKind {
     private record UpgradeResult(
             String cluster, List<String> nodes, String version, String revision, long durationMs, String wayBack) {}
 
-    Procedure procedure(RollingUpdate rolling, UpgradePreflightResult upgradePreflightResult) {
+    Procedure procedure(RollingUpdatePlan rolling, UpgradePreflightResult upgradePreflightResult) {
         Parameters parameters = new Parameters(
                 rolling.toJson(),
                 upgradePreflightResult.exchanges(),
@@ -102,7 +102,7 @@ public final class UpgradeOperation implements OperationKind {
      * @param exceptions the exceptions to host policies to show in the confirmation prompt
      */
     private Procedure procedure(Parameters parameters, List<String> exceptions) {
-        RollingUpdate rolling = parameters.rolling();
+        RollingUpdatePlan rolling = parameters.rolling();
         NodeUpdate edit = new InstallBinary(parameters);
         List<String> consequences = new ArrayList<>(rolling.consequences(edit));
         consequences.addAll(exceptions);
@@ -122,7 +122,7 @@ public final class UpgradeOperation implements OperationKind {
                 consequences);
     }
 
-    private static String title(RollingUpdate rolling, BinaryReplacement first) {
+    private static String title(RollingUpdatePlan rolling, BinaryReplacement first) {
         return "Change " + String.join(", ", rolling.ids()) + " of " + rolling.cluster() + " to raftkv-agent "
                 + first.version() + (first.running() == null ? "" : " (from " + first.running() + ")");
     }
@@ -169,7 +169,7 @@ public final class UpgradeOperation implements OperationKind {
     @Override
     public CommandReport report(Operation done) {
         Parameters parameters = Parameters.of(done.begun().parameters());
-        RollingUpdate rolling = parameters.rolling();
+        RollingUpdatePlan rolling = parameters.rolling();
         BinaryReplacement first = parameters.exchanges().get(0);
         long millis = Math.max(0, done.lastMillis() - done.begun().atMillis());
         CommandReport report = CommandReport.of(
@@ -192,7 +192,7 @@ public final class UpgradeOperation implements OperationKind {
         return report;
     }
 
-    private AgentInstallation software(String node) {
+    private AgentInstaller software(String node) {
         return invocation.hosts().service(entry(invocation, node)).software();
     }
 

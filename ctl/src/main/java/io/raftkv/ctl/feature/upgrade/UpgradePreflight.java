@@ -2,14 +2,14 @@ package io.raftkv.ctl.feature.upgrade;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.access.TokenApi;
-import io.raftkv.api.node.BinaryFormats;
+import io.raftkv.api.node.AgentBinaryInfo;
 import io.raftkv.api.node.VersionResponse;
 import io.raftkv.ctl.base.client.LegacyHealthParser;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.host.AgentBinaryReport;
-import io.raftkv.ctl.base.host.AgentInstallation;
+import io.raftkv.ctl.base.host.AgentInstaller;
 import io.raftkv.ctl.base.host.AgentPackage;
 import io.raftkv.ctl.base.host.HostException;
 import io.raftkv.ctl.base.output.CtlException;
@@ -58,7 +58,7 @@ final class UpgradePreflight {
     }
 
     private UpgradePreflightResult check(
-            List<String> nodes, String progressLabel, Function<AgentInstallation, String> target) {
+            List<String> nodes, String progressLabel, Function<AgentInstaller, String> target) {
         List<BinaryReplacement> exchanges;
         Map<String, String> unreadable = new ConcurrentSkipListMap<>();
         Map<String, Integer> onRequest = new ConcurrentSkipListMap<>();
@@ -91,7 +91,7 @@ final class UpgradePreflight {
                 .toList();
     }
 
-    private AgentInstallation software(String node) {
+    private AgentInstaller software(String node) {
         return invocation
                 .hosts()
                 .service(NodeArgument.entry(invocation.context(), node))
@@ -100,10 +100,10 @@ final class UpgradePreflight {
 
     private BinaryReplacement check(
             String node,
-            Function<AgentInstallation, String> target,
+            Function<AgentInstaller, String> target,
             Map<String, String> unreadable,
             Map<String, Integer> onRequest) {
-        AgentInstallation agentInstallation = software(node);
+        AgentInstaller agentInstallation = software(node);
         String from = agentInstallation
                 .installed()
                 .orElseThrow(() -> new CtlException(
@@ -120,7 +120,7 @@ final class UpgradePreflight {
         }
         agentInstallation.saveForRollback();
         AgentBinaryReport report = agentInstallation.inspect(to);
-        BinaryFormats program = report.program();
+        AgentBinaryInfo program = report.program();
         if (!report.problems().isEmpty()) {
             throw new CtlException(
                     ExitCode.REFUSED,
@@ -148,10 +148,10 @@ final class UpgradePreflight {
      * the formats that it writes.
      */
     private static Map<String, Integer> unreadableBy(
-            AgentInstallation agentInstallation, String mark, Map<String, Integer> formats) {
+            AgentInstaller agentInstallation, String mark, Map<String, Integer> formats) {
         Map<String, Integer> unread = new TreeMap<>(formats);
         try {
-            BinaryFormats earlier = agentInstallation.inspect(mark).program();
+            AgentBinaryInfo earlier = agentInstallation.inspect(mark).program();
             unread.entrySet().removeIf(format -> earlier.canRead(format.getKey(), format.getValue()));
         } catch (HostException broken) {
             // The upgrade may be the fix for a broken binary, so continue, but do not assume that rollback will work.
@@ -181,7 +181,7 @@ final class UpgradePreflight {
     }
 
     static void compareFormats(
-            String node, VersionResponse current, BinaryFormats next, Map<String, String> unreadable) {
+            String node, VersionResponse current, AgentBinaryInfo next, Map<String, String> unreadable) {
         // Check this first, so that the operator does not revoke all tokens for a downgrade that is impossible anyway.
         requireTtlCompatible(node, current, next::canRead, "raftkv-agent " + next.version());
         current.formats().forEach((format, written) -> {

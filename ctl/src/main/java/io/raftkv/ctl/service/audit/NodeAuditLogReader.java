@@ -4,7 +4,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.access.AuditEntry;
 import io.raftkv.api.access.AuditResponse;
 import io.raftkv.ctl.base.client.AgentClient;
-import io.raftkv.ctl.base.cluster.AgentLocator;
+import io.raftkv.ctl.base.cluster.AgentClientProvider;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.output.CtlException;
@@ -28,7 +28,7 @@ public final class NodeAuditLogReader {
      * @throws CtlException if the node is down or does not respond
      */
     public static List<AuditEntry> read(
-            AgentLocator agents,
+            AgentClientProvider agents,
             Duration timeout,
             ClusterStatus status,
             NodeStatus node,

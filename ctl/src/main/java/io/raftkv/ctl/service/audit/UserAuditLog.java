@@ -2,9 +2,9 @@ package io.raftkv.ctl.service.audit;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.raftkv.api.Json;
-import io.raftkv.audit.AuditFiles;
 import io.raftkv.audit.AuditReader;
-import io.raftkv.ctl.base.context.StateDirectory;
+import io.raftkv.audit.RotatingAuditWriter;
+import io.raftkv.ctl.base.context.StateDirectoryLocator;
 import java.io.IOException;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -17,15 +17,15 @@ public final class UserAuditLog {
     private static final long SIZE_BYTES_MAX = 1 << 20;
     private static final int FILES_MAX = 20;
 
-    private final AuditFiles files;
+    private final RotatingAuditWriter files;
 
-    private UserAuditLog(AuditFiles files) {
+    private UserAuditLog(RotatingAuditWriter files) {
         this.files = files;
     }
 
     public static UserAuditLog of(Map<String, String> environment) {
-        return new UserAuditLog(
-                new AuditFiles(StateDirectory.of(environment).resolve("audit"), SIZE_BYTES_MAX, FILES_MAX));
+        return new UserAuditLog(new RotatingAuditWriter(
+                StateDirectoryLocator.of(environment).resolve("audit"), SIZE_BYTES_MAX, FILES_MAX));
     }
 
     void append(CommandAuditEntry entry) throws IOException {

@@ -3,7 +3,7 @@ package io.raftkv.ctl.service.backup;
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupExtractor;
 import io.raftkv.backup.BackupKey;
-import io.raftkv.backup.BackupProgress;
+import io.raftkv.backup.BackupProgressListener;
 import io.raftkv.backup.InsufficientSpaceException;
 import io.raftkv.backup.RestorePoint;
 import io.raftkv.ctl.base.output.CtlException;
@@ -71,7 +71,8 @@ public final class TemporaryRestoreDirectory implements AutoCloseable {
      *
      * @param key the key for encrypted archives
      */
-    public void unpack(RestorePoint point, Optional<BackupKey> key, BackupProgress progress) throws IOException {
+    public void unpack(RestorePoint point, Optional<BackupKey> key, BackupProgressListener progress)
+            throws IOException {
         new BackupExtractor(new LocalDisk(), key)
                 .forDirectStart()
                 .extract(point, data(), Optional.empty(), interruptible(progress));
@@ -94,7 +95,7 @@ public final class TemporaryRestoreDirectory implements AutoCloseable {
     }
 
     /** Wraps a progress listener so that it aborts the running task after Ctrl-C. */
-    public BackupProgress interruptible(BackupProgress progress) {
+    public BackupProgressListener interruptible(BackupProgressListener progress) {
         return (done, total) -> {
             requireUninterrupted();
             progress.progress(done, total);

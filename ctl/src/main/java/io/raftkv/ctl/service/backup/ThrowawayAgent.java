@@ -5,7 +5,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.context.Context;
-import io.raftkv.ctl.base.host.FreePorts;
+import io.raftkv.ctl.base.host.FreePortFinder;
 import io.raftkv.ctl.base.output.CtlException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -48,7 +48,7 @@ public final class ThrowawayAgent implements AutoCloseable {
     }
 
     public static ThrowawayAgent start(Path agentBinary, TemporaryRestoreDirectory directory) throws IOException {
-        String address = "127.0.0.1:" + FreePorts.choose(1).get(0);
+        String address = "127.0.0.1:" + FreePortFinder.choose(1).get(0);
         DrillCredentials access = DrillCredentials.random();
         Path config = directory.path().resolve("config.yaml");
         // Only the current user can access this directory.

@@ -6,7 +6,7 @@ import io.raftkv.config.EffectiveSetting;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.context.NodeEntry;
-import io.raftkv.ctl.base.host.Hosts;
+import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.host.RemoteFile;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Output;
@@ -29,7 +29,7 @@ public record NodeStartupConfig(NodeEntry node, String file, NextStartSettings n
     private static final String PACKAGED_FILE = "/etc/raftkv/config.yaml";
     private static final String JOIN_PATH = "/cluster/join";
 
-    public static NodeStartupConfig of(AgentClient client, Hosts hosts, Output output, NodeEntry node) {
+    public static NodeStartupConfig of(AgentClient client, HostConnector hosts, Output output, NodeEntry node) {
         Optional<ConfigResponse> running = running(client, node);
         String file = running.map(ConfigResponse::file).orElseGet(() -> defaultFile(hosts, node));
         NextStartSettings next =
@@ -46,7 +46,7 @@ public record NodeStartupConfig(NodeEntry node, String file, NextStartSettings n
         }
     }
 
-    private static String defaultFile(Hosts hosts, NodeEntry node) {
+    private static String defaultFile(HostConnector hosts, NodeEntry node) {
         return hosts.isPlayground(node)
                 ? node.dataDirectory().resolveSibling("config.yaml").toString()
                 : PACKAGED_FILE;
@@ -57,7 +57,7 @@ public record NodeStartupConfig(NodeEntry node, String file, NextStartSettings n
      *
      * @return empty if it is unreadable; the node then reports missing settings itself
      */
-    private static Optional<ConfigFile> hostConfig(Hosts hosts, Output output, NodeEntry node, String file) {
+    private static Optional<ConfigFile> hostConfig(HostConnector hosts, Output output, NodeEntry node, String file) {
         try {
             return Optional.of(new RemoteFile(hosts.host(node), file).settings());
         } catch (CtlException notReadable) {

@@ -137,7 +137,7 @@ public record CertificateAuthority(Path directory, IssuedCertificate own, List<X
                             + " raftkvctl tls init; if the CA is lost: raftkvctl tls init --replace");
         }
         try {
-            new CaRotation(directory).activatePendingKey();
+            new LocalCaRotator(directory).activatePendingKey();
             Path key = directory.resolve(KEY);
             IssuedCertificate own = new IssuedCertificate(
                     PemFiles.certificates(directory.resolve(CERTIFICATE)).get(0), PemFiles.privateKey(key));

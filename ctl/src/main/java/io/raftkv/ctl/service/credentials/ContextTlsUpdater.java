@@ -10,7 +10,7 @@ import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.context.StagedSecretFile;
 import io.raftkv.ctl.base.host.Host;
-import io.raftkv.ctl.base.host.Hosts;
+import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.host.RemoteFile;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Output;
@@ -33,11 +33,11 @@ import java.util.stream.Collectors;
  */
 public final class ContextTlsUpdater {
     private final SelectedContext selected;
-    private final Hosts hosts;
+    private final HostConnector hosts;
     private final Output output;
     private final Supplier<Duration> timeout;
 
-    public ContextTlsUpdater(SelectedContext selected, Hosts hosts, Output output, Supplier<Duration> timeout) {
+    public ContextTlsUpdater(SelectedContext selected, HostConnector hosts, Output output, Supplier<Duration> timeout) {
         this.selected = selected;
         this.hosts = hosts;
         this.output = output;
@@ -91,7 +91,7 @@ public final class ContextTlsUpdater {
      */
     private Path resolveCaFile(RemoteFile nodeCaFile) throws IOException {
         List<X509Certificate> trusted = PemFiles.certificates(Path.of(nodeCaFile.path()), nodeCaFile.bytes());
-        Path own = new ClusterCertificates(
+        Path own = new NodeCertificateProvisioner(
                         selected::store, hosts, output, selected.current().name())
                 .caFile();
         if (Files.exists(own) && !Collections.disjoint(PemFiles.certificates(own), trusted)) {

@@ -97,7 +97,7 @@ public record SecurityMode(SecurityStage http, SecurityStage raft, SecurityStage
      *
      * @param files ignored unless TLS is being enabled
      */
-    public List<ConfigEdit> editsTo(SecurityMode next, NodeTlsSettings files) {
+    public List<ConfigEdit> editsTo(SecurityMode next, DesiredTlsSettings files) {
         List<ConfigEdit> edits = new ArrayList<>(portEdits(HTTP, http, next.http, files));
         if (raft != null) {
             edits.addAll(portEdits(RAFT, raft, next.raft, files));
@@ -112,7 +112,7 @@ public record SecurityMode(SecurityStage http, SecurityStage raft, SecurityStage
     }
 
     private static List<ConfigEdit> portEdits(
-            String section, SecurityStage current, SecurityStage next, NodeTlsSettings files) {
+            String section, SecurityStage current, SecurityStage next, DesiredTlsSettings files) {
         List<ConfigEdit> edits = new ArrayList<>();
         if (current == SecurityStage.OPEN && next != SecurityStage.OPEN) {
             edits.add(new ConfigEdit(section + "enabled", "true"));

@@ -5,8 +5,8 @@ import io.raftkv.config.ConfigFile;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.Host;
 import io.raftkv.ctl.base.host.HostCommand;
+import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.host.HostService;
-import io.raftkv.ctl.base.host.Hosts;
 import io.raftkv.ctl.base.host.RemoteFile;
 import io.raftkv.ctl.base.host.RemoteFilePermissions;
 import io.raftkv.ctl.base.output.CtlException;
@@ -34,13 +34,13 @@ public final class TlsDirectory {
             List.of("server.advertise_http", "server.http_addr", "raft.advertise_addr", "raft.raft_addr");
     private static final String MKDIR_SCRIPT = "[ -d \"$1\" ] || { mkdir -m 755 -- \"$1\" && sync -- \"$1/..\"; }";
 
-    private final Hosts hosts;
+    private final HostConnector hosts;
     private final NodeEntry node;
     private final Host host;
     private final boolean playground;
     private final Path configDirectory;
 
-    public TlsDirectory(Hosts hosts, NodeEntry node) {
+    public TlsDirectory(HostConnector hosts, NodeEntry node) {
         this.hosts = hosts;
         this.node = node;
         this.host = hosts.host(node);
@@ -114,7 +114,7 @@ public final class TlsDirectory {
                     node.id() + ": " + nodeFile().path() + " is signed by "
                             + CertificateNames.issuer(nodeCertificate.get()) + ", which is not the CA in "
                             + authority.directory(),
-                    signers().stream().anyMatch(new CaRotation(authority.directory()).known()::contains)
+                    signers().stream().anyMatch(new LocalCaRotator(authority.directory()).known()::contains)
                             ? "continue the CA rotation: " + CertificateAuthority.ROTATE_COMMAND
                             : "renew it with the CA that issued it, or switch to a new CA: raftkvctl tls"
                                     + " init --replace");

@@ -2,10 +2,10 @@ package io.raftkv.ctl.service.diagnosis;
 
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.Endpoint;
-import io.raftkv.ctl.base.cluster.AgentLocator;
+import io.raftkv.ctl.base.cluster.AgentClientProvider;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.context.Context;
-import io.raftkv.ctl.base.host.Hosts;
+import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.output.Cell;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
@@ -24,12 +24,13 @@ public record ClusterNote(String code, String evidence, String remedy) {
      * playgrounds, which are unsecured by design, and contexts with a client certificate, which may be what granted
      * access.
      */
-    public static List<ClusterNote> of(Context context, Hosts hosts, AgentLocator agents, ClusterStatus status) {
+    public static List<ClusterNote> of(
+            Context context, HostConnector hosts, AgentClientProvider agents, ClusterStatus status) {
 
         if (context.tls().certificate().isPresent() || context.nodes().stream().anyMatch(hosts::isPlayground)) {
             return List.of();
         }
-        return ResponsiveAgents.of(agents, status).stream()
+        return ResponsiveAgentSelector.of(agents, status).stream()
                 .limit(1)
                 .filter(agent -> allowsAnonymous(agent.client()))
                 .map(agent -> new ClusterNote(

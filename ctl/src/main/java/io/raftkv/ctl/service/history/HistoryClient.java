@@ -7,14 +7,14 @@ import io.raftkv.api.Json;
 import io.raftkv.api.history.HistoryResponse;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.AgentException;
-import io.raftkv.ctl.base.cluster.AgentLocator;
+import io.raftkv.ctl.base.cluster.AgentClientProvider;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.ClockOffset;
-import io.raftkv.ctl.base.host.Hosts;
+import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.output.CtlException;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,12 +26,13 @@ public final class HistoryClient {
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
 
     private final ClusterStatus status;
-    private final AgentLocator agents;
+    private final AgentClientProvider agents;
     private final Context context;
-    private final Optional<Hosts> readFromHosts;
+    private final Optional<HostConnector> readFromHosts;
 
     /** @param readFromHosts gives access to the files of nodes that are down; if empty, those nodes are skipped */
-    public HistoryClient(ClusterStatus status, AgentLocator agents, Context context, Optional<Hosts> readFromHosts) {
+    public HistoryClient(
+            ClusterStatus status, AgentClientProvider agents, Context context, Optional<HostConnector> readFromHosts) {
         this.status = status;
         this.agents = agents;
         this.context = context;
@@ -77,7 +78,7 @@ public final class HistoryClient {
         return toHistory(node.id(), agent.history(shifted.step(), shifted.since(), shifted.until()), ahead);
     }
 
-    private static NodeHistory fetchFromFiles(Hosts readFromHosts, NodeEntry node, NodeHistoryQuery requested) {
+    private static NodeHistory fetchFromFiles(HostConnector readFromHosts, NodeEntry node, NodeHistoryQuery requested) {
         ClockOffset clock = readFromHosts.host(node).clock();
         Duration ahead = Duration.ofMillis(Math.abs(clock.millis()) <= clock.errorMillis() ? 0 : clock.millis());
         NodeHistoryQuery nodeHistoryQuery = requested.shiftedBy(ahead);

@@ -2,7 +2,7 @@ package io.raftkv.ctl.service.repository;
 
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.DiskFile;
-import io.raftkv.disk.TextFile;
+import io.raftkv.disk.TextFileReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -98,7 +98,8 @@ public final class BackupMetricsFile {
         for (String suffix : List.of("", DRILL_SUFFIX)) {
             Path plain = file(directory, cluster, owner.name(), suffix);
             Optional<RepositoryIdentity> other = disk.exists(plain)
-                    ? RepositoryIdentity.parse(new String(TextFile.bytes(plain), StandardCharsets.UTF_8), owner.name())
+                    ? RepositoryIdentity.parse(
+                            new String(TextFileReader.bytes(plain), StandardCharsets.UTF_8), owner.name())
                     : Optional.empty();
             if (other.isPresent() && !other.get().isSameAs(owner)) {
                 return owner.uniqueName();
@@ -117,7 +118,8 @@ public final class BackupMetricsFile {
         for (Path file : disk.isDirectory(directory) ? disk.list(directory) : List.<Path>of()) {
             String name = file.getFileName().toString();
             Optional<RepositoryIdentity> other = name.startsWith(PREFIX) && name.endsWith(".prom")
-                    ? RepositoryIdentity.parse(new String(TextFile.bytes(file), StandardCharsets.UTF_8), owner.name())
+                    ? RepositoryIdentity.parse(
+                            new String(TextFileReader.bytes(file), StandardCharsets.UTF_8), owner.name())
                     : Optional.empty();
             if (other.isPresent() && other.get().isSameAs(owner)) {
                 disk.delete(file);

@@ -41,7 +41,7 @@ public final class BackupPruner {
      *     unknown
      */
     public List<RetentionDecision> decide(BackupRetentionPolicy policy, Set<String> clusters) throws IOException {
-        for (RepositoryIssue each : new RepositoryCheck(repository).run()) {
+        for (RepositoryIssue each : new CatalogConsistencyCheck(repository).run()) {
             if (each.kind() == RepositoryIssueKind.ENTRY_MISSING || each.kind() == RepositoryIssueKind.ENTRY_DAMAGED) {
                 throw new CtlException(
                         ExitCode.REFUSED,
@@ -154,7 +154,7 @@ public final class BackupPruner {
 
         private static void evaluateCluster(
                 List<CatalogEntry> newestFirst, BackupRetentionPolicy policy, Map<String, List<String>> reasons) {
-            BackupChains chains = BackupChains.of(newestFirst);
+            BackupChainResolver chains = BackupChainResolver.of(newestFirst);
             CatalogEntry verified = newestFirst.stream()
                     .filter(entry -> isVerified(chains, entry))
                     .findFirst()
@@ -177,14 +177,14 @@ public final class BackupPruner {
         }
 
         /** Checks the whole chain, because a restore needs every archive in it. */
-        private static boolean isVerified(BackupChains chains, CatalogEntry entry) {
+        private static boolean isVerified(BackupChainResolver chains, CatalogEntry entry) {
             return chains.chain(entry.id())
                     .filter(chain -> chain.firstUnverified().isEmpty())
                     .isPresent();
         }
 
         /** Returns whether the chain has no known problem. */
-        private static boolean isUsable(BackupChains chains, CatalogEntry entry) {
+        private static boolean isUsable(BackupChainResolver chains, CatalogEntry entry) {
             return chains.chain(entry.id())
                     .filter(chain -> chain.archives().stream().noneMatch(RetentionEvaluator::hasTransientFailure))
                     .isPresent();

@@ -1,6 +1,6 @@
 package io.raftkv.ctl.service.repository;
 
-import io.raftkv.backup.ArchivedState;
+import io.raftkv.backup.ArchivedStateSummary;
 import io.raftkv.backup.BackupStart;
 import io.raftkv.backup.VerifiedBackup;
 import io.raftkv.command.LogPosition;
@@ -98,7 +98,7 @@ public record CatalogEntry(
 
     /** Creates the entry for an archive that has just been verified. */
     static CatalogEntry of(BackupId id, StoredArchive stored, VerifiedBackup read, long verifiedMillis) {
-        ArchivedState state = read.knownState();
+        ArchivedStateSummary state = read.knownState();
         return new CatalogEntry(
                 id.value(),
                 stored.name(),

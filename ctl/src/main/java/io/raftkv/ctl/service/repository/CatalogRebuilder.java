@@ -2,7 +2,7 @@ package io.raftkv.ctl.service.repository;
 
 import io.raftkv.backup.BackupInvalidException;
 import io.raftkv.backup.BackupKey;
-import io.raftkv.backup.BackupProgress;
+import io.raftkv.backup.BackupProgressListener;
 import io.raftkv.backup.BackupVerifier;
 import io.raftkv.backup.VerifiedBackup;
 import io.raftkv.disk.Disk;
@@ -38,7 +38,7 @@ public final class CatalogRebuilder {
     }
 
     public CatalogRepairResult repair(
-            RepositoryIssue repositoryIssue, Optional<BackupKey> key, Supplier<BackupProgress> progress)
+            RepositoryIssue repositoryIssue, Optional<BackupKey> key, Supplier<BackupProgressListener> progress)
             throws IOException {
         switch (repositoryIssue.kind()) {
             case ENTRY_MISSING, ENTRY_DAMAGED, SIZE_DIFFERS, KNOWN_BAD -> {
@@ -78,7 +78,7 @@ public final class CatalogRebuilder {
             BackupId id,
             String archive,
             Optional<BackupKey> key,
-            BackupProgress progress)
+            BackupProgressListener progress)
             throws IOException {
         Path file = repository.storage().file(archive);
         try {

@@ -232,18 +232,18 @@ public final class DirectoryStorage implements RepositoryStorage {
         }
         Path staged = stage(archive);
         boolean refused = !restrict(staged);
-        boolean open = !BackupId.isEncrypted(archive) && ArchivePermissions.isReadableByOthers(staged, directory);
+        boolean open = !BackupId.isEncrypted(archive) && ArchivePermissionCheck.isReadableByOthers(staged, directory);
         if (open && refused) {
             throw new RemoteStorageException(
                     ExitCode.REFUSED,
                     directory + ": other users could read the backup, because its file system does not allow setting"
                             + " file permissions",
-                    ArchivePermissions.REMEDY,
+                    ArchivePermissionCheck.REMEDY,
                     null);
         }
         disk.rename(staged, target);
         if (open) {
-            warnings.accept(ArchivePermissions.warning(target.toString()));
+            warnings.accept(ArchivePermissionCheck.warning(target.toString()));
         }
         disk.syncDirectory(directory);
         disk.syncDirectory(staged.getParent());

@@ -1,6 +1,6 @@
 package io.raftkv.ctl.service.repository;
 
-import io.raftkv.backup.BackupProgress;
+import io.raftkv.backup.BackupProgressListener;
 import io.raftkv.backup.InsufficientSpaceException;
 import io.raftkv.ctl.base.output.InterruptHook;
 import io.raftkv.ctl.base.output.Output;
@@ -40,7 +40,7 @@ public final class LocalArchiveCache {
 
     /** Uploads or downloads one archive. */
     public interface Transfer {
-        void run(Path file, BackupProgress progress) throws IOException;
+        void run(Path file, BackupProgressListener progress) throws IOException;
     }
 
     private synchronized Path directory() throws IOException {

@@ -32,7 +32,7 @@ public record ParentBackupSelection(Optional<CatalogEntry> parent, String reason
         if (newest.isEmpty()) {
             return none("the cluster has started a new epoch since its last backup");
         }
-        BackupChains chains = BackupChains.of(own);
+        BackupChainResolver chains = BackupChainResolver.of(own);
         Optional<BackupChain> chain = chains.chain(newest.get().id());
         if (chain.isEmpty()) {
             return none(chains.problem(newest.get().id()).orElse("the chain of the last backup is broken"));

@@ -222,7 +222,7 @@ public final class Repository {
     /** Returns the entries whose whole chain is verified, oldest first. */
     public List<CatalogEntry> verifiedEntries() throws IOException {
         List<CatalogEntry> availableEntries = availableEntries();
-        BackupChains chains = BackupChains.of(availableEntries);
+        BackupChainResolver chains = BackupChainResolver.of(availableEntries);
         return availableEntries.stream()
                 .filter(entry -> chains.chain(entry.id())
                         .filter(chain -> chain.firstUnverified().isEmpty())
@@ -232,7 +232,7 @@ public final class Repository {
 
     /** Returns the reason why each unrestorable backup cannot be restored, by ID. */
     public Map<String, String> problems() throws IOException {
-        BackupChains chains = BackupChains.of(availableEntries());
+        BackupChainResolver chains = BackupChainResolver.of(availableEntries());
         Map<String, String> problems = new TreeMap<>();
         for (CatalogEntry entry : catalog().entries()) {
             if (chains.chain(entry.id()).isEmpty()) {
@@ -429,7 +429,7 @@ public final class Repository {
             return;
         }
         List<String> needed = new ArrayList<>(List.of(RepositoryMarker.FILE_NAME));
-        BackupChains.of(availableEntries())
+        BackupChainResolver.of(availableEntries())
                 .chain(id)
                 .ifPresent(chain -> chain.archives().forEach(entry -> {
                     needed.add(entry.archive());

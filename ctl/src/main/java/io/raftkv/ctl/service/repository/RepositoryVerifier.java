@@ -2,7 +2,7 @@ package io.raftkv.ctl.service.repository;
 
 import io.raftkv.backup.BackupInvalidException;
 import io.raftkv.backup.BackupKey;
-import io.raftkv.backup.BackupProgress;
+import io.raftkv.backup.BackupProgressListener;
 import io.raftkv.backup.BackupVerifier;
 import io.raftkv.backup.VerifiedBackup;
 import io.raftkv.disk.Disk;
@@ -32,7 +32,7 @@ public final class RepositoryVerifier {
      *
      * @throws BackupInvalidException if it differs; the failure is recorded in the catalog
      */
-    public CatalogEntry verifyBytes(CatalogEntry entry, BackupProgress progress) throws IOException {
+    public CatalogEntry verifyBytes(CatalogEntry entry, BackupProgressListener progress) throws IOException {
         return verifyAndRecord(entry, VerificationLevel.BYTES, () -> requireSameBytes(entry, progress));
     }
 
@@ -42,7 +42,7 @@ public final class RepositoryVerifier {
      * @throws BackupInvalidException if verification fails; the failure is recorded in the catalog
      * @throws io.raftkv.backup.BackupKeyException if the key is missing or wrong; the catalog is unchanged
      */
-    public CatalogEntry verifyContents(CatalogEntry entry, Optional<BackupKey> key, BackupProgress progress)
+    public CatalogEntry verifyContents(CatalogEntry entry, Optional<BackupKey> key, BackupProgressListener progress)
             throws IOException {
         return verifyAndRecord(entry, VerificationLevel.CONTENTS, () -> {
             Path file = repository.file(entry);
@@ -98,7 +98,7 @@ public final class RepositoryVerifier {
         return repository.record(lock, entry.id(), backupCheckResult);
     }
 
-    private void requireSameBytes(CatalogEntry entry, BackupProgress progress) throws IOException {
+    private void requireSameBytes(CatalogEntry entry, BackupProgressListener progress) throws IOException {
         Path file = repository.file(entry);
         long size = Files.size(file);
         if (size != entry.sizeBytes()) {

@@ -2,7 +2,7 @@ package io.raftkv.ctl.service.rolling;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.NodeEntry;
-import io.raftkv.ctl.base.host.Hosts;
+import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.host.RemoteFile;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.util.Sha256;
@@ -24,7 +24,7 @@ public record NodeFile(String node, String path, String sha256) {
      * @param path the path that the node reports, or {@code null} if it has no file
      */
     public static NodeFile ofConfiguration(
-            Hosts hosts, Function<String, NodeEntry> inventory, String node, String path) {
+            HostConnector hosts, Function<String, NodeEntry> inventory, String node, String path) {
         if (path == null) {
             throw new CtlException(
                     ExitCode.REFUSED,

@@ -3,8 +3,8 @@ package io.raftkv.ctl.service.rolling;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.context.NodeEntry;
-import io.raftkv.ctl.base.host.AgentInstallation;
-import io.raftkv.ctl.base.host.Hosts;
+import io.raftkv.ctl.base.host.AgentInstaller;
+import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.host.RemoteFile;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.util.Sha256;
@@ -15,11 +15,11 @@ import java.util.function.Function;
 public abstract class NodeFileEdit implements NodeUpdate {
     public static final String ORIGINAL_SUFFIX = ".before";
 
-    private final Hosts hosts;
+    private final HostConnector hosts;
     private final Function<String, NodeEntry> inventory;
     private final List<NodeFile> files;
 
-    protected NodeFileEdit(Hosts hosts, Function<String, NodeEntry> inventory, List<NodeFile> files) {
+    protected NodeFileEdit(HostConnector hosts, Function<String, NodeEntry> inventory, List<NodeFile> files) {
         this.hosts = hosts;
         this.inventory = inventory;
         this.files = files;
@@ -44,7 +44,7 @@ public abstract class NodeFileEdit implements NodeUpdate {
 
     private List<String> problems(String node) {
         RemoteFile file = file(node);
-        AgentInstallation agent = hosts.service(entry(node)).software();
+        AgentInstaller agent = hosts.service(entry(node)).software();
         return file.validate(rewrite(originalFile(node), file.text()), file.permissions(), agent).stream()
                 .map(problem -> node + " would not start with this change: " + problem)
                 .toList();

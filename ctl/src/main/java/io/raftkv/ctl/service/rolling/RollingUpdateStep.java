@@ -85,7 +85,7 @@ record RollingUpdateStep(
         listener.note("checking that the cluster keeps quorum without this node");
         QuorumSafetyCheck.require(cluster, id(), outageAccepted);
         if (isUp()) {
-            new NodeDrain(cluster, id(), edit.prefersUpdatedLeader() ? before : Set.of()).run(listener::note);
+            new NodeDrainer(cluster, id(), edit.prefersUpdatedLeader() ? before : Set.of()).run(listener::note);
             QuorumSafetyCheck.require(cluster, id(), outageAccepted);
         }
         listener.note("its service is stopping");

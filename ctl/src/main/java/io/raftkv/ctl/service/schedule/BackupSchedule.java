@@ -207,7 +207,7 @@ public record BackupSchedule(
                     header() + "[Unit]\nDescription=RaftKV " + description + ", scheduled\n\n[Timer]\nOnCalendar="
                             + when
                             + "\nPersistent=true\nRandomizedDelaySec="
-                            + (ScheduleExpressions.isAtMostHourly(when) ? RANDOMIZED_DELAY : "0")
+                            + (ScheduleExpressionValidator.isAtMostHourly(when) ? RANDOMIZED_DELAY : "0")
                             + "\nFixedRandomDelay=true\n\n[Install]\nWantedBy=timers.target\n");
         }
         units.put(

@@ -77,7 +77,7 @@ final class ContextFileTest {
                 - {token_file: ~, <<: [*second, *first], name: c}
                 """;
 
-        Context merged = ContextYaml.parse(home, text).context("c").orElseThrow();
+        Context merged = ContextYamlCodec.parse(home, text).context("c").orElseThrow();
 
         assertThat(merged.endpoints()).containsExactly("b");
         assertThat(merged.isProtected()).isTrue();
@@ -155,7 +155,7 @@ final class ContextFileTest {
 
     @Test
     void shouldReportNoBreakSpace() {
-        assertThatThrownBy(() -> ContextYaml.parse(Path.of("config.yaml"), "contexts:\n- name:\u00A0prod\n"))
+        assertThatThrownBy(() -> ContextYamlCodec.parse(Path.of("config.yaml"), "contexts:\n- name:\u00A0prod\n"))
                 .hasMessageContaining("line 2, column 8 contains U+00A0 NO-BREAK SPACE");
     }
 }

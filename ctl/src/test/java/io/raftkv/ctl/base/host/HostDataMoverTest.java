@@ -55,7 +55,7 @@ final class HostDataMoverTest {
             words.addAll(command.arguments());
             return here.run(new HostCommand(words, false, command.input(), command.timeout()), output);
         };
-        return NodeFiles.of(new Host("node1", runner, false)).data(place);
+        return NodeFileAccess.of(new Host("node1", runner, false)).data(place);
     }
 
     /** As version 1.1 says it, and as a shell says that there is none. */

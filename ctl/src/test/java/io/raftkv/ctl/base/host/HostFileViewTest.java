@@ -28,7 +28,7 @@ final class HostFileViewTest {
 
     @BeforeEach
     void makeData() throws IOException {
-        files = new HostFileView(new Hosts(Map.of(), node -> Optional.empty())
+        files = new HostFileView(new HostConnector(Map.of(), node -> Optional.empty())
                 .host(NodeEntry.local("node1", "http://localhost:1", directory)));
         data = Files.createDirectory(directory.resolve("it's $(here)\n -data"));
         Files.writeString(data.resolve("LOCK"), "");
@@ -90,7 +90,8 @@ final class HostFileViewTest {
                 exit 1
                 """);
         Files.setPosixFilePermissions(ssh, PosixFilePermissions.fromString("rwx------"));
-        try (Hosts hosts = new Hosts(Map.of(Hosts.SSH_PROGRAM, ssh.toString()), node -> Optional.empty())) {
+        try (HostConnector hosts =
+                new HostConnector(Map.of(HostConnector.SSH_PROGRAM, ssh.toString()), node -> Optional.empty())) {
             FileView there = new HostFileView(hosts.host(new NodeEntry(
                     "node1", "http://node1", Optional.of("host1"), Optional.empty(), Optional.empty(), false)));
             assertThatThrownBy(() -> there.exists(data)).hasMessageContaining("node1: cannot inspect " + data);

@@ -27,12 +27,12 @@ final class LocalHostTest {
     @TempDir
     private Path directory;
 
-    private Hosts hosts;
+    private HostConnector hosts;
     private Host host;
 
     @BeforeEach
     void open() {
-        hosts = new Hosts(Map.of(), node -> Optional.empty());
+        hosts = new HostConnector(Map.of(), node -> Optional.empty());
         host = hosts.host(NodeEntry.local("here", "http://localhost:1", directory));
     }
 
@@ -112,7 +112,7 @@ final class LocalHostTest {
         Path source = Files.writeString(directory.resolve("source"), "new");
         Path target = Files.writeString(directory.resolve("it's $(here)\n -x"), "old");
 
-        host.copy(source, HostFile.of(target.toString(), "0640"), TIMEOUT);
+        host.copy(source, HostFileSpec.of(target.toString(), "0640"), TIMEOUT);
 
         assertThat(target).hasContent("new");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(target)))
@@ -125,8 +125,8 @@ final class LocalHostTest {
     void shouldKeepOldFileWhenUploadIsIncomplete() throws Exception {
         Path source = Files.writeString(directory.resolve("source"), "all of it");
         Path target = Files.writeString(directory.resolve("target"), "old");
-        HostCommand whole =
-                AtomicFileCopy.command(CopySource.of(source), HostFile.of(target.toString(), "0600"), false, TIMEOUT);
+        HostCommand whole = AtomicFileCopy.command(
+                CopySource.of(source), HostFileSpec.of(target.toString(), "0600"), false, TIMEOUT);
 
         CommandOutcome outcome = host.run(whole.withInput(in -> in.write("all of".getBytes(StandardCharsets.UTF_8))));
 

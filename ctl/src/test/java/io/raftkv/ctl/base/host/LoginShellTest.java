@@ -29,7 +29,8 @@ final class LoginShellTest {
                 eval "$line"
                 """.formatted(start));
         Files.setPosixFilePermissions(ssh, PosixFilePermissions.fromString("rwx------"));
-        try (Hosts hosts = new Hosts(Map.of(Hosts.SSH_PROGRAM, ssh.toString()), node -> Optional.empty())) {
+        try (HostConnector hosts =
+                new HostConnector(Map.of(HostConnector.SSH_PROGRAM, ssh.toString()), node -> Optional.empty())) {
             return hosts.host(new NodeEntry(
                             "node1", "http://node1", Optional.of("host1"), Optional.empty(), Optional.empty(), false))
                     .run(HostCommand.of("sh", "-c", script));

@@ -54,13 +54,13 @@ final class SshCommandRunnerIT {
         Files.delete(session);
     }
 
-    private static Hosts hosts(Path configuration) {
-        return new Hosts(
-                Map.of(Hosts.SSH_CONFIG, configuration.toString(), "XDG_RUNTIME_DIR", session.toString()),
+    private static HostConnector hosts(Path configuration) {
+        return new HostConnector(
+                Map.of(HostConnector.SSH_CONFIG, configuration.toString(), "XDG_RUNTIME_DIR", session.toString()),
                 node -> Optional.empty());
     }
 
-    private static Hosts hosts() throws Exception {
+    private static HostConnector hosts() throws Exception {
         return hosts(server.clientConfiguration("user", known, server.port()));
     }
 
@@ -81,7 +81,7 @@ final class SshCommandRunnerIT {
     void shouldPassHostileArgumentsUnchanged() throws Exception {
         List<String> arguments = new ArrayList<>(List.of("printf", "%s\\0"));
         arguments.addAll(PosixQuotingTest.HOSTILE);
-        try (Hosts hosts = hosts()) {
+        try (HostConnector hosts = hosts()) {
             CommandOutcome outcome =
                     hosts.host(node("node1")).run(new HostCommand(arguments, false, CommandInput.EMPTY, TIMEOUT));
 
@@ -92,7 +92,7 @@ final class SshCommandRunnerIT {
 
     @Test
     void shouldSeparateExitStatusStdoutAndStderr() throws Exception {
-        try (Hosts hosts = hosts()) {
+        try (HostConnector hosts = hosts()) {
             CommandOutcome outcome = hosts.host(node("node1"))
                     .run(HostCommand.of("sh", "-c", "cat; echo out; echo token=hunter22 >&2; exit 7")
                             .withInput(in -> in.write("given\n".getBytes(StandardCharsets.UTF_8))));
@@ -115,7 +115,7 @@ final class SshCommandRunnerIT {
     void shouldShareOneConnectionAndLeaveNothingBehind() throws Exception {
         long before = server.logins();
         String sockets;
-        try (Hosts hosts = hosts()) {
+        try (HostConnector hosts = hosts()) {
             Host host = hosts.host(node("node1"));
             for (int i = 0; i < 5; i++) {
                 host.run(HostCommand.of("true"));
@@ -157,15 +157,15 @@ final class SshCommandRunnerIT {
         new Random(1).nextBytes(content);
         Path source = Files.write(directory.resolve("source"), content);
         Path target = directory.resolve("it's a \"target\" $(x)");
-        try (Hosts hosts = hosts()) {
+        try (HostConnector hosts = hosts()) {
             Host host = hosts.host(node("node1"));
-            host.copy(source, HostFile.of(target.toString(), "0600"), TIMEOUT);
+            host.copy(source, HostFileSpec.of(target.toString(), "0600"), TIMEOUT);
 
             assertThat(host.read(target.toString(), 4 << 20)).isEqualTo(content);
             assertProblem(HostProblem.HOST_FILE_NOT_FOUND, () -> host.read("/no/such/file", 1));
             assertProblem(
                     HostProblem.HOST_FILE_NOT_FOUND,
-                    () -> host.copy(source, HostFile.of("/no/such/directory/file", "0600"), TIMEOUT));
+                    () -> host.copy(source, HostFileSpec.of("/no/such/directory/file", "0600"), TIMEOUT));
         }
     }
 
@@ -174,12 +174,12 @@ final class SshCommandRunnerIT {
         Path source = Files.write(directory.resolve("source"), new byte[8 << 20]);
         Path target = Files.writeString(directory.resolve("target"), "old");
         try (CuttingProxy proxy = new CuttingProxy(server.port(), 2 << 20);
-                Hosts hosts = hosts(server.clientConfiguration("user", known, proxy.port()))) {
+                HostConnector hosts = hosts(server.clientConfiguration("user", known, proxy.port()))) {
             Host host = hosts.host(node("node1"));
 
             assertProblem(
                     HostProblem.HOST_UNREACHABLE,
-                    () -> host.copy(source, HostFile.of(target.toString(), "0600"), TIMEOUT));
+                    () -> host.copy(source, HostFileSpec.of(target.toString(), "0600"), TIMEOUT));
         }
         Await.that("the part to be taken away", TIMEOUT, () -> {
             try (var files = Files.list(directory)) {
@@ -191,7 +191,7 @@ final class SshCommandRunnerIT {
 
     @Test
     void shouldFailAuthenticationWithWrongKey() throws Exception {
-        try (Hosts hosts = hosts(server.clientConfiguration("stranger", known, server.port()))) {
+        try (HostConnector hosts = hosts(server.clientConfiguration("stranger", known, server.port()))) {
             assertProblem(
                     HostProblem.HOST_ACCESS_DENIED,
                     () -> hosts.host(node("node1")).run(HostCommand.of("true")));
@@ -200,7 +200,7 @@ final class SshCommandRunnerIT {
 
     @Test
     void shouldRejectUnknownHostKeyRegardlessOfUserConfig() throws Exception {
-        try (Hosts hosts = hosts(server.clientConfiguration("user", "nobody", server.port()))) {
+        try (HostConnector hosts = hosts(server.clientConfiguration("user", "nobody", server.port()))) {
             assertProblem(
                     HostProblem.HOST_KEY_UNKNOWN,
                     () -> hosts.host(node("node1")).run(HostCommand.of("true")));
@@ -211,7 +211,7 @@ final class SshCommandRunnerIT {
     @Test
     void shouldRejectChangedHostKey() throws Exception {
         String other = server.knownBy("stranger");
-        try (Hosts hosts = hosts(server.clientConfiguration("user", other, server.port()))) {
+        try (HostConnector hosts = hosts(server.clientConfiguration("user", other, server.port()))) {
             assertProblem(
                     HostProblem.HOST_KEY_CHANGED,
                     () -> hosts.host(node("node1")).run(HostCommand.of("true")));
@@ -220,7 +220,7 @@ final class SshCommandRunnerIT {
 
     @Test
     void shouldTimeOutHungCommandAndRemainUsable() throws Exception {
-        try (Hosts hosts = hosts()) {
+        try (HostConnector hosts = hosts()) {
             Host host = hosts.host(node("node1"));
             host.run(HostCommand.of("true"));
             long start = System.nanoTime();
@@ -237,7 +237,7 @@ final class SshCommandRunnerIT {
     @Test
     void shouldTimeOutWhenHostAcceptsButNeverResponds() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-                Hosts hosts = hosts(server.clientConfiguration("user", known, silent.getLocalPort()))) {
+                HostConnector hosts = hosts(server.clientConfiguration("user", known, silent.getLocalPort()))) {
             Host host = hosts.host(node("node1"));
             long start = System.nanoTime();
 
@@ -252,12 +252,12 @@ final class SshCommandRunnerIT {
 
     @Test
     void shouldReportUnreachableHost() throws Exception {
-        try (Hosts hosts = hosts(server.clientConfiguration("user", known, SshServer.freePort()))) {
+        try (HostConnector hosts = hosts(server.clientConfiguration("user", known, SshServer.freePort()))) {
             assertProblem(
                     HostProblem.HOST_UNREACHABLE,
                     () -> hosts.host(node("node1")).run(HostCommand.of("true")));
         }
-        try (Hosts hosts = hosts()) {
+        try (HostConnector hosts = hosts()) {
             assertProblem(
                     HostProblem.HOST_UNREACHABLE,
                     () -> hosts.host(node("no-such-host.invalid")).run(HostCommand.of("true")));
@@ -269,7 +269,7 @@ final class SshCommandRunnerIT {
         assertThatThrownBy(() -> node("-oProxyCommand=touch pwned")).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> node("n1\n-v")).isInstanceOf(IllegalArgumentException.class);
         SshCommandRunner ssh = new SshCommandRunner(
-                "n", "n1", Optional.empty(), Optional.empty(), SshConnections.open("ssh", Map.of()));
+                "n", "n1", Optional.empty(), Optional.empty(), SshConnectionPool.open("ssh", Map.of()));
         List<String> arguments = ssh.arguments(HostCommand.of("true"));
 
         assertThat(arguments.get(arguments.indexOf("n1") - 1)).isEqualTo("--");
@@ -289,7 +289,7 @@ final class SshCommandRunnerIT {
                 address,
                 Optional.of(Path.of("/dev/null")),
                 Optional.empty(),
-                SshConnections.open("ssh", Map.of()));
+                SshConnectionPool.open("ssh", Map.of()));
         List<String> arguments = ssh.subsystem("sftp");
         arguments.add(1, "-G");
         Process process = new ProcessBuilder(arguments).start();
@@ -300,7 +300,7 @@ final class SshCommandRunnerIT {
 
     @Test
     void shouldWorkWithoutAnyLocale() throws Exception {
-        try (Hosts hosts = hosts()) {
+        try (HostConnector hosts = hosts()) {
             String locale = hosts.host(node("node1"))
                     .run(HostCommand.of("sh", "-c", "echo $LC_ALL"))
                     .text();

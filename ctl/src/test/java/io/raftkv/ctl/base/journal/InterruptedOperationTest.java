@@ -136,7 +136,7 @@ final class InterruptedOperationTest {
 
         private OperationExecutor run(LockedOperation open) {
             return new OperationExecutor(
-                    procedure, open, OperationListener.NONE, () -> false, StepPermit.ALWAYS, Clock.systemUTC());
+                    procedure, open, OperationListener.NONE, () -> false, StepGuard.ALWAYS, Clock.systemUTC());
         }
 
         private LockedOperation open() throws IOException {

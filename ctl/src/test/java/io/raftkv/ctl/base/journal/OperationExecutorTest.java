@@ -267,6 +267,6 @@ final class OperationExecutorTest {
 
     private static OperationExecutor run(Procedure procedure, LockedOperation open, BooleanSupplier stop) {
         return new OperationExecutor(
-                procedure, open, OperationListener.NONE, stop, StepPermit.ALWAYS, Clock.systemUTC());
+                procedure, open, OperationListener.NONE, stop, StepGuard.ALWAYS, Clock.systemUTC());
     }
 }

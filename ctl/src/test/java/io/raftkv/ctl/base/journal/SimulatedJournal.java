@@ -57,7 +57,7 @@ public final class SimulatedJournal {
 
     public OperationExecutor run(Procedure procedure, LockedOperation open) {
         return new OperationExecutor(
-                procedure, open, OperationListener.NONE, () -> false, StepPermit.ALWAYS, Clock.systemUTC());
+                procedure, open, OperationListener.NONE, () -> false, StepGuard.ALWAYS, Clock.systemUTC());
     }
 
     /** @return empty while it never began */

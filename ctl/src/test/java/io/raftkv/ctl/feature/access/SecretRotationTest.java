@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.ctl.base.host.ServiceEnvFile;
-import io.raftkv.ctl.service.credentials.JwtSecret;
+import io.raftkv.ctl.service.credentials.JwtSecretProvisioner;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 /** The files on the hosts alone tell how far a change of the secret has come. */
 final class SecretRotationTest {
     private static final String BY_HAND = "x".repeat(32);
-    private static final String FIRST = JwtSecret.generate(1);
-    private static final String SECOND = JwtSecret.generate(2);
+    private static final String FIRST = JwtSecretProvisioner.generate(1);
+    private static final String SECOND = JwtSecretProvisioner.generate(2);
 
     @Test
     void shouldStartNextRotationOnlyWhenNoNodeHasTwoSecrets() {

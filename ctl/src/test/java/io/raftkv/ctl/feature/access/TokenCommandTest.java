@@ -3,7 +3,7 @@ package io.raftkv.ctl.feature.access;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.access.TokenSecret;
+import io.raftkv.api.access.TokenSecretFormat;
 import io.raftkv.ctl.base.context.StagedSecretFile;
 import io.raftkv.ctl.testing.CtlRun;
 import java.io.IOException;
@@ -55,7 +55,7 @@ final class TokenCommandTest {
 
     @Test
     void shouldNeitherSendNorLogSecretPassedAsName() throws IOException {
-        String secret = TokenSecret.random();
+        String secret = TokenSecretFormat.random();
 
         CtlRun run = run("token", "revoke", secret, "--yes");
 
@@ -67,8 +67,8 @@ final class TokenCommandTest {
 
     @Test
     void shouldDetectTruncatedToken() throws IOException {
-        Path file =
-                Files.writeString(home.resolve("token"), TokenSecret.random().substring(0, 40) + "\r\n");
+        Path file = Files.writeString(
+                home.resolve("token"), TokenSecretFormat.random().substring(0, 40) + "\r\n");
 
         assertThat(run("whoami", "--token-file", file.toString()).err())
                 .contains("it may have been truncated when it was copied");

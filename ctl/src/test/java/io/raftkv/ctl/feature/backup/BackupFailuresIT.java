@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
-import io.raftkv.backup.BackupProgress;
+import io.raftkv.backup.BackupProgressListener;
 import io.raftkv.backup.BackupSource;
 import io.raftkv.backup.BackupWriter;
 import io.raftkv.ctl.testing.CtlRun;
@@ -50,7 +50,7 @@ final class BackupFailuresIT {
         DataDirectoryFixture.create(data, 60, 400);
         archive = home.resolve("archive.tar.gz");
         BackupSource source = DataDirectoryFixture.source(data, 60, 400);
-        new BackupWriter(new LocalDisk(), Clock.systemUTC()).write(source, archive, BackupProgress.NONE);
+        new BackupWriter(new LocalDisk(), Clock.systemUTC()).write(source, archive, BackupProgressListener.NONE);
         byte[] bytes = Files.readAllBytes(archive);
         for (int number = 1; number <= 3; number++) {
             cluster.node(number).backup(bytes, bytes.length);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.base.host.FreePorts;
+import io.raftkv.ctl.base.host.FreePortFinder;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.FakeAgent;
 import io.raftkv.ctl.testing.FakeCluster;
@@ -31,7 +31,7 @@ final class BackupScheduleCommandTest {
 
     @BeforeEach
     void repository() throws IOException {
-        List<Integer> ports = FreePorts.choose(2);
+        List<Integer> ports = FreePortFinder.choose(2);
         nobody = "http://localhost:" + ports.get(0);
         nobodyElse = "http://localhost:" + ports.get(1);
         units = home.resolve("units");

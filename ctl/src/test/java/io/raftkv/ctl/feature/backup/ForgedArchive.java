@@ -1,6 +1,6 @@
 package io.raftkv.ctl.feature.backup;
 
-import io.raftkv.backup.ArchivedState;
+import io.raftkv.backup.ArchivedStateSummary;
 import io.raftkv.backup.BackupSource;
 import io.raftkv.backup.BackupStart;
 import io.raftkv.backup.BackupVerifier;
@@ -42,7 +42,7 @@ final class ForgedArchive {
         try (Wal wal = WalRecovery.open(disk, log, options, WalListener.NONE).wal()) {
             wal.append(entries);
         }
-        ArchivedState claimed = original.state().orElseThrow();
+        ArchivedStateSummary claimed = original.state().orElseThrow();
         Path snapshot = data.resolve("snapshots/snapshot-" + original.follows().index());
         new BackupWriter(disk, Clock.systemUTC())
                 .write(

@@ -7,7 +7,7 @@ import io.raftkv.campaign.Campaign;
 import io.raftkv.ctl.testing.Await;
 import io.raftkv.ctl.testing.KillableCtl;
 import io.raftkv.ctl.testing.UnresponsiveAgentDiagnostics;
-import io.raftkv.snapshot.FileDigest;
+import io.raftkv.snapshot.FileHasher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -192,13 +192,13 @@ final class KilledBackupIT {
         Map<String, String> digests = new TreeMap<>();
         for (String name : names(repo)) {
             if (name.startsWith("b-")) {
-                digests.put(name, FileDigest.sha256(Files.readAllBytes(repo.resolve(name))));
+                digests.put(name, FileHasher.sha256(Files.readAllBytes(repo.resolve(name))));
             }
         }
         for (String name : names(repo.resolve("catalogue"))) {
             if (name.startsWith("b-")) {
                 digests.put(
-                        "catalogue/" + name, FileDigest.sha256(Files.readAllBytes(repo.resolve("catalogue/" + name))));
+                        "catalogue/" + name, FileHasher.sha256(Files.readAllBytes(repo.resolve("catalogue/" + name))));
             }
         }
         return digests;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
-import io.raftkv.backup.BackupProgress;
+import io.raftkv.backup.BackupProgressListener;
 import io.raftkv.backup.BackupSource;
 import io.raftkv.backup.BackupWriter;
 import io.raftkv.ctl.testing.Await;
@@ -47,7 +47,7 @@ final class StreamedBackupTest {
         DataDirectoryFixture.create(data, 60, 100);
         BackupSource source = DataDirectoryFixture.source(data, 60, 100);
         Path made = home.resolve("made");
-        new BackupWriter(new LocalDisk(), Clock.systemUTC()).write(source, made, BackupProgress.NONE);
+        new BackupWriter(new LocalDisk(), Clock.systemUTC()).write(source, made, BackupProgressListener.NONE);
         archive = Files.readAllBytes(made);
         target = Files.createDirectory(home.resolve("target")).resolve("backup.tar.gz");
         CtlRun.with(home).run("context", "add", "test", "--endpoints", cluster.endpoints());

@@ -3,11 +3,11 @@ package io.raftkv.ctl.feature.data;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.ctl.base.host.Host;
-import io.raftkv.ctl.base.host.Hosts;
+import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.feature.data.SnapshotCommand.SnapshotListCommand;
 import io.raftkv.ctl.testing.DataDirectoryFixture;
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.snapshot.ManifestFile;
+import io.raftkv.snapshot.SnapshotManifestCodec;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -19,15 +19,17 @@ final class SnapshotListTest {
     @Test
     void shouldListSnapshotsUsingHostCommands(@TempDir Path home) throws Exception {
         Path data = home.resolve("the data");
-        Hosts hosts = new Hosts(Map.of(), node -> Optional.empty());
+        HostConnector hosts = new HostConnector(Map.of(), node -> Optional.empty());
         Host host = hosts.thisMachine();
         assertThat(SnapshotListCommand.listOnHost(host, data)).isEmpty();
         DataDirectoryFixture.create(data, 60, 100);
 
         var usable = SnapshotListCommand.listOnHost(host, data).get(0);
         Path snapshot = Path.of(usable.path());
-        String file =
-                ManifestFile.read(new LocalDisk(), snapshot).files().get(0).name();
+        String file = SnapshotManifestCodec.read(new LocalDisk(), snapshot)
+                .files()
+                .get(0)
+                .name();
         Files.delete(snapshot.resolve(file));
 
         assertThat(usable.index()).isEqualTo(60);

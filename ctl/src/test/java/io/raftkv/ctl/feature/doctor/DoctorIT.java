@@ -8,7 +8,7 @@ import io.raftkv.api.Json;
 import io.raftkv.auth.Tokens;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.context.Context;
-import io.raftkv.ctl.base.host.FreePorts;
+import io.raftkv.ctl.base.host.FreePortFinder;
 import io.raftkv.ctl.testing.Await;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.KillableCtl;
@@ -210,7 +210,7 @@ final class DoctorIT {
     /** An agent with certificates for clients and for members, and an operator with a token, all for a few days only. */
     @Test
     void shouldWarnBeforeCertificateOrTokenExpires() throws Exception {
-        List<Integer> ports = FreePorts.choose(2);
+        List<Integer> ports = FreePortFinder.choose(2);
         String url = "https://127.0.0.1:" + ports.get(0);
         Path token = home.resolve("token");
         program = new KillableCtl(home, new Random());

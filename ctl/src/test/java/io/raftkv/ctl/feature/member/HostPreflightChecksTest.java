@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkv.config.ConfigFile;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.Host;
-import io.raftkv.ctl.base.host.Hosts;
+import io.raftkv.ctl.base.host.HostConnector;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a new machine has to have, with this machine in its place. */
 final class HostPreflightChecksTest {
-    private final Hosts hosts = new Hosts(Map.of(), node -> Optional.empty());
+    private final HostConnector hosts = new HostConnector(Map.of(), node -> Optional.empty());
 
     @TempDir
     private Path directory;

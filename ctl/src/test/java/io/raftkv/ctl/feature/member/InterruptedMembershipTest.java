@@ -40,7 +40,7 @@ final class InterruptedMembershipTest {
         return new LeavingNode("node2", place("node2"), ASIDE, false, deletes);
     }
 
-    private record Setup(SimulatedCluster cluster, String id, Set<String> configured) implements NodeSetup {
+    private record Setup(SimulatedCluster cluster, String id, Set<String> configured) implements NodeProvisioner {
         @Override
         public boolean isConfigured() {
             cluster.call(() -> {});
@@ -80,12 +80,14 @@ final class InterruptedMembershipTest {
         configured.clear();
         Random random = new Random(seed);
         SimulatedCluster cluster = SimulatedCluster.calm(random.nextLong(), 3);
-        MemberChange change = new MemberChange("prod", SimulatedCluster.ID, arrivals, departures, List.of());
+        MemberChangeParameters change =
+                new MemberChangeParameters("prod", SimulatedCluster.ID, arrivals, departures, List.of());
         return new OperationSimulation(
                 random,
                 cluster,
                 new MemberChangeSteps(
-                                Procedure.readParameters(Json.mapper().valueToTree(change), MemberChange.class),
+                                Procedure.readParameters(
+                                        Json.mapper().valueToTree(change), MemberChangeParameters.class),
                                 "9f2c",
                                 cluster,
                                 arrival -> new Setup(cluster, arrival.id(), configured))

@@ -2,7 +2,7 @@ package io.raftkv.ctl.feature.monitor;
 
 import io.raftkv.ctl.base.client.PrometheusClient;
 import io.raftkv.ctl.base.context.ClientTlsFiles;
-import io.raftkv.ctl.base.host.FreePorts;
+import io.raftkv.ctl.base.host.FreePortFinder;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.testing.Await;
 import java.io.IOException;
@@ -42,7 +42,7 @@ final class PrometheusServer implements AutoCloseable {
     }
 
     static PrometheusServer start(Path configuration, Path directory) throws Exception {
-        int port = FreePorts.choose(1).get(0);
+        int port = FreePortFinder.choose(1).get(0);
         String url = "http://127.0.0.1:" + port;
         Process process = new ProcessBuilder(
                         program("prometheus"),

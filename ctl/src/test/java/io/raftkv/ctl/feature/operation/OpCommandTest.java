@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
-import io.raftkv.ctl.base.host.FreePorts;
+import io.raftkv.ctl.base.host.FreePortFinder;
 import io.raftkv.ctl.base.journal.JournalRecord;
 import io.raftkv.ctl.base.journal.JournalRetention;
 import io.raftkv.ctl.base.journal.LockedOperation;
@@ -43,7 +43,7 @@ final class OpCommandTest {
 
     @BeforeEach
     void makeStore() throws IOException {
-        nobody = "http://127.0.0.1:" + FreePorts.choose(1).get(0);
+        nobody = "http://127.0.0.1:" + FreePortFinder.choose(1).get(0);
         ops = home.resolve(".local/state/raftkvctl/ops");
         store = new OperationStore(new LocalDisk(), ops, Clock.systemUTC(), JournalRetention.DEFAULT);
     }

@@ -85,7 +85,7 @@ final class PlaygroundIT {
                             .getBytes(StandardCharsets.US_ASCII));
             assertThat(page.getInputStream()).asString(StandardCharsets.UTF_8).startsWith("HTTP/1.1 403");
         }
-        PlaygroundAgentInstallation software = new PlaygroundAgentInstallation(playground, node);
+        PlaygroundAgentInstaller software = new PlaygroundAgentInstaller(playground, node);
         String old = ReleasedAgent.V1_0_0.program().toString();
 
         assertThat(software.inspect(old).problems()).isEmpty();

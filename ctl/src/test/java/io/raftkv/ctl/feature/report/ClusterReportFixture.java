@@ -13,7 +13,7 @@ import io.raftkv.ctl.base.output.TimeRange;
 import io.raftkv.ctl.service.credentials.SecurityMode;
 import io.raftkv.ctl.service.history.FiredAlert;
 import io.raftkv.ctl.service.history.NodeHistory;
-import io.raftkv.ctl.service.schedule.ScheduledRuns;
+import io.raftkv.ctl.service.schedule.ScheduleCoverage;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -42,7 +42,7 @@ final class ClusterReportFixture {
     final Map<String, String> silent = new HashMap<>();
     final Map<String, List<HistoryEvent>> events = new HashMap<>();
     final List<ClusterFinding> findings = new ArrayList<>();
-    final List<AuditLogRequest> requests = new ArrayList<>();
+    final List<ReportedAuditEntry> requests = new ArrayList<>();
     final List<CompletedCommand> commands = new ArrayList<>();
     final Map<ChecklistItem, SignOff> signOffs = new EnumMap<>(ChecklistItem.class);
     PartialResult<FiredAlert> alerts = PartialResult.of(List.of());
@@ -84,7 +84,7 @@ final class ClusterReportFixture {
                 false,
                 goodDrill,
                 failedDrill,
-                new ScheduledRuns(true, true),
+                new ScheduleCoverage(true, true),
                 Duration.ofHours(26))));
     }
 

@@ -51,7 +51,7 @@ final class HtmlReportRendererTest {
     @Test
     void shouldLoadNoExternalResourcesAndEscapeNames() throws IOException {
         cluster.tokens = PartialResult.of(List.of(ClusterReportFixture.token("<script>\"%s&", 360, 5)));
-        cluster.requests.add(new AuditLogRequest(daysAgo(1), "<img src=x>", "<u>", "POST /admin/snapshot", true, 0));
+        cluster.requests.add(new ReportedAuditEntry(daysAgo(1), "<img src=x>", "<u>", "POST /admin/snapshot", true, 0));
         cluster.event("node1", daysAgo(3), HistoryEvent.STARTED, "version", "1");
         cluster.event("node1", daysAgo(1), HistoryEvent.STARTED, "version", "</title><script>");
 

@@ -202,13 +202,13 @@ final class MaintenanceReportTest {
 
     @Test
     void shouldFlagCredentialGuessingAndNewAdministrators() {
-        cluster.requests.add(new AuditLogRequest(daysAgo(40), "ada", "10.0.0.1", "POST /admin/snapshot", true, 0));
-        cluster.requests.add(new AuditLogRequest(daysAgo(4), "ada", "10.0.0.1", "POST /admin/snapshot", true, 0));
-        cluster.requests.add(new AuditLogRequest(daysAgo(3), "eve", "10.0.0.9", "POST /admin/tokens", true, 0));
+        cluster.requests.add(new ReportedAuditEntry(daysAgo(40), "ada", "10.0.0.1", "POST /admin/snapshot", true, 0));
+        cluster.requests.add(new ReportedAuditEntry(daysAgo(4), "ada", "10.0.0.1", "POST /admin/snapshot", true, 0));
+        cluster.requests.add(new ReportedAuditEntry(daysAgo(3), "eve", "10.0.0.9", "POST /admin/tokens", true, 0));
         assertThat(cluster.item(ChecklistItem.AUDIT).reasons()).containsExactly("new identities in this period: eve");
         assertThat(due()).isEmpty();
 
-        cluster.requests.add(new AuditLogRequest(daysAgo(3), "anonymous", "10.0.0.9", "GET /keys", false, 700));
+        cluster.requests.add(new ReportedAuditEntry(daysAgo(3), "anonymous", "10.0.0.9", "GET /keys", false, 700));
         assertThat(due()).containsExactly(ChecklistItem.AUDIT);
     }
 

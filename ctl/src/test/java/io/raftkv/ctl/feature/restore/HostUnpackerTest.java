@@ -2,14 +2,14 @@ package io.raftkv.ctl.feature.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.backup.BackupProgress;
+import io.raftkv.backup.BackupProgressListener;
 import io.raftkv.backup.BackupWriter;
 import io.raftkv.backup.RestorePoint;
 import io.raftkv.backup.RestorePointSearch;
 import io.raftkv.backup.RestoreTarget;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.Host;
-import io.raftkv.ctl.base.host.Hosts;
+import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.host.OfflineAgentRunner;
 import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.testing.DataDirectoryFixture;
@@ -42,16 +42,16 @@ final class HostUnpackerTest {
         Path archive = home.resolve("a.tar.gz");
         DataDirectoryFixture.create(data, 60, 60);
         new BackupWriter(new LocalDisk(), Clock.systemUTC())
-                .write(DataDirectoryFixture.source(data, 60, 60), archive, BackupProgress.NONE);
+                .write(DataDirectoryFixture.source(data, 60, 60), archive, BackupProgressListener.NONE);
         RestorePoint point = new RestorePointSearch(new LocalDisk(), Optional.empty())
-                .find(List.of(archive), RestoreTarget.LATEST, BackupProgress.NONE);
+                .find(List.of(archive), RestoreTarget.LATEST, BackupProgressListener.NONE);
         RestoreParameters parameters = new RestoreParameters(
                 archive.toString(), List.of(), null, RestorePointSummary.of(point), null, "prod", List.of(), 0, null);
         Path program = Files.writeString(home.resolve("agent"), AGENT.formatted(home));
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
         Path staging = Files.createDirectory(home.resolve("staging"));
 
-        try (Hosts hosts = new Hosts(Map.of(), node -> Optional.empty())) {
+        try (HostConnector hosts = new HostConnector(Map.of(), node -> Optional.empty())) {
             Host host = hosts.host(NodeEntry.local("node1", "http://localhost:1", data));
             OfflineAgentRunner agent = new OfflineAgentRunner(host, program.toString(), false);
             new HostUnpacker(host, agent, Optional.of(point), Optional.empty())

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupManifest;
-import io.raftkv.backup.BackupProgress;
+import io.raftkv.backup.BackupProgressListener;
 import io.raftkv.backup.BackupSource;
 import io.raftkv.backup.BackupStart;
 import io.raftkv.backup.BackupVerifier;
@@ -57,10 +57,10 @@ final class HostileArchiveIT {
         Files.createDirectories(data.resolve("snapshots"));
         Files.writeString(data.resolve("snapshots/precious"), "of the node");
         new BackupWriter(new LocalDisk(), Clock.systemUTC())
-                .write(DataDirectoryFixture.source(node, 60, 400), honest, BackupProgress.NONE);
+                .write(DataDirectoryFixture.source(node, 60, 400), honest, BackupProgressListener.NONE);
         archives = new MaliciousArchives(honest);
         BackupManifest before = new BackupVerifier(new LocalDisk())
-                .verify(honest, BackupProgress.NONE)
+                .verify(honest, BackupProgressListener.NONE)
                 .manifest()
                 .orElseThrow();
         Path continued = directory.resolve("continued.tar.gz");
@@ -71,7 +71,7 @@ final class HostileArchiveIT {
                 node,
                 DataDirectoryFixture.source(node, 60, 700).end(),
                 "node1 test");
-        new BackupWriter(new LocalDisk(), Clock.systemUTC()).write(more, continued, BackupProgress.NONE);
+        new BackupWriter(new LocalDisk(), Clock.systemUTC()).write(more, continued, BackupProgressListener.NONE);
         continuations = new MaliciousArchives(continued);
     }
 

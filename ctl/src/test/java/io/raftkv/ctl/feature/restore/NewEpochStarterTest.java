@@ -8,10 +8,10 @@ import io.raftkv.api.node.DrainResponse;
 import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.cluster.NodeProgress;
 import io.raftkv.ctl.base.cluster.Timeouts;
-import io.raftkv.ctl.base.host.AgentInstallation;
+import io.raftkv.ctl.base.host.AgentInstaller;
 import io.raftkv.ctl.base.host.HostService;
 import io.raftkv.ctl.base.host.LogQuery;
-import io.raftkv.ctl.base.host.NodeFiles;
+import io.raftkv.ctl.base.host.NodeFileAccess;
 import io.raftkv.ctl.base.host.ServiceState;
 import io.raftkv.ctl.base.host.ServiceStatus;
 import io.raftkv.ctl.base.journal.ProgressListener;
@@ -72,13 +72,13 @@ final class NewEpochStarterTest {
         }
 
         @Override
-        public AgentInstallation software() {
+        public AgentInstaller software() {
             throw new UnsupportedOperationException("it has none");
         }
 
         @Override
-        public NodeFiles files() {
-            return NodeFiles.LOCAL;
+        public NodeFileAccess files() {
+            return NodeFileAccess.LOCAL;
         }
 
         @Override

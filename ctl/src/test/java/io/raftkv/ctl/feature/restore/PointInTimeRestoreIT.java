@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.campaign.Campaign;
-import io.raftkv.ctl.base.host.FreePorts;
+import io.raftkv.ctl.base.host.FreePortFinder;
 import io.raftkv.ctl.testing.Await;
 import io.raftkv.ctl.testing.CheckpointingWriter;
 import io.raftkv.ctl.testing.CheckpointingWriter.Mark;
@@ -151,7 +151,7 @@ final class PointInTimeRestoreIT {
         String time = Instant.ofEpochMilli(mark.atMillis()).toString();
         String past = home.resolve("then/data").toString();
         String keys = home.resolve("keys.ndjson").toString();
-        String address = "127.0.0.1:" + FreePorts.choose(1).get(0);
+        String address = "127.0.0.1:" + FreePortFinder.choose(1).get(0);
         program.succeed(
                 "restore",
                 "run",

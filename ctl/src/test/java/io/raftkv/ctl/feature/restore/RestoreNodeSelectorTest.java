@@ -3,7 +3,7 @@ package io.raftkv.ctl.feature.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.backup.BackupProgress;
+import io.raftkv.backup.BackupProgressListener;
 import io.raftkv.backup.BackupWriter;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.DataDirectoryFixture;
@@ -83,7 +83,7 @@ final class RestoreNodeSelectorTest {
         Path archive = home.resolve("archive.tar.gz");
         DataDirectoryFixture.create(data, clusterId, 60, 60);
         new BackupWriter(new LocalDisk(), Clock.systemUTC())
-                .write(DataDirectoryFixture.source(data, 60, 60), archive, BackupProgress.NONE);
+                .write(DataDirectoryFixture.source(data, 60, 60), archive, BackupProgressListener.NONE);
         return archive;
     }
 

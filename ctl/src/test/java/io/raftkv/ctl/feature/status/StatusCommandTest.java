@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
-import io.raftkv.ctl.base.host.FreePorts;
+import io.raftkv.ctl.base.host.FreePortFinder;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.FakeCluster;
 import java.net.InetAddress;
@@ -174,7 +174,7 @@ final class StatusCommandTest {
 
     @Test
     void shouldReportUnreachableCluster() throws Exception {
-        String nobody = "http://127.0.0.1:" + FreePorts.choose(1).get(0);
+        String nobody = "http://127.0.0.1:" + FreePortFinder.choose(1).get(0);
 
         CtlRun run = CtlRun.with(home).endpoints(nobody).run("status");
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
-import io.raftkv.ctl.base.host.Hosts;
+import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.journal.JournalRecord;
 import io.raftkv.ctl.base.journal.LockedOperation;
 import io.raftkv.ctl.base.journal.OperatorIdentity;
@@ -113,7 +113,7 @@ final class SupportBundleCommandTest {
                 """);
         Path archive = out.resolve("b.tar.gz");
         try (FakeCluster cluster = FakeCluster.of(1)) {
-            CtlRun.Setup ctl = CtlRun.with(home).environment(Hosts.SSH_PROGRAM, hosts.ssh());
+            CtlRun.Setup ctl = CtlRun.with(home).environment(HostConnector.SSH_PROGRAM, hosts.ssh());
             ctl.run("context", "add", "prod", "--node", "id=node1,ssh=host1,http=" + cluster.endpoints());
 
             assertThat(ctl.run("support", "bundle", archive.toString(), "--context", "prod")
@@ -145,7 +145,7 @@ final class SupportBundleCommandTest {
     @Test
     void shouldNotOverwriteConcurrentlyCreatedFile() throws IOException {
         Path archive = out.resolve("b.tar.gz");
-        try (BundleArchive file = BundleArchive.prepare(archive, "prod", Instant.EPOCH)) {
+        try (BundleArchiveWriter file = BundleArchiveWriter.prepare(archive, "prod", Instant.EPOCH)) {
             Files.writeString(archive, "mine");
 
             assertThatThrownBy(() -> file.write(Map.of("README.txt", "")))

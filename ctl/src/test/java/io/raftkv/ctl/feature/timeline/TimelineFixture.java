@@ -36,7 +36,7 @@ final class TimelineFixture {
 
     private final Map<String, List<HistoryEvent>> events = new TreeMap<>();
     private final Map<String, Map<Instant, HistorySample>> minutes = new HashMap<>();
-    private final List<TimelineRequest> requests = new ArrayList<>();
+    private final List<TimelineAuditEntry> requests = new ArrayList<>();
     private final List<CommandAuditEntry> commands = new ArrayList<>();
 
     TimelineFixture() {
@@ -99,7 +99,7 @@ final class TimelineFixture {
     /** @param operation {@code null} for a request that belongs to none */
     TimelineFixture request(
             String time, String operator, String operation, String action, int status, String... target) {
-        requests.add(new TimelineRequest(
+        requests.add(new TimelineAuditEntry(
                 at(time),
                 new AuditEntry(
                         1,
@@ -162,12 +162,12 @@ final class TimelineFixture {
                     ahead,
                     Optional.empty()));
         });
-        requests.sort(Comparator.comparing(TimelineRequest::time));
+        requests.sort(Comparator.comparing(TimelineAuditEntry::time));
         return new TimelineSources(at("12:00"), hours, byMinute, down, requests, commands, List.of(), alerts);
     }
 
     List<String> reported() {
-        return lines(Timeline.grouped(sources(), TIME_RANGE));
+        return lines(TimelineBuilder.grouped(sources(), TIME_RANGE));
     }
 
     static List<String> lines(List<TimelineEntry> entries) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.api.ExitCode;
 import io.raftkv.config.ConfigFile;
 import io.raftkv.ctl.base.context.NodeEntry;
-import io.raftkv.ctl.base.host.FreePorts;
+import io.raftkv.ctl.base.host.FreePortFinder;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.Console;
 import io.raftkv.ctl.base.output.Output;
@@ -14,10 +14,10 @@ import io.raftkv.ctl.base.output.Verbosity;
 import io.raftkv.ctl.cli.ExtensionRegistry;
 import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.service.credentials.CaRotation;
 import io.raftkv.ctl.service.credentials.CertificateAuthority;
-import io.raftkv.ctl.service.credentials.DueCertificateRenewal;
-import io.raftkv.ctl.service.credentials.JoiningNodeCertificate;
+import io.raftkv.ctl.service.credentials.ExpiringCertificateRenewer;
+import io.raftkv.ctl.service.credentials.JoiningNodeCertificateIssuer;
+import io.raftkv.ctl.service.credentials.LocalCaRotator;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.FakeHosts;
 import io.raftkv.tls.CertificateNames;
@@ -76,7 +76,7 @@ final class TlsCommandTest {
         for (String host : List.of("host1", "host2")) {
             Files.writeString(Files.createDirectory(home.resolve(host)).resolve("config.yaml"), WITH_TLS);
         }
-        String nobody = ",http=https://127.0.0.1:" + FreePorts.choose(1).get(0);
+        String nobody = ",http=https://127.0.0.1:" + FreePortFinder.choose(1).get(0);
         succeed("context add prod --node id=node1,ssh=host1" + nobody + " --node id=node2,ssh=host2" + nobody);
         succeed("tls init");
         ca = home.resolve("ca/prod");
@@ -187,21 +187,22 @@ final class TlsCommandTest {
             NodeEntry member = invocation.context().nodes().get(0);
             NodeEntry newcomer = invocation.context().nodes().get(1);
             ConfigFile ours = configuration(WITH_TLS);
-            assertThat(JoiningNodeCertificate.of(invocation.certificates(), member, ours, newcomer))
+            assertThat(JoiningNodeCertificateIssuer.of(invocation.certificates(), member, ours, newcomer))
                     .isEmpty();
             succeed("tls add node1");
             for (String other : List.of("", WITH_TLS.replace("ca.pem", "company.pem"))) {
-                assertThat(JoiningNodeCertificate.of(invocation.certificates(), member, configuration(other), newcomer))
+                assertThat(JoiningNodeCertificateIssuer.of(
+                                invocation.certificates(), member, configuration(other), newcomer))
                         .isEmpty();
             }
 
-            JoiningNodeCertificate.of(invocation.certificates(), member, ours, newcomer)
+            JoiningNodeCertificateIssuer.of(invocation.certificates(), member, ours, newcomer)
                     .orElseThrow()
                     .install(ours, "# a mark");
 
             assertThat(CertificateNames.of(own("host2")).names()).contains("node2", "member.raftkv");
             assertThat(home.resolve("host2/tls/ca.pem")).hasSameTextualContentAs(ca.resolve("ca.pem"));
-            assertThat(JoiningNodeCertificate.of(invocation.certificates(), member, ours, newcomer))
+            assertThat(JoiningNodeCertificateIssuer.of(invocation.certificates(), member, ours, newcomer))
                     .as("it has one now")
                     .isEmpty();
         }
@@ -236,7 +237,7 @@ final class TlsCommandTest {
         succeed("tls init --replace --yes");
 
         assertThat(authorities()).hasSize(2).endsWith(old);
-        assertThat(new CaRotation(ca).former()).containsExactly(old);
+        assertThat(new LocalCaRotator(ca).former()).containsExactly(old);
         assertThat(List.of(mode(ca), mode(ca.resolve("ca.key")))).containsExactly("rwx------", "rw-------");
     }
 
@@ -248,7 +249,7 @@ final class TlsCommandTest {
         CertificateAuthority.writePublic(ca.resolve("cross.pem"), List.of(useless));
         for (int change = 0; change < 2; change++) {
             beginChange();
-            new CaRotation(ca).finish();
+            new LocalCaRotator(ca).finish();
         }
 
         succeed("tls add node1");
@@ -269,7 +270,7 @@ final class TlsCommandTest {
         CertificateAuthority.writePrivate(ca.resolve("ca.key"), PemFiles.text(old.key()));
         assertThat(authority().own()).isEqualTo(next);
 
-        new CaRotation(ca).rollBack();
+        new LocalCaRotator(ca).rollBack();
 
         assertThat(authority().own()).isEqualTo(old);
         assertThat(authorities()).containsExactly(old.certificate());
@@ -287,7 +288,7 @@ final class TlsCommandTest {
                 TestAuthority.days(-70, 30).issueNode(authority().own(), "node1", List.of("kv.example.com"));
         Files.writeString(home.resolve("host1/tls/node.pem"), old.pem());
         try (Invocation invocation = invocation()) {
-            DueCertificateRenewal due = DueCertificateRenewal.of(
+            ExpiringCertificateRenewer due = ExpiringCertificateRenewer.of(
                     invocation::contextStore, invocation.hosts(), invocation.output(), invocation.context());
             assertThat(due.addedTo(new Plan("", List.of(), List.of())).consequences())
                     .singleElement()
@@ -310,7 +311,7 @@ final class TlsCommandTest {
         CertificateAuthority old = authority();
         List<X509Certificate> former = List.of(old.own().certificate());
         IssuedCertificate next = CertificateAuthority.createSuccessor("prod", former);
-        new CaRotation(ca).begin(next, former, Optional.of(old.crossSign(next.certificate())));
+        new LocalCaRotator(ca).begin(next, former, Optional.of(old.crossSign(next.certificate())));
     }
 
     private List<X509Certificate> authorities() throws IOException {

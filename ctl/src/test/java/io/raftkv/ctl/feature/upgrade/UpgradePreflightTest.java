@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.node.BinaryFormats;
+import io.raftkv.api.node.AgentBinaryInfo;
 import io.raftkv.api.node.VersionResponse;
 import io.raftkv.ctl.base.output.CtlException;
 import java.util.Map;
@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 final class UpgradePreflightTest {
     private static final Map<String, Integer> FIRST = Map.of("command", 1, "snapshot", 1);
     private static final Map<String, Integer> TIMED = Map.of("command", 2, "snapshot", 2);
-    private static final BinaryFormats EARLIER = new BinaryFormats("1.1.0", "a", FIRST, FIRST, null);
-    private static final BinaryFormats LATER = new BinaryFormats("1.2.0", "b", FIRST, FIRST, TIMED);
+    private static final AgentBinaryInfo EARLIER = new AgentBinaryInfo("1.1.0", "a", FIRST, FIRST, null);
+    private static final AgentBinaryInfo LATER = new AgentBinaryInfo("1.2.0", "b", FIRST, FIRST, TIMED);
     private static final VersionResponse UNUSED =
             new VersionResponse("1.2.0", "b", "", "17", "node1", "", 1, FIRST, FIRST);
 

@@ -90,7 +90,7 @@ final class BackupPrunerTest {
         assertThat(remaining()).doesNotContain(drilled);
         assertThat(repository.lastDrills().of(Optional.of("one")).good().backup())
                 .isEqualTo(drilled);
-        assertThat(new RepositoryCheck(repository).run()).isEmpty();
+        assertThat(new CatalogConsistencyCheck(repository).run()).isEmpty();
     }
 
     @Test

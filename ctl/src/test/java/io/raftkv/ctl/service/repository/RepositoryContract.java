@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupInvalidException;
-import io.raftkv.backup.BackupProgress;
+import io.raftkv.backup.BackupProgressListener;
 import io.raftkv.backup.BackupVerifier;
 import io.raftkv.backup.BackupWriter;
 import io.raftkv.backup.WrittenArchive;
@@ -80,9 +80,9 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
             }
         }
         WrittenArchive written = new BackupWriter(new LocalDisk(), Clock.systemUTC())
-                .write(DataDirectoryFixture.source(data, 60, 100), incoming.file(), BackupProgress.NONE);
+                .write(DataDirectoryFixture.source(data, 60, 100), incoming.file(), BackupProgressListener.NONE);
         return incoming.publish(
-                new BackupVerifier(new LocalDisk()).verify(incoming.file(), BackupProgress.NONE),
+                new BackupVerifier(new LocalDisk()).verify(incoming.file(), BackupProgressListener.NONE),
                 incoming.stored(written.sizeBytes(), written.sha256(), Optional.empty()),
                 BEGUN);
     }
@@ -209,7 +209,7 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
         threads.shutdown();
 
         assertThat(ids(another())).hasSize(2).containsExactlyInAnyOrderElementsOf(ids);
-        assertThat(new RepositoryCheck(another()).run()).isEmpty();
+        assertThat(new CatalogConsistencyCheck(another()).run()).isEmpty();
     }
 
     @Test
@@ -247,17 +247,17 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
             killed = mortal.isDead();
 
             Repository next = another();
-            assertThat(new RepositoryCheck(next).run())
+            assertThat(new CatalogConsistencyCheck(next).run())
                     .as("killed after %s changes", changes)
                     .noneMatch(each -> each.kind().isProblem());
             try (RepositoryLock lock = sharedLock(next)) {
                 next.cleanUpAbandoned(lock);
                 RepositoryVerifier proof = new RepositoryVerifier(next, lock, new LocalDisk(), Clock.systemUTC());
                 for (CatalogEntry entry : next.catalog().entries()) {
-                    proof.verifyBytes(entry, BackupProgress.NONE);
+                    proof.verifyBytes(entry, BackupProgressListener.NONE);
                 }
             }
-            assertThat(new RepositoryCheck(next).run())
+            assertThat(new CatalogConsistencyCheck(next).run())
                     .as("killed after %s changes", changes)
                     .isEmpty();
             assertThat(next.storage().list("incoming")).isEmpty();
@@ -288,13 +288,13 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
         atOnce(machines);
 
         Repository next = another();
-        assertThat(new RepositoryCheck(next).run()).isEmpty();
+        assertThat(new CatalogConsistencyCheck(next).run()).isEmpty();
         assertThat(next.storage().list("incoming")).isEmpty();
         assertThat(ids(next)).isNotEmpty();
         try (RepositoryLock lock = sharedLock(next)) {
             RepositoryVerifier proof = new RepositoryVerifier(next, lock, new LocalDisk(), Clock.systemUTC());
             for (CatalogEntry entry : next.catalog().entries()) {
-                proof.verifyBytes(entry, BackupProgress.NONE);
+                proof.verifyBytes(entry, BackupProgressListener.NONE);
             }
         }
     }
@@ -326,7 +326,7 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
         try (RepositoryLock lock = sharedLock(other)) {
             RepositoryVerifier proof = new RepositoryVerifier(other, lock, new LocalDisk(), Clock.systemUTC());
 
-            assertThatThrownBy(() -> proof.verifyBytes(other.require(id), BackupProgress.NONE))
+            assertThatThrownBy(() -> proof.verifyBytes(other.require(id), BackupProgressListener.NONE))
                     .isInstanceOf(BackupInvalidException.class)
                     .hasMessageContaining(id + ".tar.gz")
                     .hasMessageContaining("it is missing");
@@ -373,7 +373,7 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
             killed = mortal.isDead();
 
             Repository next = another();
-            assertThat(new RepositoryCheck(next).run())
+            assertThat(new CatalogConsistencyCheck(next).run())
                     .as("killed after %s changes", changes)
                     .noneMatch(each -> each.kind().isProblem());
             prune(next);

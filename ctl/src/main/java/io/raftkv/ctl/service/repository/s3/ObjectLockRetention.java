@@ -26,11 +26,11 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 final class ObjectLockRetention implements ObjectRetention {
     private static final int NOT_FOUND = 404;
 
-    private final Bucket bucket;
+    private final S3BucketClient bucket;
     private final UnaryOperator<String> keys;
 
     /** @param keys maps names in the repository to object keys */
-    ObjectLockRetention(Bucket bucket, UnaryOperator<String> keys) {
+    ObjectLockRetention(S3BucketClient bucket, UnaryOperator<String> keys) {
         this.bucket = bucket;
         this.keys = keys;
     }

@@ -217,7 +217,7 @@ final class S3ClientFactory {
         }
         UrlConnectionHttpClient.Builder http = UrlConnectionHttpClient.builder()
                 .connectionTimeout(CONNECT_TIMEOUT)
-                .socketTimeout(ArchiveTransfer.COMPLETE_TIMEOUT) // each request has its own timeout
+                .socketTimeout(S3ArchiveClient.COMPLETE_TIMEOUT) // each request has its own timeout
                 .proxyConfiguration(proxy.build());
         address.setting(S3Address.CA_FILE).ifPresent(file -> {
             TrustManager[] trustManagers = trustManagers(Path.of(file));

@@ -56,8 +56,8 @@ public final class S3Storage implements RepositoryStorage {
 
     private final S3Address address;
     private final String location;
-    private final Bucket bucket;
-    private final ArchiveTransfer transfer;
+    private final S3BucketClient bucket;
+    private final S3ArchiveClient transfer;
     private final LocalArchiveCache copies;
     /** The keys of the files that this instance created, by name. */
     private final Map<String, String> ownedKeys = new ConcurrentHashMap<>();
@@ -70,8 +70,8 @@ public final class S3Storage implements RepositoryStorage {
     S3Storage(S3Client client, S3Address address, String location, LocalArchiveCache copies) {
         this.address = address;
         this.location = location;
-        this.bucket = new Bucket(client, address);
-        this.transfer = new ArchiveTransfer(bucket);
+        this.bucket = new S3BucketClient(client, address);
+        this.transfer = new S3ArchiveClient(bucket);
         this.copies = copies;
         this.objectCache = new SmallObjectCache(bucket);
     }

@@ -21,10 +21,10 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 final class SmallObjectCache {
     private static final int PARALLELISM = 16;
 
-    private final Bucket bucket;
+    private final S3BucketClient bucket;
     private final Map<String, CachedObject> cache = new ConcurrentHashMap<>();
 
-    SmallObjectCache(Bucket bucket) {
+    SmallObjectCache(S3BucketClient bucket) {
         this.bucket = bucket;
     }
 
@@ -80,7 +80,7 @@ final class SmallObjectCache {
             }
             List<R> results = new ArrayList<>();
             for (Future<R> each : pending) {
-                results.add(ArchiveTransfer.await(each));
+                results.add(S3ArchiveClient.await(each));
             }
             return results;
         } finally {

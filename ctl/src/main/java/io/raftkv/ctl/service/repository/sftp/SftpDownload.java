@@ -1,6 +1,6 @@
 package io.raftkv.ctl.service.repository.sftp;
 
-import io.raftkv.backup.BackupProgress;
+import io.raftkv.backup.BackupProgressListener;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -14,7 +14,7 @@ final class SftpDownload extends SftpTransfer {
 
     private record PendingRead(PendingSftpRequest reply, long offset, int length) {}
 
-    SftpDownload(String from, long sizeBytes, DownloadSink to, BackupProgress progress) {
+    SftpDownload(String from, long sizeBytes, DownloadSink to, BackupProgressListener progress) {
         super(sizeBytes, progress);
         this.from = from;
         this.to = to;

@@ -2,7 +2,7 @@ package io.raftkv.ctl.service.repository.sftp;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.RepositoryAddress;
-import io.raftkv.ctl.base.host.Hosts;
+import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.host.SshLogin;
 import io.raftkv.ctl.base.output.CtlException;
 import java.nio.file.Files;
@@ -112,7 +112,7 @@ public record SftpLocation(RepositoryAddress address, SshLogin login, String dir
      */
     public static RepositoryAddress selfContained(RepositoryAddress address, Map<String, String> environment) {
         Map<String, String> settings = settings(address, environment);
-        String configuration = environment.getOrDefault(Hosts.SSH_CONFIG, "");
+        String configuration = environment.getOrDefault(HostConnector.SSH_CONFIG, "");
         if (!configuration.isBlank()) {
             settings.putIfAbsent(
                     CONFIGURATION,

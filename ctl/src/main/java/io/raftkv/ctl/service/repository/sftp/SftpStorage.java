@@ -1,7 +1,7 @@
 package io.raftkv.ctl.service.repository.sftp;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.backup.BackupProgress;
+import io.raftkv.backup.BackupProgressListener;
 import io.raftkv.ctl.base.host.HostException;
 import io.raftkv.ctl.base.host.SftpHost;
 import io.raftkv.ctl.base.output.CtlException;
@@ -9,7 +9,7 @@ import io.raftkv.ctl.base.output.HumanSize;
 import io.raftkv.ctl.base.output.Output;
 import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.base.output.RemoteStorageException;
-import io.raftkv.ctl.service.repository.ArchivePermissions;
+import io.raftkv.ctl.service.repository.ArchivePermissionCheck;
 import io.raftkv.ctl.service.repository.BackupId;
 import io.raftkv.ctl.service.repository.DirectoryStorage;
 import io.raftkv.ctl.service.repository.LocalArchiveCache;
@@ -468,7 +468,7 @@ public final class SftpStorage implements RepositoryStorage {
 
     private String readBack(String archive, long bytes) throws IOException {
         try (ProgressBar shown = output.progress("read back " + archive, bytes)) {
-            BackupProgress progress = (done, total) -> shown.advanceTo(done);
+            BackupProgressListener progress = (done, total) -> shown.advanceTo(done);
             SftpDownload download = new SftpDownload(path(incoming(archive)), bytes, DownloadSink.DISCARD, progress);
             runTransfer(download);
             return download.sha256Hex();
@@ -495,8 +495,8 @@ public final class SftpStorage implements RepositoryStorage {
                 client.fsyncDirectory(sftpLocation.directory());
                 client.fsyncDirectory(parent(from));
                 if (!BackupId.isEncrypted(archive)
-                        && ArchivePermissions.isReadableByOthers(mode(client, to), mode(client, path(".")))) {
-                    output.warn(ArchivePermissions.warning(displayLocation(archive)));
+                        && ArchivePermissionCheck.isReadableByOthers(mode(client, to), mode(client, path(".")))) {
+                    output.warn(ArchivePermissionCheck.warning(displayLocation(archive)));
                 }
                 return true;
             } catch (SftpException e) {

@@ -1,6 +1,6 @@
 package io.raftkv.ctl.service.repository.sftp;
 
-import io.raftkv.backup.BackupProgress;
+import io.raftkv.backup.BackupProgressListener;
 import io.raftkv.util.Sha256;
 import java.io.IOException;
 import java.security.MessageDigest;
@@ -16,12 +16,12 @@ abstract class SftpTransfer {
 
     private final MessageDigest digest = Sha256.newDigest();
     final long sizeBytes;
-    final BackupProgress progress;
+    final BackupProgressListener progress;
     private long digestedBytes;
     /** The offset up to which all data has been transferred. */
     private long doneBytes;
 
-    SftpTransfer(long sizeBytes, BackupProgress progress) {
+    SftpTransfer(long sizeBytes, BackupProgressListener progress) {
         this.sizeBytes = sizeBytes;
         this.progress = progress;
     }

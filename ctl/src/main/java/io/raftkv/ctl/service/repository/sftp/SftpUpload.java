@@ -1,6 +1,6 @@
 package io.raftkv.ctl.service.repository.sftp;
 
-import io.raftkv.backup.BackupProgress;
+import io.raftkv.backup.BackupProgressListener;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -21,7 +21,7 @@ final class SftpUpload extends SftpTransfer {
 
     private record PendingWrite(PendingSftpRequest reply, int length) {}
 
-    SftpUpload(FileChannel from, String to, BackupProgress progress) throws IOException {
+    SftpUpload(FileChannel from, String to, BackupProgressListener progress) throws IOException {
         super(from.size(), progress);
         this.from = from;
         this.to = to;

@@ -3,7 +3,7 @@ package io.raftkv.ctl.service.repository.s3;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsServer;
-import io.raftkv.snapshot.FileDigest;
+import io.raftkv.snapshot.FileHasher;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
@@ -246,7 +246,7 @@ final class FakeS3 implements Closeable {
 
     /** No digest that anybody could compute, as with keys of the store's own. */
     private static String eTag(byte[] content) {
-        return "\"k-" + FileDigest.sha256(content).substring(0, 30) + "\"";
+        return "\"k-" + FileHasher.sha256(content).substring(0, 30) + "\"";
     }
 
     private byte[] list(Request request) {

@@ -8,7 +8,7 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.RepositoryAddress;
-import io.raftkv.ctl.base.host.FreePorts;
+import io.raftkv.ctl.base.host.FreePortFinder;
 import io.raftkv.ctl.base.output.RemoteStorageException;
 import io.raftkv.ctl.service.repository.LocalArchiveCache;
 import io.raftkv.ctl.service.repository.s3.FakeS3.Answer;
@@ -163,7 +163,10 @@ final class S3FailuresTest {
         assertTold(init(), ExitCode.FAILURE, "sent an incomplete response", "run the command again");
 
         CtlRun closed = run(
-                "s3://backups?endpoint=http://127.0.0.1:" + FreePorts.choose(1).get(0), "repo", "init");
+                "s3://backups?endpoint=http://127.0.0.1:"
+                        + FreePortFinder.choose(1).get(0),
+                "repo",
+                "init");
         assertTold(closed, ExitCode.FAILURE, "is unreachable: Connection refused");
     }
 

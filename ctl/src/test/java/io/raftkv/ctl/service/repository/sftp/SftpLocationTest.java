@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.RepositoryAddress;
-import io.raftkv.ctl.base.host.Hosts;
+import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.output.CtlException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,7 +49,7 @@ final class SftpLocationTest {
         RepositoryAddress given = new RepositoryAddress("sftp://store/srv?identity=" + key);
 
         RepositoryAddress lasting =
-                SftpLocation.selfContained(given, Map.of(Hosts.SSH_CONFIG, configuration.toString()));
+                SftpLocation.selfContained(given, Map.of(HostConnector.SSH_CONFIG, configuration.toString()));
 
         assertThat(lasting.key()).isEqualTo(given.key());
         assertThat(SftpLocation.of(lasting, Map.of()).login().identity()).contains(key);

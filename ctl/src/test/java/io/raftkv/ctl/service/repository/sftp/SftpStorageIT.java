@@ -1,7 +1,7 @@
 package io.raftkv.ctl.service.repository.sftp;
 
 import io.raftkv.ctl.base.context.RepositoryAddress;
-import io.raftkv.ctl.base.host.Hosts;
+import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.host.SshServer;
 import io.raftkv.ctl.base.output.Console;
 import io.raftkv.ctl.base.output.Output;
@@ -36,7 +36,7 @@ final class SftpStorageIT extends RepositoryContract {
     @TempDir
     private Path directory;
 
-    private final Hosts hosts = new Hosts(Map.of(), node -> Optional.empty());
+    private final HostConnector hosts = new HostConnector(Map.of(), node -> Optional.empty());
     private final ByteArrayOutputStream said = new ByteArrayOutputStream();
 
     @BeforeAll

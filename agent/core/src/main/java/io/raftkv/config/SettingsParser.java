@@ -1,0 +1,60 @@
+package io.raftkv.config;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Parses raw settings into typed values. Parse errors are collected rather than thrown, so that all problems can be
+ * reported at once.
+ */
+public final class SettingsParser {
+    private static final String DEFAULT = "default";
+
+    private final Map<String, RawSetting> byKey;
+    private final List<ConfigProblem> problems;
+
+    SettingsParser(Map<String, RawSetting> byKey, List<ConfigProblem> problems) {
+        this.byKey = byKey;
+        this.problems = problems;
+    }
+
+    boolean isSet(ConfigKey<?> key) {
+        return byKey.containsKey(key.name());
+    }
+
+    /** Returns the configured value, or the default if the key is unset or invalid. */
+    <T> T value(ConfigKey<T> key) {
+        return optional(key).orElseGet(() -> key.parser().parse(key.defaultText()));
+    }
+
+    /** Returns the configured value, or empty if the key is unset or invalid. */
+    <T> Optional<T> optional(ConfigKey<T> key) {
+        RawSetting setting = byKey.get(key.name());
+        if (setting == null || setting.values().isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(key.parser().parse(setting.values().get(0)));
+        } catch (IllegalArgumentException e) {
+            addProblem(key, e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /** Returns a list's elements, or an empty list if the key is unset. */
+    List<String> elements(ConfigKey<String> key) {
+        RawSetting setting = byKey.get(key.name());
+        return setting == null ? List.of() : setting.elements();
+    }
+
+    /** Returns a configured scalar, including any quotes and whitespace that were stripped from its variables. */
+    String written(ConfigKey<?> key) {
+        return byKey.get(key.name()).written();
+    }
+
+    void addProblem(ConfigKey<?> key, String message) {
+        RawSetting setting = byKey.get(key.name());
+        problems.add(new ConfigProblem(setting == null ? DEFAULT : setting.origin(), key.name(), message));
+    }
+}

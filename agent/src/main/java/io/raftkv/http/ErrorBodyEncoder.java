@@ -1,0 +1,59 @@
+package io.raftkv.http;
+
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import io.raftkv.api.ApiError;
+import io.raftkv.api.ErrorCode;
+import java.nio.charset.StandardCharsets;
+import org.eclipse.jetty.http.HttpField;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.PreEncodedHttpField;
+
+/**
+ * Serializes an {@link ApiError} as JSON and selects the accompanying header. It avoids the object mapper because
+ * errors can occur at high rates.
+ */
+final class ErrorBodyEncoder {
+    private static final HttpField RETRY_SOON = new PreEncodedHttpField(HttpHeader.RETRY_AFTER, "1");
+    private static final HttpField BEARER =
+            new PreEncodedHttpField(HttpHeader.WWW_AUTHENTICATE, "Bearer realm=\"raftkv\"");
+
+    private ErrorBodyEncoder() {}
+
+    static byte[] of(ApiError error) {
+        return of(error, null);
+    }
+
+    /** @param current the field's JSON value, or {@code null} to omit it */
+    static byte[] of(ApiError error, String current) {
+        StringBuilder text = new StringBuilder(192);
+        JsonStringEncoder encoder = JsonStringEncoder.getInstance();
+        text.append("{\"error\":\"");
+        encoder.quoteAsString(error.error(), text);
+        text.append("\",\"code\":\"");
+        encoder.quoteAsString(error.code(), text);
+        text.append("\",\"request_id\":\"");
+        encoder.quoteAsString(error.requestId(), text);
+        text.append('"');
+        if (error.revision() != null) {
+            text.append(",\"revision\":").append(error.revision().longValue());
+        }
+        if (current != null) {
+            text.append(",\"current\":").append(current);
+        }
+        return text.append("}\n").toString().getBytes(StandardCharsets.UTF_8);
+    }
+
+    /**
+     * Returns the header that accompanies an error, or {@code null} if there is none.
+     *
+     * @param revision the key's revision, for CONDITION_FAILED only
+     */
+    static HttpField headerFor(ErrorCode code, Long revision) {
+        return switch (code) {
+            case UNAUTHENTICATED -> BEARER;
+            case OVERLOADED, RATE_LIMITED, NO_LEADER, NOT_READY, DRAINING -> RETRY_SOON;
+            case CONDITION_FAILED -> revision == null || revision == 0 ? null : ApiHeaders.etag(revision);
+            default -> null;
+        };
+    }
+}

@@ -1,0 +1,72 @@
+package io.raftkv.http;
+
+import io.raftkv.config.Secret;
+import io.raftkv.util.InvariantViolation;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+import java.util.List;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+import org.eclipse.jetty.http.HttpFields;
+
+/**
+ * Marks a request as forwarded and authenticates the forwarding member. Any client can send the header, which prevents
+ * further forwarding, but a verifiable value requires the cluster token. The token cannot be derived from that value.
+ * Immutable.
+ */
+public final class ForwardingAuthenticator {
+    static final String HEADER = "X-Raftkv-Forwarded";
+
+    static final String UNVERIFIED = "1";
+    private static final String ALGORITHM = "HmacSHA256";
+    private static final String PURPOSE = "raftkv forwarded request, version 1";
+
+    private final List<String> proofs;
+
+    private ForwardingAuthenticator(List<String> proofs) {
+        this.proofs = proofs;
+    }
+
+    /** @param clusterTokens the members' shared tokens, the active one first; if empty, no mark can be verified */
+    public static ForwardingAuthenticator of(List<Secret> clusterTokens) {
+        return new ForwardingAuthenticator(
+                clusterTokens.stream().map(ForwardingAuthenticator::proof).toList());
+    }
+
+    /** Returns the header value for requests that this node forwards. */
+    String value() {
+        return canVerify() ? proofs.get(0) : UNVERIFIED;
+    }
+
+    /** Returns whether the headers claim that the request was forwarded. */
+    static boolean isPresentIn(HttpFields headers) {
+        return headers.contains(HEADER);
+    }
+
+    /** Returns whether the members share a cluster token. */
+    boolean canVerify() {
+        return !proofs.isEmpty();
+    }
+
+    /** Returns whether a member of this cluster forwarded the request, and has therefore already admitted it. */
+    boolean isVerifiedIn(HttpFields headers) {
+        String sent = headers.get(HEADER);
+        // MessageDigest.isEqual compares in constant time.
+        return sent != null
+                && proofs.stream()
+                        .anyMatch(proof -> MessageDigest.isEqual(
+                                proof.getBytes(StandardCharsets.UTF_8), sent.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private static String proof(Secret clusterToken) {
+        try {
+            Mac mac = Mac.getInstance(ALGORITHM);
+            mac.init(new SecretKeySpec(clusterToken.value().getBytes(StandardCharsets.UTF_8), ALGORITHM));
+            return HexFormat.of().formatHex(mac.doFinal(PURPOSE.getBytes(StandardCharsets.UTF_8)));
+        } catch (GeneralSecurityException e) {
+            throw new InvariantViolation("unavailable algorithm: " + ALGORITHM, e);
+        }
+    }
+}

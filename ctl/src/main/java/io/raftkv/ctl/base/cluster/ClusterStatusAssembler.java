@@ -1,0 +1,232 @@
+package io.raftkv.ctl.base.cluster;
+
+import io.raftkv.api.HealthProblem;
+import io.raftkv.api.Quorum;
+import io.raftkv.api.cluster.NodeView;
+import io.raftkv.api.cluster.NodesResponse;
+import io.raftkv.api.node.DiskStats;
+import io.raftkv.api.node.HealthResponse;
+import io.raftkv.api.node.StatsResponse;
+import io.raftkv.ctl.base.client.ClusterTag;
+import io.raftkv.ctl.base.client.LegacyHealthParser;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.base.context.NodeEntry;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/** Merges the responses of all nodes into a cluster status. */
+final class ClusterStatusAssembler {
+    private final Context context;
+    private final List<NodeProbeResult> probes;
+    private final Map<String, NodeProbeResult> byNode = new HashMap<>();
+    private final Optional<NodeProbeResult> authoritativeProbe;
+
+    ClusterStatusAssembler(Context context, List<NodeProbeResult> probes) {
+        this.context = context;
+        this.probes = probes;
+        for (NodeProbeResult probe : probes) {
+            probe.nodeId().ifPresent(id -> byNode.put(id, probe));
+        }
+        authoritativeProbe = authoritativeProbe();
+    }
+
+    ClusterStatus collect() {
+        Optional<StatsResponse> leaderStats = authoritativeProbe.flatMap(NodeProbeResult::stats);
+        String leader = leaderStats
+                .map(stats -> stats.raft().leader())
+                .or(() -> authoritativeProbe.flatMap(NodeProbeResult::nodes).flatMap(ClusterStatusAssembler::leaderOf))
+                .orElse("");
+        Optional<Long> leaderApplied = Optional.ofNullable(byNode.get(leader))
+                .flatMap(NodeProbeResult::stats)
+                .map(stats -> stats.raft().appliedIndex());
+        List<NodeStatus> nodes = nodes(leaderApplied);
+        Optional<ClusterTag> tag = authoritativeProbe.flatMap(NodeProbeResult::tag);
+        int voters = (int) nodes.stream().filter(NodeStatus::isVoter).count();
+        ClusterStatus undiagnosed = new ClusterStatus(
+                context.name(),
+                tag.map(ClusterTag::clusterId).orElse(null),
+                tag.map(ClusterTag::epoch).orElse(null),
+                ClusterVerdict.HEALTHY,
+                leader,
+                leaderStats.map(stats -> stats.raft().term()).orElse(null),
+                voters,
+                faultTolerance(new Quorum(voters), leader, nodes),
+                nodes,
+                List.of());
+        return ClusterHealthEvaluator.of(undiagnosed, authoritativeProbe.isPresent());
+    }
+
+    /**
+     * Returns how many more voters may fail. The result is never negative while there is a leader, because a quorum
+     * then exists even if some voters lag.
+     */
+    private static int faultTolerance(Quorum quorum, String leader, List<NodeStatus> nodes) {
+        boolean hasLeader = nodes.stream().anyMatch(node -> node.id().equals(leader) && node.leads());
+        return hasLeader
+                ? Math.max(
+                        0,
+                        quorum.spare(nodes.stream().filter(NodeStatus::isAble).count()))
+                : quorum.spare(nodes.stream().filter(NodeStatus::votes).count());
+    }
+
+    /**
+     * Selects the authoritative response: the leader with the highest epoch and term, or else any node that responded.
+     * If two clusters share an epoch, the cluster with more nodes wins.
+     */
+    private Optional<NodeProbeResult> authoritativeProbe() {
+        return probes.stream()
+                .filter(probe -> probe.failure().isEmpty())
+                .max(Comparator.<NodeProbeResult>comparingLong(
+                                probe -> probe.tag().map(ClusterTag::epoch).orElse(0L))
+                        .thenComparingLong(probe -> probes.stream()
+                                .filter(other -> other.tag().equals(probe.tag()))
+                                .count())
+                        .thenComparing(ClusterStatusAssembler::isLeader)
+                        .thenComparingLong(probe ->
+                                probe.stats().map(stats -> stats.raft().term()).orElse(0L)));
+    }
+
+    /**
+     * Returns whether the node is the leader. A leader that denies access to its stats still identifies itself in its
+     * member list.
+     */
+    private static boolean isLeader(NodeProbeResult probe) {
+        return probe.stats()
+                .map(stats -> "Leader".equalsIgnoreCase(stats.raft().state()))
+                .orElseGet(() -> probe.nodes()
+                        .flatMap(ClusterStatusAssembler::leaderOf)
+                        .filter(leader -> probe.nodeId().filter(leader::equals).isPresent())
+                        .isPresent());
+    }
+
+    private static Optional<String> leaderOf(NodesResponse nodes) {
+        return nodes.nodes().stream()
+                .filter(node -> "leader".equals(node.role()))
+                .map(NodeView::id)
+                .findFirst();
+    }
+
+    private List<NodeStatus> nodes(Optional<Long> leaderApplied) {
+        Map<String, NodeStatus> collected = new LinkedHashMap<>();
+        for (NodeView member : authoritativeProbe
+                .flatMap(NodeProbeResult::nodes)
+                .map(NodesResponse::nodes)
+                .orElse(List.of())) {
+            collected.put(member.id(), status(member, leaderApplied));
+        }
+        for (NodeEntry entry : context.nodes()) {
+            collected.computeIfAbsent(entry.id(), id -> nonMemberStatus(id, entry.http()));
+        }
+        for (NodeProbeResult probe : probes) {
+            if (probe.nodeId().isPresent()) {
+                collected.computeIfAbsent(probe.nodeId().get(), id -> nonMemberStatus(id, probe.endpoint()));
+            } else if (collected.values().stream()
+                    .noneMatch(node -> probe.endpoint().equals(node.http()))) {
+                collected.put(probe.endpoint(), nonMemberStatus(probe.endpoint(), probe.endpoint()));
+            }
+        }
+        return List.copyOf(collected.values());
+    }
+
+    /** Returns the status of an agent that is not listed as a member or could not be queried. */
+    private NodeStatus nonMemberStatus(String id, String http) {
+        return status(new NodeView(id, null, null, http, null, null, null, null, null), Optional.empty());
+    }
+
+    private NodeStatus status(NodeView member, Optional<Long> leaderApplied) {
+        Optional<NodeProbeResult> probe = Optional.ofNullable(byNode.get(member.id()))
+                .or(() -> probes.stream()
+                        .filter(each -> each.endpoint().equals(member.http()))
+                        .findFirst());
+        Optional<StatsResponse> stats = probe.flatMap(NodeProbeResult::stats);
+        Optional<HealthResponse> health = probe.flatMap(NodeProbeResult::health);
+        Long applied = stats.map(each -> each.raft().appliedIndex()).orElse(null);
+        Long lag = applied != null && leaderApplied.isPresent()
+                ? Long.valueOf(Math.max(0, leaderApplied.get() - applied))
+                : member.lag();
+        List<HealthProblem> problems =
+                new ArrayList<>(health.map(LegacyHealthParser::problems).orElse(List.of()));
+        probe.flatMap(NodeProbeResult::failure)
+                .ifPresent(reason -> problems.add(new HealthProblem("NO_ANSWER", reason)));
+        return new NodeStatus(
+                member.id(),
+                role(member, stats),
+                member.suffrage(),
+                state(member, health, stats),
+                stats.map(each -> each.node().version()).orElse(member.version()),
+                applied,
+                lag,
+                stats.map(each -> each.wal().sizeBytes()).orElse(null),
+                stats.map(each -> each.wal().segments()).orElse(null),
+                stats.map(each -> usedPercent(each.disk())).orElse(null),
+                stats.map(each -> each.disk().freeBytes()).orElse(null),
+                stats.map(each -> each.disk().reserveBytes()).orElse(null),
+                stats.map(each -> each.store().keyCount()).orElse(null),
+                stats.map(each -> each.snapshot().lastIndex()).orElse(null),
+                stats.map(each -> each.node().uptimeSeconds()).orElse(null),
+                stats.map(each -> each.node().bootId()).orElse(null),
+                stats.map(each -> each.node().draining()).orElse(null),
+                votes(member, probe),
+                respondsToLeader(member, health),
+                member.address(),
+                member.http(),
+                probe.flatMap(NodeProbeResult::tag).map(ClusterTag::toString).orElse(null),
+                problems,
+                probe.flatMap(NodeProbeResult::refusal).orElse(null));
+    }
+
+    /**
+     * Returns whether the member can vote. A node that is fenced or in another epoch responds but does not vote. Agents
+     * report this themselves, except in version 1.0.0, which is assumed to vote while the leader reaches it. Leader
+     * contact is required for all versions, because a voter may be partitioned.
+     */
+    private boolean votes(NodeView member, Optional<NodeProbeResult> probe) {
+        Optional<HealthResponse> health = probe.flatMap(NodeProbeResult::health);
+        Optional<ClusterTag> cluster = authoritativeProbe.flatMap(NodeProbeResult::tag);
+        return "Voter".equals(member.suffrage())
+                && health.filter(own -> !Boolean.FALSE.equals(own.votes())).isPresent()
+                && respondsToLeader(member, health)
+                && probe.flatMap(NodeProbeResult::tag).equals(cluster);
+    }
+
+    /**
+     * Returns whether the member responds to the leader. A member's status reflects the view of the agent that lists
+     * it, and only a leader reports a member as down.
+     */
+    private static boolean respondsToLeader(NodeView member, Optional<HealthResponse> health) {
+        return "up".equals(member.status()) || !"down".equals(member.status()) && health.isPresent();
+    }
+
+    private static String role(NodeView member, Optional<StatsResponse> stats) {
+        return stats.map(each -> each.raft().state().toLowerCase(Locale.ROOT))
+                .orElse(member.role() == null ? "-" : member.role());
+    }
+
+    private static String state(NodeView member, Optional<HealthResponse> health, Optional<StatsResponse> stats) {
+        if (health.isEmpty()) {
+            return "down";
+        }
+        if (member.suffrage() == null) {
+            return "no member";
+        }
+        if ("promoting".equals(member.status()) || "joining".equals(member.status())) {
+            return member.status();
+        }
+        if (!"healthy".equals(health.get().status())) {
+            return "degraded";
+        }
+        return stats.map(each -> each.node().draining()).orElse(false) ? "drained" : "up";
+    }
+
+    private static Integer usedPercent(DiskStats disk) {
+        return disk.totalBytes() <= 0
+                ? null
+                : (int) Math.round(100.0 * (disk.totalBytes() - disk.freeBytes()) / disk.totalBytes());
+    }
+}

@@ -1,0 +1,526 @@
+package io.raftkv.ctl.base.host;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import io.raftkv.api.Json;
+import io.raftkv.api.node.ConfigResponse;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Manages the agent installed on a host, whether from a package, as a single file, or copied into place as in version
+ * 1.0.0. Uploaded and replaced packages are kept on the host, each in a directory named after its checksum.
+ */
+final class HostAgentInstaller implements AgentInstaller {
+    private static final String HOME = "/var/lib/raftkvctl";
+    private static final String INCOMING = HOME + "/incoming";
+    /** Allows for a slow disk or a busy package manager. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
+
+    /**
+     * The exit status of the scripts' {@code refuse} function. The last two error lines are the reason and the remedy.
+     */
+    private static final int REFUSED_STATUS = 65;
+
+    private final Host host;
+    private final String unit;
+
+    /** @param unit the systemd unit, which determines the binary that is started */
+    HostAgentInstaller(Host host, String unit) {
+        this.host = host;
+        this.unit = unit;
+    }
+
+    @Override
+    public Optional<String> installed() {
+        return checksum(run("installed", List.of(), TIMEOUT));
+    }
+
+    @Override
+    public Optional<String> previous() {
+        return checksum(run("previous", List.of(), TIMEOUT));
+    }
+
+    private static Optional<String> checksum(CommandOutcome outcome) {
+        return Optional.of(outcome.text().strip()).filter(text -> !text.isEmpty());
+    }
+
+    @Override
+    public String stage(AgentPackage agentPackage, Duration timeout) {
+        run("make_place", List.of(), TIMEOUT);
+        try {
+            host.copy(agentPackage.source(), agentPackage.name(), HostFileSpec.of(INCOMING, "600"), timeout);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return run("take_in", List.of(agentPackage.kind().label(), agentPackage.name()), timeout)
+                .text()
+                .strip();
+    }
+
+    @Override
+    public void saveForRollback() {
+        run("keep", List.of(), TIMEOUT);
+    }
+
+    @Override
+    public AgentBinaryReport inspect(String checksum) {
+        return AgentBinaryReport.parse(
+                host.node(), run("examine", List.of(checksum), TIMEOUT).lines());
+    }
+
+    @Override
+    public List<String> validate(String configuration) {
+        return run("validate", List.of(configuration), TIMEOUT).lines();
+    }
+
+    @Override
+    public List<String> policyOverrides(String checksum) {
+        return run("exceptions", List.of(checksum), TIMEOUT).lines();
+    }
+
+    @Override
+    public Optional<ConfigResponse> settings(String configuration) {
+        try {
+            String json = run("settings", List.of(configuration), TIMEOUT).text();
+            return json.isBlank() ? Optional.empty() : Optional.of(Json.mapper().readValue(json, ConfigResponse.class));
+        } catch (JsonProcessingException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public String signToken(String name, Duration ttl) {
+        return run("sign_token", List.of(name, ttl.toSeconds() + "s"), TIMEOUT)
+                .text()
+                .strip();
+    }
+
+    @Override
+    public void awaitPackageManager(String checksum, Duration timeout) {
+        run("await_turn", List.of(checksum, String.valueOf(timeout.toSeconds())), timeout.plus(TIMEOUT));
+    }
+
+    @Override
+    public void install(String checksum, Duration timeout) {
+        run("install_agent", List.of(checksum), timeout);
+    }
+
+    @Override
+    public AgentPackage fetch(Path directory) {
+        saveForRollback();
+        Path file = directory.resolve("raftkv-agent");
+        try (OutputStream out = Files.newOutputStream(file)) {
+            HostCommand command = HostCommand.of(
+                            "cat", "--", HOME + "/" + installed().orElseThrow() + "/package")
+                    .asRoot(host.usesSudo())
+                    .withTimeout(TIMEOUT);
+            if (!host.pipe(command, out).isSuccess()) {
+                throw new HostException(
+                        HostProblem.COPY_INCOMPLETE,
+                        host.node() + ": the agent package was not copied completely",
+                        "try again");
+            }
+            return AgentPackage.of(file);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void remove() {
+        run("remove_agent", List.of(), TIMEOUT);
+    }
+
+    @Override
+    public void prune() {
+        run("tidy", List.of(), TIMEOUT);
+    }
+
+    private CommandOutcome run(String function, List<String> arguments, Duration timeout) {
+        List<String> commandLine =
+                new ArrayList<>(List.of("sh", "-c", InstallScripts.ALL, "agent software", unit, function));
+        commandLine.addAll(arguments);
+        CommandOutcome outcome = host.run(HostCommand.of(commandLine.toArray(String[]::new))
+                .asRoot(host.usesSudo())
+                .withTimeout(timeout));
+        if (outcome.exitStatus() == REFUSED_STATUS) {
+            List<String> errorLines = outcome.errors().lines().toList();
+            throw new HostException(
+                    HostProblem.SOFTWARE_REFUSED,
+                    host.node() + ": " + errorLines.get(errorLines.size() - 2),
+                    errorLines.get(errorLines.size() - 1));
+        }
+        if (!outcome.isSuccess()) {
+            throw new HostException(
+                    HostProblem.HOST_COMMAND_FAILED,
+                    host.node() + ": " + HostFailureClassifier.lastLine(outcome.errors()),
+                    null);
+        }
+        return outcome;
+    }
+
+    /**
+     * The scripts that run on the host, written for a POSIX shell with GNU tools. An argument selects the function to
+     * call.
+     */
+    static final class InstallScripts {
+        private InstallScripts() {}
+
+        private static final String PREAMBLE = """
+            set -eu
+            umask 077
+            export LC_ALL=C
+            home=/var/lib/raftkvctl
+            agent=/usr/lib/raftkv-agent
+            single=/usr/local/bin/kvstore
+            unit=$1
+            shift
+            fail() { echo "$1" >&2; exit 1; }
+            refuse() { printf '%s\\n' "$1" "$2" >&2; exit 65; }
+            """;
+
+        /**
+         * Detects the installed binary from the service's unit. With the packaged unit, a single-file binary takes
+         * precedence.
+         */
+        private static final String DETECT = """
+            starts() {
+                systemctl show --property=ExecStart --value "$unit" | sed -n 's/^{ path=\\([^ ;]*\\).*/\\1/p' | head -n 1
+            }
+            is_single() {
+                case $(starts) in
+                    "$single") ;;
+                    */start-service | '') [ -f "$single" ] && [ ! -L "$single" ] && [ -x "$single" ] ;;
+                    *) false ;;
+                esac
+            }
+            is_deb() { command -v dpkg-query >/dev/null &&
+                case $(dpkg-query -W -f '${db:Status-Status}' raftkv-agent 2>/dev/null) in
+                    '' | not-installed | config-files) return 1 ;;
+                esac; }
+            # Detects a partly installed package, for example after a host crash during installation.
+            is_half_a_deb() { command -v dpkg-query >/dev/null &&
+                case $(dpkg-query -W -f '${db:Status-Status}' raftkv-agent 2>/dev/null) in
+                    half-* | unpacked) ;;
+                    *) return 1 ;;
+                esac; }
+            is_rpm() { command -v rpm >/dev/null && rpm -q raftkv-agent >/dev/null 2>&1; }
+
+            # Prints a hash of the code, which distinguishes two builds of one version. For deb and rpm, appends a
+            # hash of the remaining package contents, which can change independently.
+            mark_of() { # mark_of DIRECTORY KIND [PACKAGE]: for the installation under DIRECTORY
+                if [ -d "$1$agent/lib" ]; then code=$(cat "$1$agent"/lib/*.jar | digest); else code=$(digest <"$1$single"); fi
+                case $2 in
+                    deb | rpm) echo "$code-$("rest_of_$2" "$1" "${3:-}" | digest)" ;;
+                    *) echo "$code" ;;
+                esac
+            }
+            digest() { sha256sum | cut -c1-16; }
+            rest_of_deb() {
+                if [ -n "$2" ]; then dpkg-deb -f "$2" Version; else dpkg-query -W -f '${Version}\\n' raftkv-agent; fi
+                cat "$1$agent"/bin/* "$1$agent"/etc/* "$1$agent/setup" "$1"/usr/lib/systemd/system/raftkv.service \\
+                    "$1"/usr/lib/tmpfiles.d/raftkv.conf 2>/dev/null || :
+            }
+            rest_of_rpm() {
+                if [ -n "$2" ]; then rpm -qp --nosignature --qf '%{SHA1HEADER}' "$2"
+                else rpm -q --qf '%{SHA1HEADER}' raftkv-agent
+                fi
+            }
+            installed() {
+                if is_single; then digest <"$single"
+                elif is_half_a_deb || [ ! -x "$agent/bin/raftkv-agent" ]; then :
+                elif is_deb; then mark_of "" deb
+                elif is_rpm; then mark_of "" rpm
+                else mark_of "" tree
+                fi
+            }
+            is_installed() { # is_installed CHECKSUM: same rule as AgentInstaller.isInstalled
+                case $(installed) in "$1" | "$1"-*) ;; *) false ;; esac
+            }
+            previous() {
+                before=$(cat "$home/previous" 2>/dev/null) || return 0
+                is_installed "$before" || [ ! -d "$home/$before" ] || echo "$before"
+            }
+            """;
+
+        private static final String STAGE = """
+            make_place() { mkdir -p "$home"; }
+            unpack() { # unpack KIND PACKAGE DIRECTORY
+                case $1 in
+                    deb) dpkg-deb -x "$2" "$3" ;;
+                    rpm) rpm2archive - <"$2" | tar -xz -C "$3" ;; # with a path, some versions write to a file
+                    tree) tar -xzf "$2" -C "$3" ;;
+                    file) install -D -m 755 "$2" "$3$single" ;;
+                esac
+            }
+            take_in() { # take_in KIND NAME: prints the checksum of the uploaded package
+                require_fitting "$1" "$2"
+                rm -rf "$home/part"
+                mkdir -p "$home/part/tree"
+                problems=$(unpack "$1" "$home/incoming" "$home/part/tree" 2>&1) || {
+                    echo "$problems" >&2 # the caller detects a full disk from this message
+                    refuse "$2 cannot be unpacked: $(echo "$problems" | head -n 1)" \\
+                        "the package may be corrupt: download it again"
+                }
+                [ -d "$home/part/tree$agent/lib" ] || [ -e "$home/part/tree$single" ] ||
+                    refuse "$2 does not contain raftkv-agent" "use the raftkv-agent package"
+                case $(uname -m)/$(echo "$home/part/tree$agent"/native/*) in
+                    x86_64/*aarch64* | aarch64/*linux64*)
+                        refuse "$2 was not built for $(uname -m)" "use the package for $(uname -m)" ;;
+                esac
+                require_space "$home/part/tree"
+                echo "$1" >"$home/part/kind"
+                mv "$home/incoming" "$home/part/package"
+                settle "$(mark_of "$home/part/tree" "$1" "$home/part/package")"
+            }
+            require_fitting() { # require_fitting KIND NAME: checks that the service would run this kind of package
+                now=$(starts)
+                case $1/$now in
+                    deb/*)
+                        [ -s /var/lib/dpkg/status ] ||
+                            refuse "$2 is a .deb, but the host is not Debian-based" "use the .rpm"
+                        ! is_rpm || refuse "$2 is a .deb, but the agent was installed from an .rpm" "use the .rpm" ;;
+                    rpm/*)
+                        ! is_deb || refuse "$2 is an .rpm, but the agent was installed from a .deb" "use the .deb"
+                        is_rpm || [ ! -s /var/lib/dpkg/status ] ||
+                            refuse "$2 is an .rpm, but the host is Debian-based" "use the .deb" ;;
+                    file/"$single" | file/*/start-service) ;;
+                    tree/"$single" | file/?*)
+                        refuse "its service '$unit' starts $now, which $2 would not replace" \\
+                            "use a .deb or .rpm package, or the format that is currently installed" ;;
+                esac
+            }
+            require_space() { # require_space TREE
+                needs=$(du -sk "$1" | cut -f1)
+                free=$(df -Pk /usr | awk 'NR == 2 { print $4 }')
+                [ "$free" -gt "$((needs * 3 / 2))" ] ||
+                    refuse "/usr has only $((free / 1024)) MiB left for the agent" "free up disk space: df -h /usr"
+            }
+            settle() { # settle CHECKSUM
+                sync -f "$home"
+                rm -rf "${home:?}/$1"
+                mv -T "$home/part" "$home/$1"
+                sync -f "$home"
+                echo "$1"
+            }
+            """;
+
+        /**
+         * Saves the installed package, because package managers do not keep what they replace. A .deb can be rebuilt
+         * from the installed files, but an .rpm must be found on the host.
+         */
+        private static final String SAVE_FOR_ROLLBACK = """
+            keep() {
+                mark=$(installed)
+                [ -n "$mark" ] && [ ! -d "$home/$mark" ] || return 0
+                rm -rf "$home/part"
+                mkdir -p "$home/part"
+                if is_single; then kind=file && cp "$single" "$home/part/package"
+                elif is_deb; then kind=deb && make_deb "$home/part"
+                elif is_rpm; then kind=rpm && find_rpm "$home/part/package"
+                else kind=tree && keep_tree "$home/part/package"
+                fi
+                echo $kind >"$home/part/kind"
+                settle "$mark" >/dev/null
+            }
+            make_deb() {
+                tree=$1/deb
+                mkdir -p -m 755 "$tree/DEBIAN"
+                # Some listed files may be missing, because minimal systems omit documentation.
+                dpkg-query -L raftkv-agent | while read -r path; do
+                    if [ -L "$path" ] || [ -f "$path" ]; then cp -a --parents "$path" "$tree"
+                    elif [ "$path" != /. ] && [ -d "$path" ]; then install -d -m "$(stat -c %a "$path")" "$tree$path"
+                    fi
+                done
+                for script in /var/lib/dpkg/info/raftkv-agent.*; do
+                    case $script in
+                        *.list | *.md5sums) ;;
+                        *) cp -a "$script" "$tree/DEBIAN/${script##*/raftkv-agent.}" ;;
+                    esac
+                done
+                dpkg-query -s raftkv-agent | awk '/^[^ ]/ { skip = /^(Status|Conffiles|Config-Version):/ } !skip' \\
+                    >"$tree/DEBIAN/control"
+                dpkg-deb --root-owner-group -Zgzip -z1 -b "$tree" "$1/package" >/dev/null
+                rm -rf "$tree"
+            }
+            find_rpm() {
+                # Include the header hash, because two builds of one version have the same name.
+                identity='%{NEVRA} %{SHA1HEADER}'
+                is=$(rpm -q --qf "$identity" raftkv-agent)
+                find /var/cache/dnf /var/cache/yum /var/cache/zypp /var/cache/PackageKit "$home" \\
+                    -type f \\( -name 'raftkv-agent*.rpm' -o -name package \\) 2>/dev/null | while read -r file; do
+                    [ "$(rpm -qp --qf "$identity" "$file" 2>/dev/null)" != "$is" ] || { cp "$file" "$1"; break; }
+                done
+                [ -e "$1" ] || refuse "rollback would be impossible: the installed ${is% *}.rpm is not on this host" \\
+                    "copy that file to $home on the host, then try again"
+            }
+            keep_tree() {
+                set -- "$1" usr/lib/raftkv-agent
+                for path in usr/bin/raftkv-agent etc/systemd/system/raftkv.service; do
+                    [ ! -e "/$path" ] || set -- "$@" "$path"
+                done
+                package=$1
+                shift
+                tar -cf - -C / "$@" | gzip -1 >"$package"
+            }
+            """;
+
+        /**
+         * Runs the agent in the service's environment, which comes from the unit and from files that only systemd
+         * parses correctly.
+         */
+        private static final String INSPECT = """
+            environment() { # prints systemd-run options, one per line
+                systemctl show --property=EnvironmentFiles --value "$unit" |
+                    sed -n 's/ (ignore_errors=[a-z]*)$//; s/^\\//--property=EnvironmentFile=-&/p'
+                systemctl show --property=Environment --value "$unit" | sed -n 's/^./--property=Environment=&/p'
+            }
+            as_service() ( # as_service USER COMMAND...
+                user=$1
+                shift
+                IFS='
+            '
+                set -f
+                systemd-run --quiet --pipe --wait --collect $(environment) --setenv=JAVA_OPTS=-Xmx64m \\
+                    --property=User="$user" "$@" </dev/null
+            )
+            complaints() { # complaints PROGRAM FILE [USER]: prints the configuration errors in FILE
+                problems=$(as_service "${3:-}" "$1" --config "$2" --validate 2>&1 >/dev/null) ||
+                    echo "${problems:-no error message}" | sed 's/^raftkv-agent: //'
+            }
+            program() { if is_single; then echo "$single"; else echo "$agent/bin/raftkv-agent"; fi; }
+            validate() { # validate FILE
+                # Run as the service user, which may be unable to read a key that root can read.
+                complaints "$(program)" "$1" "$(systemctl show --property=User --value "$unit")"
+            }
+            settings() { as_service "" "$(program)" --config "$1" --settings 2>/dev/null || :; }
+            configuration() {
+                systemctl show --property=ExecStart --value "$unit" | sed -n 's/.* --config[ =]\\([^ ;]*\\).*/\\1/p' | head -n 1
+            }
+            sign_token() { # sign_token NAME TTL
+                "$(program)" --help | grep -q '^ *token ' ||
+                    refuse "its agent is too old to sign tokens" "upgrade it, or pass a JWT with --token-file"
+                as_service "" "$(program)" token --config "$(configuration)" --role admin --expires "$2" -- "$1"
+            }
+            examine() { # examine CHECKSUM
+                [ -d "$home/$1" ] || fail "no package with checksum $1 was copied to this host"
+                tree=$home/$1/tree
+                [ -d "$tree" ] || { mkdir -p "$tree" && unpack "$(cat "$home/$1/kind")" "$home/$1/package" "$tree"; }
+                program=$tree$agent/bin/raftkv-agent
+                [ -e "$program" ] || program=$tree$single
+                "$program" --formats 2>/dev/null </dev/null || "$program" --version </dev/null
+                [ ! -e "$(configuration)" ] || complaints "$program" "$(configuration)"
+                rm -rf "$tree"
+            }
+            """;
+
+        private static final String INSTALL = """
+            # Package managers cannot run concurrently. Prints the PID of a process that holds one of their locks.
+            busy() {
+                for lock in /var/lib/dpkg/lock-frontend /var/lib/dpkg/lock /var/lib/rpm/.rpm.lock; do
+                    [ ! -e "$lock" ] || awk -v inode="$(stat -c %i "$lock")" \\
+                        '$2 == "POSIX" && split($6, file, ":") && file[3] == inode { print $5 }' /proc/locks
+                done | head -n 1
+            }
+            await_turn() { # await_turn CHECKSUM SECONDS
+                [ "$(cat "$home/$1/kind")" = file ] || while pid=$(busy) && [ -n "$pid" ]; do
+                    waited=$((${waited:-0} + 1))
+                    [ "$waited" -le "$2" ] ||
+                        refuse "$(cat "/proc/$pid/comm") (process $pid) has been installing packages for minutes" \\
+                            "wait until it is done, then: raftkvctl op resume"
+                    sleep 1
+                done
+            }
+            exceptions() { # exceptions CHECKSUM: prints the host policies that the installation overrides
+                case $(cat "$home/$1/kind") in
+                    deb) [ -z "$(apt-mark showhold raftkv-agent 2>/dev/null)" ] ||
+                        echo "the hold on raftkv-agent is lifted for this change and restored afterward" ;;
+                    rpm) echo "rpm does not check the package's signature; its SHA-256 was checked after the copy" ;;
+                esac
+            }
+            install_agent() { # install_agent CHECKSUM
+                now=$(installed)
+                if ! is_installed "$1"; then
+                    [ -d "$home/$1" ] || fail "no package with checksum $1 was copied to this host"
+                    # Record the rollback target, unless this installation is itself a rollback.
+                    [ -z "$now" ] || [ "$(cat "$home/previous" 2>/dev/null)" = "$1" ] || echo "$now" >"$home/previous"
+                    kind=$(cat "$home/$1/kind")
+                    [ "$kind" = file ] || ! is_single || rm "$single"
+                    "install_$kind" "$home/$1" >"$home/log" 2>&1 </dev/null || {
+                        tail -n 5 "$home/log" >&2
+                        fail "the installation failed: $(grep -E '^(E|dpkg|error|rpm):' "$home/log" | head -n 1)"
+                    }
+                    ! command -v systemctl >/dev/null || systemctl daemon-reload
+                fi
+                sync -f "$agent" 2>/dev/null || sync
+            }
+            install_deb() {
+                cp "$1/package" "$home/raftkv-agent.deb"
+                export DEBIAN_FRONTEND=noninteractive
+                case $(dpkg-query -W -f '${db:Status-Status}' raftkv-agent 2>/dev/null) in
+                    half-* | unpacked) dpkg --force-confdef --force-confold --configure raftkv-agent || : ;;
+                esac
+                status=0
+                if command -v apt-get >/dev/null; then # apt-get installs dependencies and waits for the lock
+                    # A hold is meant to block unattended upgrades, so override it and restore it afterward.
+                    held=$(apt-mark showhold raftkv-agent)
+                    apt-get install --yes --reinstall --allow-downgrades --no-install-recommends \\
+                        --allow-change-held-packages -o DPkg::Lock::Timeout=300 -o APT::Sandbox::User=root \\
+                        -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold \\
+                        "$home/raftkv-agent.deb" || status=$?
+                    [ -z "$held" ] || apt-mark hold raftkv-agent
+                else
+                    dpkg --force-confdef --force-confold --install "$home/raftkv-agent.deb" || status=$?
+                fi
+                rm "$home/raftkv-agent.deb"
+                return $status
+            }
+            install_rpm() {
+                # Java is the only dependency, and may have been installed without the package manager.
+                [ -n "$(command -v java || ls /usr/lib/jvm 2>/dev/null)" ] ||
+                    dnf install --assumeyes java-25-headless ||
+                        dnf install --assumeyes '(java-21-headless or java-17-headless)'
+                # Some systems reject unsigned packages. The checksum was received over SSH instead.
+                rpm --upgrade --oldpackage --replacepkgs --nodeps --nosignature "$1/package"
+            }
+            install_file() {
+                install -D -m 755 "$1/package" "$single.new"
+                mv -T "$single.new" "$single"
+            }
+            install_tree() {
+                if is_deb; then dpkg --remove raftkv-agent; elif is_rpm; then rpm --erase raftkv-agent; fi
+                rm -rf "$agent"
+                tar -xzf "$1/package" -C /
+                chmod 755 "$agent"
+                [ -e /usr/bin/raftkv-agent ] || ln -s ../lib/raftkv-agent/bin/raftkv-agent /usr/bin/raftkv-agent
+            }
+            remove_agent() {
+                if is_single; then rm "$single"; fi
+                if is_deb; then DEBIAN_FRONTEND=noninteractive dpkg --remove raftkv-agent >/dev/null </dev/null
+                elif is_rpm; then rpm --erase raftkv-agent >/dev/null
+                else rm -rf "$agent" /usr/bin/raftkv-agent
+                fi
+            }
+            tidy() {
+                now=$(installed)
+                before=$(previous)
+                for kept in "$home"/*/; do
+                    case ${kept%/} in
+                        "$home/$now" | "$home/${now%-*}" | "$home/$before") ;;
+                        *) rm -rf "$kept" ;;
+                    esac
+                done
+                rm -f "$home/incoming"
+            }
+            """;
+
+        static final String ALL = PREAMBLE + DETECT + STAGE + SAVE_FOR_ROLLBACK + INSPECT + INSTALL + "\"$@\"\n";
+    }
+}

@@ -1,0 +1,28 @@
+package io.raftkv.ctl.cli;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.output.CtlException;
+import java.util.function.Supplier;
+
+/** Parses user input and converts an {@link IllegalArgumentException} to a usage error. */
+public final class OptionValueParser {
+    private OptionValueParser() {}
+
+    /** Runs a parser whose error message already identifies the input. */
+    public static <T> T parse(Supplier<T> parser) {
+        return parse(null, parser);
+    }
+
+    /**
+     * Runs a parser.
+     *
+     * @param option the option name that prefixes the error message
+     */
+    public static <T> T parse(String option, Supplier<T> parser) {
+        try {
+            return parser.get();
+        } catch (IllegalArgumentException e) {
+            throw new CtlException(ExitCode.USAGE, (option == null ? "" : option + ": ") + e.getMessage(), null, e);
+        }
+    }
+}

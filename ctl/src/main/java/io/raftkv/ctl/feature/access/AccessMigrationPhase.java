@@ -1,0 +1,115 @@
+package io.raftkv.ctl.feature.access;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.node.ReportedSetting;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.service.config.ConfigEdit;
+import io.raftkv.ctl.service.credentials.DesiredTlsSettings;
+import io.raftkv.ctl.service.credentials.SecurityMode;
+import io.raftkv.ctl.service.credentials.SecurityStage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * One rolling restart of an access migration, which moves all nodes to the next stage.
+ *
+ * @param closing true when enabling security, false when disabling it
+ * @param withTls whether enabling security includes TLS
+ */
+record AccessMigrationPhase(boolean closing, boolean withTls, SecurityStage stage) {
+    /** The configuration keys that contain member URLs. */
+    private static final List<String> URL_KEYS = List.of("server.advertise_http", "raft.join_addr");
+
+    /** Returns the phases still needed to secure these nodes, in order. */
+    static List<AccessMigrationPhase> toEnable(List<SecurityMode> nodes, boolean withTls) {
+        return needed(
+                nodes,
+                Stream.of(SecurityStage.ABLE, SecurityStage.CHANGING, SecurityStage.CLOSED)
+                        .map(stage -> new AccessMigrationPhase(true, withTls, stage)));
+    }
+
+    static List<AccessMigrationPhase> toDisable(List<SecurityMode> nodes) {
+        return needed(
+                nodes,
+                Stream.of(SecurityStage.CHANGING, SecurityStage.ABLE, SecurityStage.OPEN)
+                        .map(stage -> new AccessMigrationPhase(false, true, stage)));
+    }
+
+    /**
+     * Returns the phases that change at least one node. A single node has no peers, so it skips
+     * {@link SecurityStage#ABLE}.
+     */
+    private static List<AccessMigrationPhase> needed(List<SecurityMode> nodes, Stream<AccessMigrationPhase> all) {
+        List<AccessMigrationPhase> phases = new ArrayList<>();
+        List<SecurityMode> current = nodes;
+        for (AccessMigrationPhase rolloutPhase : all.filter(
+                        each -> nodes.size() > 1 || each.stage != SecurityStage.ABLE)
+                .toList()) {
+            List<SecurityMode> next =
+                    current.stream().map(rolloutPhase::applyTo).toList();
+            if (!next.equals(current)) {
+                phases.add(rolloutPhase);
+            }
+            current = next;
+        }
+        return phases;
+    }
+
+    SecurityMode applyTo(SecurityMode current) {
+        return closing ? current.tightenedTo(stage, withTls) : current.relaxedTo(stage);
+    }
+
+    /** Describes how this phase changes a node's behavior. */
+    String description() {
+        return switch (stage) {
+            case OPEN -> "switch TLS and tokens off";
+            case ABLE ->
+                !closing
+                        ? "call the other members without TLS"
+                        : withTls ? "take TLS and tokens too" : "take tokens too";
+            case CHANGING ->
+                closing
+                        ? withTls ? "use TLS and tokens, but demand neither" : "take tokens too"
+                        : "serve clients without TLS or a token too";
+            case CLOSED -> withTls ? "refuse clients without TLS or a token" : "refuse clients without a token";
+        };
+    }
+
+    /**
+     * Returns the configuration edits that this phase makes on a member.
+     *
+     * @param current the member's mode before this phase, which may assume phases that have not run yet
+     * @throws CtlException if one of the settings is overridden outside the member's configuration file
+     */
+    List<ConfigEdit> edits(MemberSecurity member, SecurityMode current, DesiredTlsSettings files) {
+        SecurityMode next = applyTo(current);
+        List<ConfigEdit> edits = new ArrayList<>(current.editsTo(next, files));
+        if (!current.scheme().equals(next.scheme())) {
+            for (String key : URL_KEYS) {
+                member.setting(key)
+                        .filter(setting -> !setting.source().equals("default"))
+                        .map(ReportedSetting::value)
+                        .ifPresent(urls -> {
+                            String changed =
+                                    urls.replaceAll("(?i)\\b" + current.scheme() + "://", next.scheme() + "://");
+                            if (!changed.equals(urls)) {
+                                edits.add(new ConfigEdit(key, changed));
+                            }
+                        });
+            }
+        }
+        edits.forEach(edit -> member.setting(edit.key()).ifPresent(setting -> requireInFile(member, setting)));
+        return edits;
+    }
+
+    private static void requireInFile(MemberSecurity member, ReportedSetting setting) {
+        if (!List.of("default", "file").contains(setting.source())) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    member.id() + " reads " + setting.key() + " from " + setting.origin()
+                            + ", which overrides its configuration file",
+                    "move that setting into its configuration file, then: raftkvctl node restart " + member.id());
+        }
+    }
+}

@@ -1,0 +1,98 @@
+package io.raftkv.ctl.feature.access;
+
+import io.raftkv.ctl.base.host.Host;
+import io.raftkv.ctl.base.host.RemoteFile;
+import io.raftkv.ctl.base.journal.OperationKind;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.journal.Procedure;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument;
+import io.raftkv.ctl.cli.OperationRunner;
+import io.raftkv.ctl.service.config.ConfigEdit;
+import io.raftkv.ctl.service.credentials.SecurityMode;
+import io.raftkv.ctl.service.rolling.NodeFile;
+import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Validates and confirms the plan of a command that restarts all nodes several times. The operator confirms once,
+ * before the first rolling restart.
+ */
+final class RestartRoundCoordinator {
+    /** Kept short, because an incompatible node is detected immediately and there are up to three rolling restarts. */
+    static final Duration OBSERVATION_PERIOD = Duration.ofSeconds(3);
+
+    private RestartRoundCoordinator() {}
+
+    /**
+     * Checks that every phase's configuration edits can be applied.
+     *
+     * @throws io.raftkv.ctl.base.output.CtlException if a setting could not be changed in some phase
+     */
+    static void requireEditable(
+            Invocation invocation,
+            ClusterSecurity cluster,
+            List<AccessMigrationPhase> phases,
+            CredentialInstallPlan hostCredentials) {
+        if (phases.isEmpty()) {
+            return;
+        }
+        for (MemberSecurity member : cluster.members()) {
+            NodeFile file = NodeFile.ofConfiguration(
+                    invocation.hosts(),
+                    id -> NodeArgument.entry(invocation.context(), id),
+                    member.id(),
+                    member.config().file());
+            Host host = invocation.hosts().host(NodeArgument.entry(invocation.context(), member.id()));
+            String text = new RemoteFile(host, file.path()).text();
+            SecurityMode current = member.securityMode();
+            for (AccessMigrationPhase rolloutPhase : phases) {
+                List<ConfigEdit> edits =
+                        rolloutPhase.edits(member, current, hostCredentials.certificatesOf(invocation, member.id()));
+                text = ConfigEdit.apply(member.id() + ": " + file.path(), text, edits);
+                current = rolloutPhase.applyTo(current);
+            }
+        }
+    }
+
+    /** Returns the plan line for one rolling restart. */
+    static String describeStep(ClusterSecurity cluster, String description) {
+        return "restart " + String.join(", ", cluster.ids()) + (cluster.ids().size() > 1 ? " one at a time: " : ": ")
+                + description;
+    }
+
+    /**
+     * Asks for confirmation and then saves the context.
+     *
+     * @return false after a dry run
+     */
+    static boolean confirm(Invocation invocation, ChangeOptions change, ClusterSecurity cluster, Plan plan)
+            throws IOException {
+        RollingUpdatePlan rolling = RollingUpdatePlan.plan(
+                invocation.context().name(),
+                invocation.cluster(),
+                invocation.client(),
+                invocation::hasToken,
+                cluster.status(),
+                cluster.ids());
+        List<String> consequences = new ArrayList<>(plan.consequences());
+        consequences.addAll(rolling.consequences(OBSERVATION_PERIOD));
+        if (!new ConfirmationPrompt(invocation, change)
+                .permitsRolling(new Plan(plan.title(), plan.steps(), consequences), rolling)) {
+            return false;
+        }
+        ClusterSecurity.storeContext(invocation);
+        return true;
+    }
+
+    /** Runs one round as a journaled operation, without printing the round's report. */
+    static void executeRound(Invocation invocation, OperationKind kind, Procedure round) throws IOException {
+        OperationRunner operationRunner = new OperationRunner(invocation);
+        operationRunner.execute(kind, round, operationRunner.store().newId());
+    }
+}

@@ -1,0 +1,100 @@
+package io.raftkv.ctl.feature.backup;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.Json;
+import io.raftkv.backup.BackupContent;
+import io.raftkv.backup.BackupProgressListener;
+import io.raftkv.backup.BackupStart.Continuation;
+import io.raftkv.ctl.base.host.OfflineAgentRunner;
+import io.raftkv.ctl.base.output.CtlException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Reads a backup from a stopped node's data directory, locally or on the node's host. The agent binary on that machine
+ * writes the archive.
+ */
+final class OfflineBackupFetcher implements BackupFetcher {
+    private final OfflineAgentRunner agent;
+    private final String directory;
+    private final List<String> options;
+
+    /**
+     * The data that an offline backup would contain.
+     *
+     * @param sizeBytes an upper bound on the uncompressed size
+     * @param words describes where the backup ends and what it omits
+     */
+    public record Preview(long lastIndex, long leftOut, long sizeBytes, String words) {}
+
+    /**
+     * Creates an origin.
+     *
+     * @param wholeLog whether to include entries that are not known to be committed
+     * @param workDirectory the directory on that host in which to rebuild the state, or empty for the system's
+     *     temporary directory
+     */
+    public OfflineBackupFetcher(
+            OfflineAgentRunner agent, String directory, boolean wholeLog, Optional<String> workDirectory) {
+        this.agent = agent.exitWithParent();
+        this.directory = directory;
+        this.options = new ArrayList<>(wholeLog ? List.of("--whole-log") : List.of());
+        workDirectory.ifPresent(path -> options.add("--work-dir=" + path));
+    }
+
+    /**
+     * Inspects the data directory without writing anything.
+     *
+     * @throws CtlException with {@link ExitCode#LOCKED} if an agent is using the directory
+     */
+    public Preview preview() {
+        StringBuilder stdout = new StringBuilder();
+        agent.run(
+                arguments("--dry-run", "-o", "json"),
+                line -> stdout.append(line).append('\n'));
+        try {
+            return Json.mapper().readValue(stdout.toString(), Preview.class);
+        } catch (JsonProcessingException e) {
+            throw new CtlException(
+                    ExitCode.FAILURE,
+                    "raftkv-agent on that host did not return JSON",
+                    "check that the CLI and the agent have the same version: raftkv-agent --version",
+                    e);
+        }
+    }
+
+    private List<String> arguments(String... more) {
+        List<String> arguments = new ArrayList<>(List.of("backup"));
+        arguments.addAll(options);
+        arguments.addAll(List.of(more));
+        arguments.addAll(List.of("--", directory));
+        return arguments;
+    }
+
+    @Override
+    public BackupContent prepare() {
+        long sizeBytes = preview().sizeBytes();
+        return new BackupContent() {
+            @Override
+            public long sizeBytes() {
+                return sizeBytes;
+            }
+
+            /** Throws if the agent exits with an error, because partial output is not a valid archive. */
+            @Override
+            public void writeTo(OutputStream target, BackupProgressListener progress) throws IOException {
+                agent.pipe(arguments(), target);
+            }
+        };
+    }
+
+    /** Always throws. A stopped node gets a full backup, because no other node may remain that could extend a chain. */
+    @Override
+    public BackupContent prepareIncremental(Continuation parent) throws ContinuationRefusedException {
+        throw new ContinuationRefusedException("a backup of a stopped node is always a full backup", null);
+    }
+}

@@ -1,0 +1,75 @@
+package io.raftkv.ctl.feature.backup;
+
+import io.raftkv.backup.BackupInvalidException;
+import io.raftkv.backup.BackupKey;
+import io.raftkv.backup.BackupProgressListener;
+import io.raftkv.backup.BackupVerifier;
+import io.raftkv.backup.BackupWriter;
+import io.raftkv.backup.VerifiedBackup;
+import io.raftkv.backup.WrittenArchive;
+import io.raftkv.ctl.base.client.BackupTransferException;
+import io.raftkv.disk.Disk;
+import io.raftkv.wal.WalGapException;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Writes an archive and verifies it by reading back every byte. Only then may the caller give the archive its final
+ * name.
+ */
+final class VerifyingBackupWriter {
+    /**
+     * A node may fail mid-transfer or delete the snapshot being read, so a retry with another node or snapshot may
+     * succeed.
+     */
+    private static final int ATTEMPTS_MAX = 2;
+
+    private final Disk disk;
+    private final Clock clock;
+    private final Optional<BackupKey> key;
+
+    /**
+     * Creates the procedure.
+     *
+     * @param key the archive's encryption key, if any
+     */
+    public VerifyingBackupWriter(Disk disk, Clock clock, Optional<BackupKey> key) {
+        this.disk = disk;
+        this.clock = clock;
+        this.key = key;
+    }
+
+    /**
+     * Writes and verifies an archive.
+     *
+     * @param file a path that does not exist yet; the caller renames the file afterward
+     * @param progress supplies a listener for each of the two passes, {@code archive} and {@code verify}
+     * @throws BackupInvalidException if verification fails
+     */
+    public BackupResult run(BackupFetcher origin, Path file, Function<String, BackupProgressListener> progress)
+            throws IOException {
+        WrittenArchive written = write(origin, file, progress);
+        VerifiedBackup verified = new BackupVerifier(disk, key).verify(file, progress.apply("verify"));
+        if (verified.manifest().isEmpty()) {
+            throw new BackupInvalidException(file, "the received data is not a RaftKV archive");
+        }
+        return new BackupResult(written, verified);
+    }
+
+    private WrittenArchive write(BackupFetcher origin, Path file, Function<String, BackupProgressListener> progress)
+            throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return new BackupWriter(disk, clock, key).writeFile(origin.prepare(), file, progress.apply("archive"));
+            } catch (WalGapException | NoSuchFileException | BackupTransferException e) {
+                if (attempt == ATTEMPTS_MAX) {
+                    throw e;
+                }
+            }
+        }
+    }
+}

@@ -1,7 +1,0 @@
-package io.raftkv.ctl.feature.bench;
-
-/** Sends one benchmark request, and throws {@code CtlException} on failure. */
-@FunctionalInterface
-interface LoadRequest {
-    void send();
-}

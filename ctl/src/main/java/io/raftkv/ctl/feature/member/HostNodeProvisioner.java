@@ -1,0 +1,191 @@
+package io.raftkv.ctl.feature.member;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.config.ConfigFile;
+import io.raftkv.config.EffectiveSetting;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.host.Host;
+import io.raftkv.ctl.base.host.RemoteFile;
+import io.raftkv.ctl.base.host.RemoteFilePermissions;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument;
+import io.raftkv.ctl.service.config.ConfigEdit;
+import io.raftkv.ctl.service.credentials.JoiningNodeCertificateIssuer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Configures a joining node on the local host or over SSH. */
+final class HostNodeProvisioner implements NodeProvisioner {
+    /** The configuration file that the packaged service reads. */
+    private static final String CONFIGURATION = "/etc/raftkv/config.yaml";
+
+    private static final String SECRETS = "/etc/raftkv/raftkv.env";
+    private static final String PACKAGED = "/usr/lib/raftkv-agent/etc/config.yaml";
+    /** See {@code agent/docs/data-directory.md}. */
+    private static final String JOINING = "joining";
+
+    private static final Pattern HEADER = Pattern.compile("\\A# Written for \\S+ by raftkvctl, operation \\S+\n");
+
+    /** Both scripts recognize the files that this operation wrote by their header line. */
+    private static final String BACK_UP = """
+            set -eu
+            mark=$1; shift
+            for file; do
+                if [ ! -e "$file" ]; then rm -f -- "$file.before"
+                elif ! grep -qxF -- "$mark" "$file"; then cp -a -- "$file" "$file.before"; sync -- "$file.before"
+                fi
+            done
+            """;
+
+    private static final String ROLL_BACK = """
+            set -eu
+            mark=$1; shift
+            for file; do
+                [ -e "$file" ] && grep -qxF -- "$mark" "$file" || continue
+                if [ -e "$file.before" ]; then mv -fT -- "$file.before" "$file"; else rm -- "$file"; fi
+                sync -- "$(dirname -- "$file")"
+            done
+            """;
+
+    private final Invocation invocation;
+    private final NodeEntry entry;
+    private final String instance;
+    private final AgentInstallSpec installation;
+    private final Host host;
+    private final RemoteFile configuration;
+    private final RemoteFile joining;
+    /** The header line of the files that this operation writes. */
+    private final String mark;
+
+    HostNodeProvisioner(Invocation invocation, String operation, JoiningNode joiningNode) {
+        this.invocation = invocation;
+        this.entry = joiningNode.place().entry();
+        this.instance = joiningNode.instance();
+        this.installation = joiningNode.outfit();
+        this.host = invocation.hosts().host(entry);
+        this.configuration = new RemoteFile(host, CONFIGURATION);
+        this.joining =
+                new RemoteFile(host, entry.dataDirectory().resolve(JOINING).toString());
+        this.mark = "# Written for " + entry.id() + " by raftkvctl, operation " + operation;
+    }
+
+    @Override
+    public boolean isConfigured() {
+        return configuration
+                .bytesIfExists()
+                .filter(saved -> new String(saved, StandardCharsets.UTF_8).startsWith(mark + "\n"))
+                .isPresent();
+    }
+
+    @Override
+    public void configure() {
+        run(BACK_UP, "save the previous configuration");
+        String text;
+        if (installation.source() == null) {
+            RemoteFile packaged = new RemoteFile(host, PACKAGED);
+            text = packaged.decode(packaged.bytesIfExists().orElse(new byte[0]));
+        } else {
+            Host source = invocation.hosts().host(NodeArgument.entry(invocation.context(), installation.source()));
+            text = new RemoteFile(source, installation.file()).text();
+            RemoteFile secrets = new RemoteFile(source, SECRETS);
+            secrets.bytesIfExists()
+                    .map(secrets::decode)
+                    .ifPresent(saved -> new RemoteFile(host, SECRETS)
+                            .write(withHeader(NodeVariables.removeFrom(saved)), RemoteFilePermissions.CONFIG_FILE));
+        }
+        text = withHeader(ConfigEdit.apply(entry.id() + ": " + CONFIGURATION, text, installation.edits()));
+        if (installation.source() != null) {
+            ConfigFile settings = ConfigFile.read(CONFIGURATION, text.getBytes(StandardCharsets.UTF_8));
+            JoiningNodeCertificateIssuer.of(
+                            invocation.certificates(),
+                            NodeArgument.entry(invocation.context(), installation.source()),
+                            settings,
+                            entry)
+                    .ifPresent(certificate -> certificate.install(settings, mark));
+        }
+        List<String> problems = configuration.validate(
+                text,
+                RemoteFilePermissions.CONFIG_FILE,
+                invocation.hosts().service(entry).software());
+        if (!problems.isEmpty()) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    entry.id() + " would not start with "
+                            + (installation.source() == null
+                                    ? "this configuration"
+                                    : "the configuration of " + installation.source())
+                            + ": "
+                            + problems.get(0),
+                    "fix the problem on " + entry.id()
+                            + ", then resume; if the agent cannot read a file: chgrp raftkv FILE && chmod g+r FILE");
+        }
+        configuration.write(text, RemoteFilePermissions.CONFIG_FILE);
+    }
+
+    /** Prepends the header, replacing any header that an earlier operation left in the source file. */
+    private String withHeader(String text) {
+        return mark + "\n" + HEADER.matcher(text).replaceFirst("");
+    }
+
+    @Override
+    public void rollBackConfiguration() {
+        run(ROLL_BACK, "roll back the configuration");
+        host.require(host.privileged(
+                "sh",
+                "-c",
+                ROLL_BACK,
+                "roll back the certificate",
+                mark,
+                JoiningNodeCertificateIssuer.path(invocation.hosts(), entry)));
+    }
+
+    /** @param description a description of the script, for messages */
+    private void run(String script, String description) {
+        host.require(
+                // No secret is replaced in this case, and a backup copy would survive rotation.
+                installation.source() == null
+                        ? host.privileged("sh", "-c", script, description, mark, CONFIGURATION)
+                        : host.privileged("sh", "-c", script, description, mark, CONFIGURATION, SECRETS));
+    }
+
+    @Override
+    public boolean hasJoinMarker() {
+        return joining.bytesIfExists()
+                .filter(saved ->
+                        new String(saved, StandardCharsets.US_ASCII).strip().equals(instance))
+                .isPresent();
+    }
+
+    @Override
+    public void writeJoinMarker() {
+        String owner = new RemoteFile(host, entry.dataDirectory().toString())
+                .permissions()
+                .owner();
+        joining.write(instance + "\n", new RemoteFilePermissions("640", owner));
+    }
+
+    @Override
+    public void deleteJoinMarker() {
+        joining.delete();
+    }
+
+    /** Removes node-specific variables from an environment file. */
+    static final class NodeVariables {
+        private NodeVariables() {}
+
+        static String removeFrom(String text) {
+            List<String> names = ConfigFile.read("", new byte[0]).settings().stream()
+                    .filter(EffectiveSetting::perNode)
+                    .map(setting -> "RAFTKV_" + setting.key().replace(".", "__").toUpperCase(Locale.ROOT) + "=")
+                    .toList();
+            return text.lines()
+                    .filter(line -> names.stream().noneMatch(line.strip()::startsWith))
+                    .map(line -> line + "\n")
+                    .collect(Collectors.joining());
+        }
+    }
+}

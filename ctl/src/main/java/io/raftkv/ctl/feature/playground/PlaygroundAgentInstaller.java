@@ -1,0 +1,182 @@
+package io.raftkv.ctl.feature.playground;
+
+import io.raftkv.api.node.AgentBinaryInfo;
+import io.raftkv.ctl.base.host.AgentBinaryReport;
+import io.raftkv.ctl.base.host.AgentInstaller;
+import io.raftkv.ctl.base.host.AgentPackage;
+import io.raftkv.ctl.base.host.Host;
+import io.raftkv.ctl.base.host.HostCommand;
+import io.raftkv.ctl.base.host.HostException;
+import io.raftkv.ctl.cli.InitialAccess;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Manages the agent binary of a playground node. The binary runs in place on this machine, so its path is its
+ * identifier.
+ */
+final class PlaygroundAgentInstaller implements AgentInstaller {
+    private static final String EXAMINE = """
+            "$1" --formats 2>/dev/null </dev/null || "$1" --version </dev/null
+            """;
+
+    private static final String VALIDATE = """
+            problems=$("$1" --config "$2" --validate </dev/null 2>&1 >/dev/null) || echo "$problems"
+            """;
+
+    private final Playground playground;
+    private final PlaygroundNode node;
+
+    PlaygroundAgentInstaller(Playground playground, PlaygroundNode node) {
+        this.playground = playground;
+        this.node = node;
+    }
+
+    @Override
+    public Optional<String> installed() {
+        return Optional.of(currentBinary().toString());
+    }
+
+    private Path currentBinary() {
+        try {
+            return playground.binaryOf(node);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public Optional<String> previous() {
+        try {
+            return playground
+                    .filesOf(node)
+                    .previousBinary()
+                    .filter(before -> !before.equals(currentBinary()))
+                    .map(Path::toString);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public String stage(AgentPackage agentPackage, Duration timeout) {
+        return switch (agentPackage.kind()) {
+            case TREE -> agentPackage.path().resolve("bin/raftkv-agent").toString();
+            case FILE -> agentPackage.path().toString();
+            case DEB, RPM ->
+                throw new PlaygroundException(
+                        "a playground cannot install packages: specify a distribution directory, such"
+                                + " as /usr/lib/raftkv-agent");
+        };
+    }
+
+    @Override
+    public void saveForRollback() {}
+
+    @Override
+    public AgentBinaryReport inspect(String mark) {
+        Path configuration = playground.filesOf(node).config();
+        AgentBinaryReport report =
+                AgentBinaryReport.parse(node.id(), run(EXAMINE + VALIDATE, mark, configuration.toString()));
+        if (InitialAccess.supportsTokens(report.program())) {
+            return report;
+        }
+        try {
+            Optional<String> compatibleConfig = playground.filesOf(node).configWithoutNames();
+            if (compatibleConfig.isEmpty()) {
+                return report;
+            }
+            Path tempConfig = Files.createTempFile(configuration.getParent(), "config", ".yaml");
+            try {
+                Files.writeString(tempConfig, compatibleConfig.get());
+                return new AgentBinaryReport(
+                        report.program(),
+                        run(VALIDATE, mark, tempConfig.toString()).stream()
+                                .map(problem -> problem.replace(tempConfig.toString(), configuration.toString()))
+                                .toList());
+            } finally {
+                Files.delete(tempConfig);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** @return the binary's version and formats, or empty if it does not report them */
+    static Optional<AgentBinaryInfo> formatsOf(Path program) {
+        try {
+            return Optional.of(AgentBinaryReport.parse(Host.THIS_MACHINE, run(EXAMINE, program.toString(), ""))
+                    .program());
+        } catch (HostException notRunnable) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public List<String> validate(String configuration) {
+        return run(VALIDATE, currentBinary().toString(), configuration);
+    }
+
+    private static List<String> run(String script, String program, String configuration) {
+        return Host.local(Host.THIS_MACHINE)
+                .run(HostCommand.of("sh", "-c", script, "examine", program, configuration))
+                .lines();
+    }
+
+    @Override
+    public String signToken(String name, Duration ttl) {
+        String configuration = playground.filesOf(node).config().toString();
+        return Host.local(node.id())
+                .require(HostCommand.of(
+                        currentBinary().toString(),
+                        "token",
+                        "--config",
+                        configuration,
+                        "--role=admin",
+                        "--expires=" + ttl.toSeconds() + "s",
+                        name))
+                .text()
+                .strip();
+    }
+
+    @Override
+    public void awaitPackageManager(String mark, Duration timeout) {}
+
+    @Override
+    public void install(String mark, Duration timeout) {
+        try {
+            Path next = Path.of(mark);
+            if (!next.equals(currentBinary())) {
+                NodeDirectory files = playground.filesOf(node);
+                Optional<String> compatibleConfig = files.configWithoutNames();
+                if (compatibleConfig.isPresent()
+                        && formatsOf(next).filter(InitialAccess::supportsTokens).isEmpty()) {
+                    Files.writeString(files.config(), compatibleConfig.get());
+                }
+                files.switchBinary(currentBinary(), next);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public AgentPackage fetch(Path directory) {
+        try {
+            return AgentPackage.of(currentBinary().getParent().getParent());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void remove() {}
+
+    @Override
+    public void prune() {}
+}

@@ -1,0 +1,84 @@
+package io.raftkv.ctl.feature.playground;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.context.StateDirectoryLocator;
+import io.raftkv.ctl.base.output.CtlException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/**
+ * Command-line options that select a playground by name, which is also its context name.
+ *
+ * <p>The files are in the user's state directory unless {@code --dir} is given. In that case, a symbolic link in the
+ * state directory points to them, so that later commands need only the name.
+ */
+final class PlaygroundSelectionOptions {
+    @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            defaultValue = "playground",
+            description = "Name of the playground and of its context (default: '${DEFAULT-VALUE}').")
+    private String name;
+
+    @Option(
+            names = "--dir",
+            paramLabel = "DIR",
+            description = "Directory for the playground's files (default: under your state directory).")
+    private Path givenDirectory;
+
+    String name() {
+        if (!name.matches("[A-Za-z0-9][A-Za-z0-9._-]*")) {
+            throw new CtlException(ExitCode.USAGE, "'" + name + "' is not a valid name for a playground");
+        }
+        return name;
+    }
+
+    Path directory(Map<String, String> environment) {
+        return givenDirectory != null ? givenDirectory.toAbsolutePath().normalize() : registeredPath(environment);
+    }
+
+    Optional<Playground> find(Map<String, String> environment) throws IOException {
+        return Playground.find(directory(environment));
+    }
+
+    /** @throws CtlException if the playground does not exist */
+    Playground require(Map<String, String> environment) throws IOException {
+        return find(environment)
+                .orElseThrow(() -> new CtlException(
+                        ExitCode.NOT_FOUND,
+                        "there is no playground '" + name() + "' in " + directory(environment),
+                        "raftkvctl playground start --name " + name()));
+    }
+
+    /** Links a playground outside the state directory so that it can be found by name. */
+    void register(Map<String, String> environment) throws IOException {
+        if (givenDirectory == null) {
+            return;
+        }
+        Path link = registeredPath(environment);
+        Files.createDirectories(link.getParent());
+        unregister(environment);
+        if (Files.exists(link)) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "there is already a playground '" + name() + "' in " + link.toRealPath(),
+                    "choose another name with --name");
+        }
+        Files.createSymbolicLink(link, directory(environment));
+    }
+
+    void unregister(Map<String, String> environment) throws IOException {
+        Path link = registeredPath(environment);
+        if (Files.isSymbolicLink(link) && Playground.find(link).isEmpty()) {
+            Files.delete(link);
+        }
+    }
+
+    private Path registeredPath(Map<String, String> environment) {
+        return StateDirectoryLocator.of(environment).resolve("playgrounds").resolve(name());
+    }
+}

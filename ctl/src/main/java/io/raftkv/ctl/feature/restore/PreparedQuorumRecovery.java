@@ -1,0 +1,230 @@
+package io.raftkv.ctl.feature.restore;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CommandReport;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.InterruptHook;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.OperationProgressPrinter;
+import io.raftkv.ctl.cli.OperationRunner;
+import io.raftkv.ctl.cli.RepositoryOption;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * A quorum recovery that has been validated and is ready to run.
+ *
+ * <p>A running agent locks its files, so agents are stopped before the journal begins, and the journaled plan is based
+ * on the files. Stopping costs nothing in a cluster without quorum, and the agents are restarted if this phase fails.
+ */
+final class PreparedQuorumRecovery {
+    /** The maximum number of extra stop attempts for nodes that start again before their files are read. */
+    private static final int STOP_RETRIES_MAX = 3;
+
+    private final Invocation invocation;
+    private final SurvivorProbe probe;
+    private final RecoveryPlanner planner;
+    private final DataLossConsent consent;
+    private final RecoverOperation kind;
+    private final OperationRunner operationRunner;
+    private final String id;
+    private final SurvivorProbeResult observed;
+    private final RecoveryParameters parameters;
+
+    private PreparedQuorumRecovery(
+            Invocation invocation,
+            RecoveryPlanner planner,
+            DataLossConsent consent,
+            SurvivorProbeResult observed,
+            RecoveryParameters parameters)
+            throws IOException {
+        this.invocation = invocation;
+        this.probe = new SurvivorProbe(invocation);
+        this.planner = planner;
+        this.consent = consent;
+        this.kind = new RecoverOperation(invocation);
+        this.operationRunner = new OperationRunner(invocation);
+        this.id = operationRunner.store().newId();
+        this.observed = observed;
+        this.parameters = parameters;
+    }
+
+    /**
+     * Validates and plans the recovery without changing anything.
+     *
+     * @throws CtlException if recovery is unnecessary or impossible
+     */
+    static PreparedQuorumRecovery prepare(
+            Invocation invocation, DataLossConsent consent, Optional<String> use, RepositoryOption repository)
+            throws IOException {
+        new OperationRunner(invocation)
+                .store()
+                .requireFree("context " + invocation.context().name());
+        SurvivorProbeResult observed = new SurvivorProbe(invocation).probe();
+        QuorumLossCheck loss = observed.loss();
+        loss.require();
+        loss.requireLost(consent.lost());
+        RecoveryPlanner planner = new RecoveryPlanner(invocation, use, repository);
+        return new PreparedQuorumRecovery(
+                invocation, planner, consent, observed, planner.parameters(observed, List.of()));
+    }
+
+    /** Returns the plan, including the reasons why members are treated as lost, which only this command knows. */
+    Plan plan() {
+        Plan plan = Plan.of(kind.procedure(parameters, id));
+        List<String> remarks = new ArrayList<>(plan.consequences());
+        for (String member : parameters.lost()) {
+            String reason = observed.gone().getOrDefault(member, "it is not in the inventory and is unreachable");
+            String named = member + ": ";
+            remarks.add(member + " is treated as lost: "
+                    + (reason.startsWith(named) ? reason.substring(named.length()) : reason));
+        }
+        return new Plan(plan.title(), plan.steps(), remarks);
+    }
+
+    /** Returns the plan for a dry run, including the command that executes it. */
+    Plan dryRunPlan() {
+        Plan plan = plan();
+        List<String> remarks = new ArrayList<>(plan.consequences());
+        remarks.add("to do this, run: " + confirmationCommand());
+        return new Plan(plan.title(), plan.steps(), remarks);
+    }
+
+    /** Returns the command line that confirms the entire data loss. */
+    private String confirmationCommand() {
+        String cluster = parameters.clusterId() == null ? "CLUSTER_ID" : parameters.clusterId();
+        String lost = parameters.lost().isEmpty() ? "" : " --lost " + String.join(",", parameters.lost());
+        String use = planner.use().map(node -> " --use " + node).orElse("");
+        return "raftkvctl recover quorum --context " + parameters.cluster() + lost + use + " --accept-data-loss="
+                + cluster;
+    }
+
+    /**
+     * Checks the operator's confirmation.
+     *
+     * @throws CtlException if it is incomplete; the remedy ends with the cluster ID
+     */
+    void requireConsent() {
+        String accepted = consent.clusterId();
+        List<String> unconfirmed = new ArrayList<>(parameters.lost());
+        unconfirmed.removeAll(consent.lost());
+        boolean known = parameters.clusterId() != null; // unknown if no agent responds; the files will provide it
+        if (accepted != null && known && !accepted.equals(parameters.clusterId())) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "nothing was done: this is cluster " + parameters.clusterId() + ", not " + accepted,
+                    confirmationCommand());
+        }
+        if (accepted != null && unconfirmed.isEmpty()) {
+            return;
+        }
+        invocation.output().toStderr().print(plan().report());
+        throw new CtlException(
+                ExitCode.CONFIRMATION_NEEDED,
+                unconfirmed.isEmpty()
+                        ? "nothing was done: this would discard all data that "
+                                + (parameters.lost().isEmpty()
+                                        ? parameters.chosen().node() + " does not have"
+                                        : "only " + String.join(", ", parameters.lost()) + " had")
+                        : "nothing was done: you have not confirmed that " + String.join(", ", unconfirmed)
+                                + " will never return. If the machine can be repaired, no data is lost",
+                confirmationCommand());
+    }
+
+    CommandReport run(ConfirmationPrompt confirmation) throws IOException {
+        if (observed.isExact()) {
+            return execute(parameters);
+        }
+        Set<String> stopped = new TreeSet<>(observed.running());
+        RecoveryParameters exact;
+        try (InterruptHook ignored = InterruptHook.withMessage(invocation.output(), () -> resumeHint(stopped))) {
+            exact = replanFromFiles(stopped, confirmation);
+        } catch (IOException | RuntimeException e) {
+            restart(stopped, e);
+            throw e;
+        }
+        try {
+            return execute(exact);
+        } catch (IOException | RuntimeException e) {
+            if (!operationRunner.store().ids().contains(id)) {
+                restart(stopped, e); // without a journal, nothing else would restart them
+            }
+            throw e;
+        }
+    }
+
+    private void restart(Set<String> stopped, Exception cause) {
+        invocation.info("restarting " + String.join(", ", stopped));
+        try {
+            NodeGroup.of(invocation, stopped).start(stopped);
+        } catch (RuntimeException e) {
+            cause.addSuppressed(e);
+            invocation.warn("some nodes failed to start: " + e.getMessage());
+        }
+    }
+
+    private static String resumeHint(Set<String> stopped) {
+        return "interrupted: " + String.join(", ", stopped) + " may be stopped; run the same command again, or start"
+                + " each one with raftkvctl node start";
+    }
+
+    /**
+     * Stops the agents and replans from their files. Asks for confirmation again if the files differ from what the
+     * agents reported.
+     *
+     * @param stopped receives any additional nodes that were stopped
+     */
+    private RecoveryParameters replanFromFiles(Set<String> stopped, ConfirmationPrompt confirmation)
+            throws IOException {
+        SurvivorProbeResult read = stopAndProbe(observed.running());
+        for (int retries = 0; !read.isExact(); retries++) {
+            // A machine that was declared lost has returned, or something restarts stopped agents.
+            if (retries == STOP_RETRIES_MAX) {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        String.join(", ", read.running())
+                                + " restarts each time it is stopped, so its files cannot be read;"
+                                + " nothing was changed",
+                        "disable the automatic restart, then run the same command again");
+            }
+            stopped.addAll(read.running());
+            read = stopAndProbe(read.running());
+        }
+        read.loss().require();
+        PreparedQuorumRecovery exact = new PreparedQuorumRecovery(
+                invocation, planner, consent, read, planner.parameters(read, List.copyOf(stopped)));
+        exact.requireConsent();
+        boolean asExpected = exact.parameters.nodes().equals(parameters.nodes())
+                && exact.parameters.lost().equals(parameters.lost())
+                && exact.parameters.remarks().equals(parameters.remarks());
+        if (!asExpected) {
+            invocation.warn("the files differ from what the agents reported; this is the new plan");
+            confirmation.confirm(exact.plan());
+        }
+        return exact.parameters;
+    }
+
+    private SurvivorProbeResult stopAndProbe(List<String> running) {
+        try (OperationProgressPrinter progress = new OperationProgressPrinter(invocation.output())) {
+            String stop = "stop " + String.join(", ", running) + " to read their files";
+            progress.started(0, stop);
+            NodeGroup.of(invocation, running).stop();
+            progress.done(0, stop);
+            String verifyLabel = "verify the survivors' data";
+            progress.started(0, verifyLabel);
+            SurvivorProbeResult read = probe.probe();
+            progress.done(0, verifyLabel);
+            return read;
+        }
+    }
+
+    private CommandReport execute(RecoveryParameters known) throws IOException {
+        return kind.report(operationRunner.execute(kind, kind.procedure(known, id), id));
+    }
+}

@@ -1,0 +1,91 @@
+package io.raftkv.ctl.feature.status;
+
+import io.raftkv.api.HealthProblem;
+import io.raftkv.ctl.base.client.CertificateExpiry;
+import io.raftkv.ctl.base.client.CertificateExpiryThreshold;
+import io.raftkv.ctl.base.client.MetricsSample;
+import io.raftkv.ctl.base.cluster.ClusterFinding;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.FindingSeverity;
+import io.raftkv.ctl.base.cluster.Parallel;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.service.diagnosis.ResponsiveAgent;
+import io.raftkv.ctl.service.diagnosis.ResponsiveAgentSelector;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Warns about certificates and tokens that expire soon, based on the agents' metrics. The warnings do not affect the
+ * health verdict.
+ */
+final class CredentialExpiryCheck {
+    private static final String TOKEN_EXPIRY_METRIC = "raftkv_token_expiry_timestamp_seconds";
+    private static final Duration TOKEN_WARNING_PERIOD = Duration.ofDays(14);
+
+    private CredentialExpiryCheck() {}
+
+    private record NodeExpiries(String node, Optional<Duration> certificate, Optional<Duration> token) {}
+
+    static List<ClusterFinding> of(Invocation invocation, ClusterStatus status) {
+        List<NodeExpiries> expiries =
+                Parallel.map(ResponsiveAgentSelector.of(invocation::agentOf, status), CredentialExpiryCheck::expiries);
+        List<ClusterFinding> findings = new ArrayList<>();
+        for (NodeExpiries each : expiries) {
+            each.certificate()
+                    .ifPresent(remaining -> findings.add(warning(
+                            "CERTIFICATE",
+                            each.node(),
+                            "the certificate " + describe(remaining),
+                            "raftkvctl tls renew   # if an external CA issued the certificate, renew it"
+                                    + " with that CA")));
+        }
+        expiries.stream()
+                .flatMap(each -> each.token().stream())
+                .min(Comparator.naturalOrder())
+                .filter(remaining -> remaining.compareTo(TOKEN_WARNING_PERIOD) < 0)
+                .ifPresent(remaining -> findings.add(warning(
+                        "TOKEN_EXPIRY",
+                        null,
+                        "a token that is in use " + describe(remaining),
+                        "raftkvctl token list; then: raftkvctl token rotate NAME")));
+        return findings;
+    }
+
+    private static NodeExpiries expiries(ResponsiveAgent agent) {
+        String node = agent.node().id();
+        try {
+            MetricsSample metrics = MetricsSample.parse(agent.client().metrics());
+            return new NodeExpiries(node, expiringCertificate(metrics), remaining(metrics, TOKEN_EXPIRY_METRIC));
+        } catch (CtlException unavailable) {
+            return new NodeExpiries(node, Optional.empty(), Optional.empty());
+        }
+    }
+
+    private static Optional<Duration> expiringCertificate(MetricsSample metrics) {
+        Instant now = Instant.now();
+        return CertificateExpiry.of(metrics).stream()
+                .filter(expiry -> expiry.isWithin(CertificateExpiryThreshold.NOTICE, now))
+                .map(expiry -> expiry.remaining(now))
+                .findFirst();
+    }
+
+    private static Optional<Duration> remaining(MetricsSample metrics, String metric) {
+        return metrics.min(metric)
+                .filter(seconds -> seconds > 0)
+                .map(seconds -> Duration.between(Instant.now(), Instant.ofEpochSecond(Math.round(seconds))));
+    }
+
+    private static String describe(Duration remaining) {
+        return remaining.isNegative() ? "has expired" : "expires in " + HumanDuration.format(remaining);
+    }
+
+    private static ClusterFinding warning(String code, String node, String evidence, String remedy) {
+        return new ClusterFinding(FindingSeverity.WARNING, node, new HealthProblem(code, evidence, remedy));
+    }
+}

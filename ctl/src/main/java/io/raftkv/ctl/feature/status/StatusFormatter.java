@@ -1,0 +1,157 @@
+package io.raftkv.ctl.feature.status;
+
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.raftkv.ctl.base.cluster.ClusterFinding;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.ClusterVerdict;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.output.Cell;
+import io.raftkv.ctl.base.output.Column;
+import io.raftkv.ctl.base.output.CommandReport;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.base.output.HumanSize;
+import io.raftkv.ctl.base.output.Table;
+import io.raftkv.ctl.base.output.TextStyle;
+import io.raftkv.ctl.service.diagnosis.ClusterNote;
+import io.raftkv.ctl.service.history.FindingStartTimeEstimator;
+import java.time.Duration;
+import java.util.List;
+
+/** Formats a cluster's status for output. */
+final class StatusFormatter {
+    private static final int INDENT = 5;
+
+    private StatusFormatter() {}
+
+    private record StatusView(
+            @JsonUnwrapped ClusterStatus status, List<ClusterFinding> reminders, List<ClusterNote> notes) {}
+
+    /** Returns the status screen: a headline, one row per node, and any problems. */
+    static CommandReport status(ClusterStatus status, List<ClusterFinding> reminders, List<ClusterNote> notes) {
+        CommandReport report = CommandReport.of("ClusterStatus", new StatusView(status, reminders, notes))
+                .wrappedLine(
+                        "CLUSTER ".length(),
+                        Cell.of("CLUSTER ", TextStyle.STRONG),
+                        Cell.of(status.name(), TextStyle.STRONG),
+                        status.clusterId() == null ? "" : " (" + shortId(status.clusterId()) + ")",
+                        "  ",
+                        Cell.of(status.verdict(), style(status.verdict())),
+                        "  voters " + status.voters(),
+                        "  " + tolerance(status),
+                        status.term() == null ? "" : "  term " + status.term())
+                .table(nodes(status));
+        addFindings(report, status.findings());
+        addFindings(report, reminders);
+        notes.forEach(note -> note.addTo(report));
+        status.nodes().forEach(node -> report.name(node.id()));
+        return report;
+    }
+
+    /** Returns the health verdict and the findings behind it. */
+    static CommandReport health(ClusterStatus status) {
+        CommandReport report = CommandReport.of("ClusterHealth", status)
+                .wrappedLine(
+                        INDENT,
+                        Cell.of(status.verdict(), style(status.verdict())),
+                        "  ",
+                        status.name(),
+                        "  " + countUp(status) + " of " + status.nodes().size() + " nodes up",
+                        "  " + tolerance(status),
+                        "  leader " + (status.leader().isEmpty() ? "none" : status.leader()))
+                .name(status.verdict().name());
+        addFindings(report, status.findings());
+        return report;
+    }
+
+    private static void addFindings(CommandReport report, List<ClusterFinding> findings) {
+        for (ClusterFinding finding : findings) {
+            report.wrappedLine(
+                    INDENT,
+                    finding.isFailure() ? Cell.of("FAIL ", TextStyle.BAD) : Cell.of("WARN ", TextStyle.WARNING),
+                    finding.code(),
+                    finding.node() == null ? "" : " " + finding.node(),
+                    ": ",
+                    finding.evidence());
+            FindingStartTimeEstimator.format(finding)
+                    .ifPresent(since -> report.line(Cell.of("     since: ", TextStyle.FAINT), since));
+            if (finding.remedy() != null) {
+                report.line(Cell.of("     try: ", TextStyle.FAINT), finding.remedy());
+            }
+        }
+    }
+
+    private static String tolerance(ClusterStatus status) {
+        if (status.voters() == 0) {
+            return "fault tolerance unknown";
+        }
+        if (status.tolerates() < 0) {
+            return "needs " + -status.tolerates() + " more for quorum";
+        }
+        return "tolerates " + status.tolerates() + (status.tolerates() == 1 ? " failure" : " failures");
+    }
+
+    private static long countUp(ClusterStatus status) {
+        return status.nodes().stream().filter(NodeStatus::isUp).count();
+    }
+
+    private static String shortId(String clusterId) {
+        return clusterId.length() <= 4 ? clusterId : clusterId.substring(0, 4) + "…";
+    }
+
+    private static Table nodes(ClusterStatus status) {
+        Table table = Table.of(
+                Column.left("NODE"),
+                Column.left("ROLE"),
+                Column.left("STATE"),
+                Column.left("VERSION"),
+                Column.right("APPLIED"),
+                Column.right("LAG"),
+                Column.right("WAL"),
+                Column.right("DISK"),
+                Column.right("UPTIME"),
+                Column.right("KEYS").wide(),
+                Column.right("SEGMENTS").wide(),
+                Column.right("SNAPSHOT").wide(),
+                Column.left("SUFFRAGE").wide(),
+                Column.left("RAFT").wide(),
+                Column.left("HTTP").wide());
+        for (NodeStatus node : status.nodes()) {
+            boolean isLeader = node.id().equals(status.leader());
+            table.row(
+                    Cell.of(node.id(), isLeader ? TextStyle.STRONG : TextStyle.PLAIN),
+                    node.role(),
+                    Cell.of(node.state(), style(node.state())),
+                    node.version(),
+                    node.appliedIndex(),
+                    isLeader || node.lag() == null ? "-" : node.lag(),
+                    node.walBytes() == null ? null : HumanSize.format(node.walBytes()),
+                    node.diskUsedPercent() == null ? null : node.diskUsedPercent() + "%",
+                    node.uptimeSeconds() == null
+                            ? null
+                            : HumanDuration.format(Duration.ofSeconds(node.uptimeSeconds())),
+                    node.keyCount(),
+                    node.walSegments(),
+                    node.snapshotIndex(),
+                    node.suffrage(),
+                    node.address(),
+                    node.http());
+        }
+        return table.withOptionalColumns("WAL", "APPLIED", "UPTIME", "VERSION", "DISK", "LAG");
+    }
+
+    private static TextStyle style(ClusterVerdict verdict) {
+        return switch (verdict) {
+            case HEALTHY -> TextStyle.GOOD;
+            case DEGRADED -> TextStyle.WARNING;
+            case UNAVAILABLE, UNREACHABLE -> TextStyle.BAD;
+        };
+    }
+
+    static TextStyle style(String state) {
+        return switch (state) {
+            case "up" -> TextStyle.GOOD;
+            case "down" -> TextStyle.BAD;
+            default -> TextStyle.WARNING;
+        };
+    }
+}

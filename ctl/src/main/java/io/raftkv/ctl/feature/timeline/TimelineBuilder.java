@@ -1,0 +1,172 @@
+package io.raftkv.ctl.feature.timeline;
+
+import io.raftkv.api.history.HistoryEvent;
+import io.raftkv.api.history.HistoryMetric;
+import io.raftkv.api.history.HistoryResolution;
+import io.raftkv.api.history.HistorySample;
+import io.raftkv.ctl.base.output.TimeRange;
+import io.raftkv.ctl.service.history.FiredAlert;
+import io.raftkv.ctl.service.history.NodeHistory;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Builds the chronological list of events in a time range, as a pure function of its {@link TimelineSources}. */
+final class TimelineBuilder {
+    /** The event codes that {@link Outage} and {@link LeadershipChangeDetector} handle. */
+    private static final Set<String> LIFECYCLE_EVENTS = Set.of(
+            HistoryEvent.STARTED,
+            HistoryEvent.STOPPED,
+            HistoryEvent.FAILED,
+            HistoryEvent.VANISHED,
+            HistoryEvent.NOT_STARTED,
+            HistoryEvent.MEMBER_SILENT,
+            HistoryEvent.MEMBER_BACK,
+            HistoryEvent.LEADER_WON,
+            HistoryEvent.LEADER_LOST);
+
+    /** A node without a sample for this long is presumed dead, because a running agent writes one every minute. */
+    private static final Duration MAX_SAMPLE_AGE = Duration.ofMinutes(2);
+
+    private TimelineBuilder() {}
+
+    /** Returns the timeline with related and repeated events merged. */
+    static List<TimelineEntry> grouped(TimelineSources sources, TimeRange timeRange) {
+        List<NodeEvent> events = eventsWithInferredExits(sources);
+        AdminActionIndex adminActionIndex = new AdminActionIndex(sources, true);
+        List<LeadershipChange> changes = LeadershipChangeDetector.of(events);
+        List<TimelineEntry> entries = new ArrayList<>(otherEntries(events));
+        Set<String> members = sources.hours().stream().map(NodeHistory::id).collect(Collectors.toSet());
+        for (Outage outage : Outage.of(events, changes, members)) {
+            adminActionIndex
+                    .disruptive(outage.since(), outage.until())
+                    .filter(action -> outage.isGraceful())
+                    .ifPresentOrElse(
+                            action -> action.addEffect(outage),
+                            () -> entries.add(outage.entry(sources.down().contains(outage.node()))));
+        }
+        boolean allNodesReported =
+                sources.hours().stream().allMatch(history -> history.missing().isEmpty());
+        for (LeadershipChange change : changes) {
+            adminActionIndex
+                    .disruptive(
+                            change.end() == null ? change.time() : change.end().time(), change.time())
+                    .filter(action -> change.won() != null && change.isOrderly())
+                    .ifPresentOrElse(
+                            action -> action.addEffect(change), () -> entries.addAll(change.entries(allNodesReported)));
+        }
+        entries.addAll(adminActionIndex.entries());
+        return Deduplicator.deduplicate(withTrafficAndAlerts(entries, sources, timeRange, true), timeRange.length());
+    }
+
+    /** Returns the timeline with a separate entry for each event, command and request. */
+    static List<TimelineEntry> ungrouped(TimelineSources sources, TimeRange timeRange) {
+        List<TimelineEntry> entries = new ArrayList<>(new AdminActionIndex(sources, false).entries());
+        eventsWithInferredExits(sources)
+                .forEach(event -> entries.add(event.entry().append(event.timeCaveat())));
+        return withTrafficAndAlerts(entries, sources, timeRange, false);
+    }
+
+    private static List<TimelineEntry> withTrafficAndAlerts(
+            List<TimelineEntry> baseEntries, TimelineSources sources, TimeRange timeRange, boolean grouped) {
+        List<TimelineEntry> entries = new ArrayList<>(baseEntries);
+        for (TrafficAnalyzer traffic : traffic(sources, timeRange)) {
+            entries.addAll(traffic.failures(grouped));
+            entries.addAll(traffic.deletions());
+        }
+        sources.alerts().forEach(alert -> entries.add(entry(alert, timeRange, sources.now())));
+        return entries.stream()
+                .filter(entry -> entry.overlaps(timeRange))
+                .sorted(TimelineEntry.ORDER)
+                .toList();
+    }
+
+    private static List<TrafficAnalyzer> traffic(TimelineSources sources, TimeRange timeRange) {
+        Instant boundary = TimelineSources.minutesSince(sources.now());
+        if (!timeRange.since().isBefore(boundary)) {
+            return List.of(new TrafficAnalyzer(sources.minutes(), HistoryResolution.MINUTE, timeRange));
+        }
+        if (!timeRange.until().isAfter(boundary)) {
+            return List.of(new TrafficAnalyzer(sources.hours(), HistoryResolution.HOUR, timeRange));
+        }
+        return List.of(
+                new TrafficAnalyzer(
+                        sources.hours(), HistoryResolution.HOUR, new TimeRange(timeRange.since(), boundary)),
+                new TrafficAnalyzer(
+                        sources.minutes(), HistoryResolution.MINUTE, new TimeRange(boundary, timeRange.until())));
+    }
+
+    /**
+     * Returns the events, plus exits inferred from each node's last sample. A killed node does not record its exit
+     * until its next start.
+     */
+    private static List<NodeEvent> eventsWithInferredExits(TimelineSources sources) {
+        List<NodeEvent> events = new ArrayList<>(NodeEvent.of(sources.hours()));
+        Map<String, NodeEvent> latest = new HashMap<>();
+        events.stream()
+                .filter(event ->
+                        event.is(HistoryEvent.STARTED) || event.is(HistoryEvent.NOT_STARTED) || event.endsProcess())
+                .forEach(event -> latest.put(event.node(), event));
+        for (NodeHistory history : sources.minutes()) {
+            Optional<NodeEvent> last = Optional.ofNullable(latest.get(history.id()));
+            if (sources.down().contains(history.id())
+                    && !history.samples().isEmpty()
+                    && last.map(event -> event.is(HistoryEvent.STARTED)).orElse(true)) {
+                HistorySample sample = history.samples().get(history.samples().size() - 1);
+                Instant alive = sample.time()
+                        .plusSeconds(sample.get(HistoryMetric.SECONDS))
+                        .minus(history.clockAhead());
+                Instant end = last.map(NodeEvent::time).filter(alive::isBefore).orElse(alive);
+                if (end.plus(MAX_SAMPLE_AGE).isBefore(sources.now())) {
+                    events.add(new NodeEvent(end, history.id(), HistoryEvent.VANISHED, Map.of()));
+                }
+            }
+        }
+        events.sort(Comparator.comparing(NodeEvent::time));
+        return events;
+    }
+
+    /** Returns entries for the remaining events, merging a full disk and its recovery into one entry. */
+    private static List<TimelineEntry> otherEntries(List<NodeEvent> events) {
+        List<TimelineEntry> entries = new ArrayList<>();
+        Map<String, TimelineEntry> fullDisks = new HashMap<>();
+        for (NodeEvent event : events) {
+            if (event.is(HistoryEvent.DISK_SPACE_LOW)) {
+                fullDisks.putIfAbsent(event.node(), event.entry());
+            } else if (fullDisks.containsKey(event.node()) && event.is(HistoryEvent.DISK_SPACE_RECOVERED)) {
+                entries.add(fullDisks
+                        .remove(event.node())
+                        .append("; disk space later recovered")
+                        .withEnd(event.time()));
+            } else if (!LIFECYCLE_EVENTS.contains(event.code())) {
+                entries.add(event.entry());
+            }
+        }
+        fullDisks.values().forEach(entry -> entries.add(entry.withEnd(null)));
+        return entries;
+    }
+
+    private static TimelineEntry entry(FiredAlert alert, TimeRange timeRange, Instant now) {
+        TimelineSeverity timelineSeverity =
+                alert.severity().equals("critical") ? TimelineSeverity.FAILURE : TimelineSeverity.WARNING;
+        String summary = "alert " + alert.name() + (alert.subject().isEmpty() ? "" : " for " + alert.subject());
+        boolean alreadyFiring = !alert.since().isAfter(timeRange.since());
+        boolean cutOff = alert.until() == null && timeRange.until().isBefore(now);
+        return TimelineEntry.at(
+                        alreadyFiring ? timeRange.since() : alert.since(),
+                        TimelineCategory.ALERT,
+                        timelineSeverity,
+                        null,
+                        summary)
+                .append(alreadyFiring ? ", already firing" : "")
+                .append(cutOff ? ", still firing at the end of the timeline" : "")
+                .withEnd(cutOff ? timeRange.until() : alert.until());
+    }
+}

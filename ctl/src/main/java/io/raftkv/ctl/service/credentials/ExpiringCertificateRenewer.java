@@ -1,0 +1,110 @@
+package io.raftkv.ctl.service.credentials;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.cluster.Parallel;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.base.context.ContextStore;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.host.HostConnector;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Output;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Renews node certificates from the context's CA that have less than a third of their validity remaining. Occasional
+ * maintenance commands do this as a side task, and a failed renewal never fails the command.
+ */
+public final class ExpiringCertificateRenewer {
+    private final NodeCertificateProvisioner certificates;
+    private final Output output;
+    private final List<NodeEntry> nodes;
+
+    private ExpiringCertificateRenewer(NodeCertificateProvisioner certificates, Output output, List<NodeEntry> nodes) {
+        this.certificates = certificates;
+        this.output = output;
+        this.nodes = nodes;
+    }
+
+    /**
+     * Finds the certificates that are due for renewal, skipping unreachable hosts. No host is contacted if this machine
+     * has no CA.
+     */
+    public static ExpiringCertificateRenewer of(
+            Supplier<ContextStore> store, HostConnector hosts, Output output, Context context) {
+        NodeCertificateProvisioner certificates = new NodeCertificateProvisioner(store, hosts, output, context.name());
+        if (!certificates.hasAuthority()) {
+            return new ExpiringCertificateRenewer(certificates, output, List.of());
+        }
+        try {
+            CertificateAuthority authority = certificates.authority();
+            List<Optional<NodeEntry>> due = Parallel.map(
+                    context.nodes(), node -> Optional.of(node).filter(each -> isDue(hosts, authority, each)));
+            return new ExpiringCertificateRenewer(
+                    certificates, output, due.stream().flatMap(Optional::stream).toList());
+        } catch (CtlException e) {
+            output.warn("no certificate can be renewed: " + e.getMessage());
+            return new ExpiringCertificateRenewer(certificates, output, List.of());
+        }
+    }
+
+    private static boolean isDue(HostConnector hosts, CertificateAuthority authority, NodeEntry node) {
+        try {
+            return new TlsDirectory(hosts, node)
+                    .nodeCertificate()
+                    .filter(certificate ->
+                            authority.hasSigned(certificate) && authority.shouldRenew(certificate, Instant.now()))
+                    .isPresent();
+        } catch (CtlException | UncheckedIOException unreachable) {
+            return false;
+        }
+    }
+
+    /** A command that shows its own plan and asks for confirmation. */
+    @FunctionalInterface
+    public interface Change {
+        ExitCode run() throws IOException;
+    }
+
+    /** Announces the due renewals before the change's plan, and performs them after the change. */
+    public ExitCode renewAfter(Change change, boolean dryRun) throws IOException {
+        describe().ifPresent(output::info);
+        ExitCode code = change.run();
+        if (!dryRun) {
+            renew();
+        }
+        return code;
+    }
+
+    private Optional<String> describe() {
+        List<String> ids = nodes.stream().map(NodeEntry::id).toList();
+        return ids.isEmpty()
+                ? Optional.empty()
+                : Optional.of("the certificates of " + String.join(", ", ids)
+                        + " are renewed too: less than a third of their validity period is left");
+    }
+
+    public Plan addedTo(Plan plan) {
+        List<String> consequences = new ArrayList<>(plan.consequences());
+        describe().ifPresent(consequences::add);
+        return new Plan(plan.title(), plan.steps(), consequences);
+    }
+
+    public void renew() {
+        for (NodeEntry node : nodes) {
+            try {
+                certificates.issue(node, List.of());
+                output.done(node.id() + " has a new certificate");
+            } catch (CtlException | UncheckedIOException e) {
+                output.warn("the certificate of " + node.id() + " was not renewed: " + e.getMessage()
+                        + ". Try again: raftkvctl tls renew " + node.id());
+            }
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package io.raftkv.ctl.service.credentials;
+
+import io.raftkv.config.ConfigFile;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.host.HostConnector;
+import io.raftkv.ctl.base.host.RemoteFilePermissions;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Issues the certificate for a joining node whose configuration is copied from a member that uses the context's CA. */
+public final class JoiningNodeCertificateIssuer {
+    private final CertificateAuthority authority;
+    private final TlsDirectory member;
+    private final TlsDirectory joiningNode;
+
+    private JoiningNodeCertificateIssuer(
+            CertificateAuthority authority, TlsDirectory member, TlsDirectory joiningNode) {
+        this.authority = authority;
+        this.member = member;
+        this.joiningNode = joiningNode;
+    }
+
+    /**
+     * Determines whether the joining node needs a certificate.
+     *
+     * @param configuration the configuration of {@code member}
+     * @return empty if the node needs no certificate, already has one, or needs files that this CA does not provide
+     */
+    public static Optional<JoiningNodeCertificateIssuer> of(
+            NodeCertificateProvisioner certificates,
+            NodeEntry member,
+            ConfigFile configuration,
+            NodeEntry joiningNode) {
+        TlsDirectory memberDirectory = certificates.directoryOf(member);
+        TlsDirectory targetDirectory = certificates.directoryOf(joiningNode);
+        if (!certificates.hasAuthority()
+                || !usesOnlyManagedFiles(configuration, memberDirectory)
+                || targetDirectory.exists(targetDirectory.nodeFile())) {
+            return Optional.empty();
+        }
+        CertificateAuthority authority = certificates.authority();
+        return memberDirectory
+                .nodeCertificate()
+                .filter(authority::hasSigned)
+                .map(signed -> new JoiningNodeCertificateIssuer(authority, memberDirectory, targetDirectory));
+    }
+
+    private static boolean usesOnlyManagedFiles(ConfigFile configuration, TlsDirectory directory) {
+        String nodeFile = directory.nodeFile().path();
+        Map<String, String> files = Map.of(
+                "certificate",
+                nodeFile,
+                "key",
+                nodeFile,
+                "ca",
+                directory.caFile().path());
+        List<Boolean> named = Stream.of("tls.", "raft.tls.")
+                .flatMap(section -> files.keySet().stream()
+                        .flatMap(key -> configuration.value(section + key).map(files.get(key)::equals).stream()))
+                .toList();
+        return !named.isEmpty() && !named.contains(false);
+    }
+
+    /** Returns the certificate's path on the node's host. */
+    public static String path(HostConnector hosts, NodeEntry node) {
+        return new TlsDirectory(hosts, node).nodeFile().path();
+    }
+
+    /**
+     * Installs the certificate and a copy of the member's trusted CAs.
+     *
+     * @param configuration the joining node's future configuration
+     * @param firstLine a marker line by which the caller can recognize the file later
+     */
+    public void install(ConfigFile configuration, String firstLine) {
+        List<String> hosts = joiningNode.names(configuration, Optional.empty()).all();
+        RemoteFilePermissions remoteFilePermissions = joiningNode.permissions();
+        joiningNode.write(joiningNode.caFile(), member.trustedPem(), TlsDirectory.worldReadable(remoteFilePermissions));
+        joiningNode.write(
+                joiningNode.nodeFile(),
+                firstLine + "\n"
+                        + authority.pem(
+                                authority.issueForNode(joiningNode.node().id(), hosts)),
+                remoteFilePermissions);
+    }
+}

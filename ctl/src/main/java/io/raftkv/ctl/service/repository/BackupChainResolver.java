@@ -1,0 +1,273 @@
+package io.raftkv.ctl.service.repository;
+
+import io.raftkv.backup.RestoreTarget;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+
+/**
+ * Computes from a catalog's entries which points in time can be restored, and from which archives.
+ *
+ * <p>One epoch of one cluster has a single log, so any chain that covers the target is correct, and the chain with the
+ * least to read is chosen. After a restore, the same indexes are reused in another epoch; the newest history that
+ * covers the target then wins, unless a backup is named.
+ */
+public final class BackupChainResolver {
+    /** Orders the cheapest restore first: latest snapshot, then fewest archives, then newest backup. */
+    private static final Comparator<BackupChain> CHEAPEST_FIRST = Comparator.comparingLong(
+                    (BackupChain chain) -> -chain.first().snapshot().index())
+            .thenComparingInt(chain -> chain.archives().size())
+            .thenComparing(chain -> chain.end().backupId(), Comparator.reverseOrder());
+
+    /** Prefers chains whose last backup has not failed a drill. */
+    private static final Comparator<BackupChain> FAILED_DRILLS_LAST =
+            Comparator.comparing(chain -> chain.end().failedToRestore());
+
+    private final Map<String, CatalogEntry> byId = new HashMap<>();
+    private final Map<String, BackupChain> intactChains = new HashMap<>();
+    private final Map<String, String> problemsById = new HashMap<>();
+
+    private BackupChainResolver(Collection<CatalogEntry> entries) {
+        entries.forEach(entry -> byId.put(entry.id(), entry));
+        entries.forEach(entry -> resolve(entry.id()));
+    }
+
+    /**
+     * Resolves the chain of each entry.
+     *
+     * @param entries the entries whose archives exist, in any order
+     */
+    public static BackupChainResolver of(Collection<CatalogEntry> entries) {
+        return new BackupChainResolver(entries);
+    }
+
+    /** Identifies a cluster's log within one epoch. */
+    private record History(String clusterId, long epoch) {
+        static History of(BackupChain chain) {
+            return new History(chain.end().clusterId(), chain.end().epoch());
+        }
+    }
+
+    /** Follows a backup's parents to its full backup. An archive that is known to be corrupt breaks the chain. */
+    private void resolve(String id) {
+        List<CatalogEntry> unresolved = new ArrayList<>();
+        String at = id;
+        while (!intactChains.containsKey(at) && !problemsById.containsKey(at)) {
+            CatalogEntry entry = byId.get(at);
+            unresolved.add(entry);
+            Optional<String> problem = problem(entry, unresolved);
+            if (problem.isPresent()) {
+                problemsById.put(at, problem.get());
+            } else if (entry.parentId().isEmpty()) {
+                intactChains.put(at, new BackupChain(List.of(entry)));
+            } else {
+                at = entry.parent();
+            }
+        }
+        for (int i = unresolved.size() - 1; i >= 0; i--) {
+            CatalogEntry entry = unresolved.get(i);
+            if (entry.parentId().isPresent() && !problemsById.containsKey(entry.id())) {
+                extendParentChain(entry);
+            }
+        }
+    }
+
+    private Optional<String> problem(CatalogEntry entry, List<CatalogEntry> unresolved) {
+        if (entry.verification() != null && entry.verification().isDamage()) {
+            return Optional.of(
+                    entry.id() + " is corrupt: " + entry.verification().problem());
+        }
+        if (entry.parentId().isEmpty()) {
+            return Optional.empty();
+        }
+        CatalogEntry parent = byId.get(entry.parent());
+        if (parent == null) {
+            return Optional.of(entry.parent() + ", the parent of " + entry.id() + ", is missing");
+        }
+        boolean follows = parent.clusterId().equals(entry.clusterId())
+                && parent.epoch() == entry.epoch()
+                && parent.last().equals(entry.snapshot())
+                && !unresolved.contains(parent);
+        return follows
+                ? Optional.empty()
+                : Optional.of(entry.id() + " is not contiguous with its parent " + parent.id());
+    }
+
+    private void extendParentChain(CatalogEntry entry) {
+        BackupChain before = intactChains.get(entry.parent());
+        if (before == null) {
+            problemsById.put(entry.id(), problemsById.get(entry.parent()));
+            return;
+        }
+        List<CatalogEntry> archives = new ArrayList<>(before.archives());
+        archives.add(entry);
+        intactChains.put(entry.id(), new BackupChain(archives));
+    }
+
+    /** Returns all archives needed to restore the backup, or empty if any is missing or corrupt. */
+    public Optional<BackupChain> chain(String id) {
+        return Optional.ofNullable(intactChains.get(id));
+    }
+
+    /** Returns the reason why {@link #chain} is empty. */
+    public Optional<String> problem(String id) {
+        return Optional.ofNullable(problemsById.get(id));
+    }
+
+    /** Returns the restorable backup with the highest log position in the newest history. */
+    public Optional<BackupChain> newest() {
+        return newestHistory().stream().max(Comparator.comparing(BackupChain::end, CatalogEntry.BY_LOG_POSITION));
+    }
+
+    /**
+     * Returns the newest backup that has not failed its own drill, because an emergency needs a backup that works. A
+     * failed check of an earlier backup in the chain is ignored: skipping the chain would lose everything after that
+     * backup, and a restore verifies the chain before it stops anything. If all backups of the newest history failed,
+     * returns the newest anyway, because an older history would lose all later writes.
+     */
+    public Optional<BackupChain> newestUsable() {
+        return newestHistory().stream()
+                .min(FAILED_DRILLS_LAST.thenComparing(
+                        Comparator.comparing(BackupChain::end, CatalogEntry.BY_LOG_POSITION)
+                                .reversed()));
+    }
+
+    private List<BackupChain> newestHistory() {
+        return newestHistoryFirst(new ArrayList<>(intactChains.values())).stream()
+                .findFirst()
+                .orElse(List.of());
+    }
+
+    /**
+     * Selects a chain from the newest history that covers the target.
+     *
+     * @param location the repository, for error messages
+     * @throws PointNotCoveredException if no history covers the target
+     */
+    public ChainSelection choose(RestoreTarget target, String location) {
+        return choose(new ArrayList<>(intactChains.values()), target, location);
+    }
+
+    /**
+     * Selects a chain from the given backup, its ancestors and its descendants.
+     *
+     * @throws PointNotCoveredException if none of them covers the target
+     */
+    public ChainSelection chooseWith(String id, RestoreTarget target, String location) {
+        BackupChain own = intactChains.get(id);
+        List<BackupChain> related = intactChains.values().stream()
+                .filter(chain -> chain.contains(id)
+                        || own != null && own.contains(chain.end().id()))
+                .toList();
+        return choose(related, target, location);
+    }
+
+    private static ChainSelection choose(List<BackupChain> chains, RestoreTarget target, String location) {
+        List<BackupChain> best = new ArrayList<>();
+        for (List<BackupChain> history : newestHistoryFirst(chains)) {
+            best(history, target).ifPresent(best::add);
+        }
+        if (best.isEmpty()) {
+            throw notCovered(chains, target, location);
+        }
+        boolean latest = target instanceof RestoreTarget.Latest;
+        return new ChainSelection(best.get(0), latest ? List.of() : best.subList(1, best.size()));
+    }
+
+    private static List<List<BackupChain>> newestHistoryFirst(List<BackupChain> chains) {
+        Map<History, List<BackupChain>> histories = new HashMap<>();
+        chains.forEach(chain -> histories
+                .computeIfAbsent(History.of(chain), unused -> new ArrayList<>())
+                .add(chain));
+        Map<History, CatalogEntry> newestEntries = new HashMap<>();
+        histories.forEach((history, own) -> newestEntries.put(
+                history,
+                own.stream()
+                        .map(BackupChain::end)
+                        .max(CatalogEntry.BY_CREATION_TIME)
+                        .orElseThrow()));
+        return histories.entrySet().stream()
+                .sorted(Comparator.comparing(
+                                (Map.Entry<History, List<BackupChain>> each) ->
+                                        effectiveEnd(each.getKey(), newestEntries),
+                                CatalogEntry.BY_CREATION_TIME)
+                        .thenComparing(each -> each.getKey().epoch())
+                        .reversed())
+                .map(Map.Entry::getValue)
+                .toList();
+    }
+
+    /**
+     * Returns the entry that dates a history. A history is never newer than a later epoch of its cluster, even if a
+     * backup is dated in the future.
+     */
+    private static CatalogEntry effectiveEnd(History history, Map<History, CatalogEntry> newestEntries) {
+        return newestEntries.entrySet().stream()
+                .filter(each -> each.getKey().clusterId().equals(history.clusterId())
+                        && each.getKey().epoch() >= history.epoch())
+                .map(Map.Entry::getValue)
+                .min(CatalogEntry.BY_CREATION_TIME)
+                .orElseThrow();
+    }
+
+    private static Optional<BackupChain> best(List<BackupChain> history, RestoreTarget target) {
+        List<BackupChain> covering =
+                history.stream().filter(chain -> chain.covers(target)).toList();
+        Optional<BackupChain> beyond = covering.stream()
+                .filter(chain -> !(target instanceof RestoreTarget.Latest) && !chain.endsAt(target))
+                .min(FAILED_DRILLS_LAST.thenComparing(CHEAPEST_FIRST));
+        Comparator<BackupChain> furthest =
+                Comparator.comparingLong(chain -> -chain.end().last().index());
+        return beyond.or(() ->
+                covering.stream().min(furthest.thenComparing(FAILED_DRILLS_LAST).thenComparing(CHEAPEST_FIRST)));
+    }
+
+    private static PointNotCoveredException notCovered(
+            List<BackupChain> chains, RestoreTarget target, String location) {
+        Optional<RecoveryPoint> before = Optional.empty();
+        Optional<RecoveryPoint> after = Optional.empty();
+        if (target instanceof RestoreTarget.AtIndex at) {
+            // Indexes of different histories are not comparable, so use the newest history with a point on that side.
+            for (List<BackupChain> history : newestHistoryFirst(chains)) {
+                before = before.or(() -> last(history, at.wanted(), RecoveryPoint::index));
+                after = after.or(() -> first(history, BackupChain::firstPoint, at.wanted(), RecoveryPoint::index));
+            }
+        } else if (target instanceof RestoreTarget.AtTime at) {
+            long wanted = at.wanted().toEpochMilli();
+            before = last(chains, wanted, RecoveryPoint::stampMillis);
+            after = first(chains, BackupChain::firstTimestampedPoint, wanted, RecoveryPoint::stampMillis);
+        }
+        return new PointNotCoveredException(target, location, before, after);
+    }
+
+    private static Optional<RecoveryPoint> last(
+            List<BackupChain> chains, long wanted, ToLongFunction<RecoveryPoint> measure) {
+        return chains.stream()
+                .map(BackupChain::lastPoint)
+                .filter(point -> measure.applyAsLong(point) < wanted)
+                .max(order(measure));
+    }
+
+    private static Optional<RecoveryPoint> first(
+            List<BackupChain> chains,
+            Function<BackupChain, RecoveryPoint> begin,
+            long wanted,
+            ToLongFunction<RecoveryPoint> measure) {
+        return chains.stream()
+                .map(begin)
+                .filter(point -> measure.applyAsLong(point) > wanted)
+                .min(order(measure));
+    }
+
+    private static Comparator<RecoveryPoint> order(ToLongFunction<RecoveryPoint> measure) {
+        return Comparator.comparingLong(measure)
+                .thenComparingLong(RecoveryPoint::index)
+                .thenComparing(RecoveryPoint::backup);
+    }
+}

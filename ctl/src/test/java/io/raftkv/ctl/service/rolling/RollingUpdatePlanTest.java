@@ -1,0 +1,252 @@
+package io.raftkv.ctl.service.rolling;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.campaign.Campaign;
+import io.raftkv.ctl.base.journal.ProgressListener;
+import io.raftkv.ctl.base.journal.Step;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.feature.node.RollingRestartOperation.LegacyRestartStep;
+import io.raftkv.ctl.feature.node.RollingRestartOperation.Restart;
+import io.raftkv.ctl.testing.OperationSimulation;
+import io.raftkv.ctl.testing.SimulatedCluster;
+import io.raftkv.ctl.testing.SimulatedNode;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Clusters whose leaders change as they like, changed node by node by a process that is killed, or loses its power, at any
+ * call and any write of its journal, over and over. Never is a node stopped that leads, that was not drained, or that the
+ * cluster needs, and never is a program exchanged under a running node.
+ */
+final class RollingUpdatePlanTest {
+    private static final NodeUpdate RESTART = new Restart(id -> "it");
+
+    /** Another program for each node. */
+    private record Programs(SimulatedCluster cluster) implements NodeUpdate {
+        @Override
+        public String describe(RollingUpdateTarget node) {
+            return "install 2";
+        }
+
+        @Override
+        public Duration observationPeriod() {
+            return Duration.ofNanos(1);
+        }
+
+        private boolean has(String node, String program) {
+            return cluster.node(node).installed().orElseThrow().equals(program);
+        }
+
+        @Override
+        public boolean isApplied(String node) {
+            return has(node, "2");
+        }
+
+        @Override
+        public void apply(String node) {
+            cluster.node(node).install("2", Duration.ZERO);
+        }
+
+        @Override
+        public boolean isRolledBack(String node) {
+            return has(node, "1");
+        }
+
+        @Override
+        public void rollBack(String node) {
+            cluster.node(node).install("1", Duration.ZERO);
+        }
+    }
+
+    private static RollingUpdatePlan all(SimulatedCluster cluster) {
+        List<String> ids = cluster.nodes().stream().map(SimulatedNode::id).toList();
+        RollingUpdatePlan change = new RollingUpdatePlan(
+                "prod",
+                SimulatedCluster.ID,
+                1,
+                cluster.status().voters() < 3,
+                RollingUpdatePlan.order(cluster.status(), ids));
+        cluster.acceptOutage(change.outageAccepted());
+        return RollingUpdatePlan.of(change.toJson());
+    }
+
+    private interface Steps {
+        List<Step> of(RollingUpdatePlan change, SimulatedCluster cluster);
+    }
+
+    private static OperationSimulation life(long seed, Steps steps) throws IOException {
+        Random random = new Random(seed);
+        int voters = 1 + random.nextInt(5);
+        SimulatedCluster cluster = new SimulatedCluster(random.nextLong(), voters, random.nextInt(3));
+        if (voters > 2 && random.nextInt(4) == 0) {
+            cluster.node("node" + (2 + random.nextInt(voters - 1))).down();
+        }
+        return new OperationSimulation(random, cluster, steps.of(all(cluster), cluster));
+    }
+
+    private static OperationSimulation life(long seed, Function<SimulatedCluster, NodeUpdate> edit) throws IOException {
+        return life(seed, (change, cluster) -> change.steps(cluster, edit.apply(cluster)));
+    }
+
+    private static void requireServing(OperationSimulation life) {
+        assertThat(life.cluster.nodes()).allSatisfy(node -> {
+            assertThat(node.isUp()).as("%s runs", node.id()).isTrue();
+            assertThat(node.isDraining()).as("%s is drained", node.id()).isFalse();
+        });
+    }
+
+    private static void requireRestarted(OperationSimulation life) {
+        requireServing(life);
+        assertThat(life.cluster.nodes())
+                .allSatisfy(node -> assertThat(node.boots())
+                        .as("processes of %s: the one before, and one after", node.id())
+                        .isEqualTo(2));
+    }
+
+    @Test
+    void shouldRestartEveryNodeOnceWhenItIsResumed() {
+        Campaign.of("restarts interrupted and resumed", 400, 40_000).forEachSeed(seed -> {
+            OperationSimulation life = life(seed, cluster -> RESTART);
+            life.endAfterInterruptions();
+            requireRestarted(life);
+        });
+    }
+
+    @Test
+    void shouldLeaveEveryNodeServingWhenARestartIsAborted() {
+        Campaign.of("restarts interrupted and aborted", 400, 40_000).forEachSeed(seed -> {
+            OperationSimulation life = life(seed, cluster -> RESTART);
+            if (!life.abortsAfterInterruptions(NoStep.class)) {
+                return; // was over before anything cut it short
+            }
+            assertThat(life.cluster.nodes()).allSatisfy(node -> {
+                assertThat(node.isUp() || node.boots() == 1)
+                        .as("%s runs", node.id())
+                        .isTrue();
+                assertThat(node.isDraining()).as("%s is drained", node.id()).isFalse();
+                assertThat(node.boots()).as("processes of %s", node.id()).isLessThanOrEqualTo(2);
+            });
+        });
+    }
+
+    private interface NoStep extends Step {}
+
+    /** Up to three for a node: "node1: drain it", "node1: stop it", "node1: start it". */
+    private static List<Step> ofBefore(RollingUpdatePlan change, SimulatedCluster cluster) {
+        List<String> names = new ArrayList<>();
+        for (RollingUpdateTarget node : change.nodes()) {
+            if (node.bootId() != null) {
+                names.add(node.id() + (node.led() ? ": hand leadership over, then drain it" : ": drain it"));
+                names.add(node.id() + ": stop service raftkv on here");
+            }
+            names.add(node.id() + ": start it, let it catch up");
+        }
+        List<Step> steps = LegacyRestartStep.of(names, change.steps(cluster, RESTART));
+        assertThat(steps).extracting(Step::name).isEqualTo(names);
+        return steps;
+    }
+
+    @Test
+    void shouldResumeOperationStartedByEarlierVersion() {
+        Campaign.of("restarts of earlier versions", 200, 20_000).forEachSeed(seed -> {
+            OperationSimulation life = life(seed, RollingUpdatePlanTest::ofBefore);
+            life.endAfterInterruptions();
+            requireRestarted(life);
+        });
+    }
+
+    @Test
+    void shouldUpgradeEveryNodeWhenResumed() {
+        Campaign.of("upgrades interrupted and resumed", 400, 40_000).forEachSeed(seed -> {
+            OperationSimulation life = life(seed, Programs::new);
+            life.endAfterInterruptions();
+            requireServing(life);
+            assertThat(life.cluster.nodes()).extracting(SimulatedNode::program).containsOnly("2");
+        });
+    }
+
+    @Test
+    void shouldRestorePreviousBinaryOnEveryNodeWhenAborted() {
+        Campaign.of("upgrades interrupted and aborted", 400, 40_000).forEachSeed(seed -> {
+            OperationSimulation life = life(seed, Programs::new);
+            if (!life.abortsAfterInterruptions(NoStep.class)) {
+                return; // was over before anything cut it short
+            }
+            assertThat(life.cluster.nodes()).extracting(SimulatedNode::program).containsOnly("1");
+        });
+    }
+
+    @Test
+    void shouldRollBackNodeThatFailsToStartWithNewBinary() throws IOException {
+        SimulatedCluster cluster = new SimulatedCluster(1, 3, 0);
+        SimulatedNode node3 = cluster.node("node3");
+        node3.endsAtOnceIf(() -> node3.program().equals("2"));
+        List<Step> steps = all(cluster).steps(cluster, new Programs(cluster));
+        steps.get(0).execute(ProgressListener.NONE);
+
+        assertThatThrownBy(() -> steps.get(1).execute(ProgressListener.NONE))
+                .isInstanceOfSatisfying(
+                        CtlException.class,
+                        failure -> assertThat(failure.exitCode()).isEqualTo(ExitCode.ROLLED_BACK))
+                .hasMessageContaining("node3")
+                .hasMessageContaining("and was rolled back");
+
+        assertThat(cluster.nodes()).extracting(SimulatedNode::program).containsExactly("1", "2", "1");
+        assertThat(node3.isUp()).isTrue();
+        assertThat(cluster.node("node1").boots()).isEqualTo(1);
+        assertThat(cluster.violations).isEmpty();
+    }
+
+    /** Of two voters none leads once the other has stopped: to ask whether it may stop would be too late. */
+    @Test
+    void shouldWaitForStopInProgress() throws IOException {
+        SimulatedCluster cluster = new SimulatedCluster(1, 2, 0);
+        Step step = all(cluster).steps(cluster, new Programs(cluster)).get(0);
+        step.execute(ProgressListener.NONE);
+        cluster.node("node2").stops();
+
+        step.undo(ProgressListener.NONE);
+
+        assertThat(cluster.node("node2").program()).isEqualTo("1");
+        assertThat(cluster.node("node2").isUp()).isTrue();
+    }
+
+    /** Otherwise the step of a node that serves well would be called failed. */
+    @Test
+    void shouldVerifyCompletedNodeWhenLaterHostIsUnreachable() throws IOException {
+        SimulatedCluster cluster = new SimulatedCluster(1, 3, 0);
+        Step first = all(cluster).steps(cluster, new Programs(cluster)).get(0);
+        first.execute(ProgressListener.NONE);
+        cluster.node("node1").vanish();
+        assertThat(first.isComplete()).isTrue();
+    }
+
+    /** It cannot be drained, and may vote all the same. */
+    @Test
+    void shouldStopAHungProcessBeforeItStartsAnother() throws Exception {
+        SimulatedCluster cluster = new SimulatedCluster(1, 3, 0);
+        SimulatedNode hung = cluster.node("node3");
+        hung.hang();
+        RollingUpdateTarget node = new RollingUpdateTarget("node3", null, true, false, true);
+        Step step = new RollingUpdatePlan("prod", SimulatedCluster.ID, 1, false, List.of(node))
+                .steps(cluster, RESTART)
+                .get(0);
+
+        assertThat(step.isComplete()).isFalse();
+        step.requireReady();
+        step.execute(ProgressListener.NONE);
+
+        assertThat(step.isComplete()).isTrue();
+        assertThat(hung.isUp()).isTrue();
+        assertThat(hung.boots()).isEqualTo(2);
+        assertThat(cluster.violations).isEmpty();
+    }
+}
