@@ -43,7 +43,7 @@ final class RejectedLeadershipTransferTest {
                     "the connection is gone",
                     () -> !calls.isConnected(
                             PeerConverter.toEngine(successor.address()).getEndpoint()));
-            Field dialExecutor = AsyncConnectRpcClient.class.getDeclaredField("dialling");
+            Field dialExecutor = AsyncConnectRpcClient.class.getDeclaredField("dialExecutor");
             dialExecutor.setAccessible(true);
             dialExecutor.set(calls.getRpcClient(), new FasterThanItsCaller(lock));
 
