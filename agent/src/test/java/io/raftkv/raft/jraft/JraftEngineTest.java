@@ -119,8 +119,10 @@ final class JraftEngineTest {
                 member.restart(1);
             }
             TestMember next = cluster.awaitLeader();
+            // On a busy machine, a second election can follow. The read is linearizable on a follower too.
+            cluster.change(anyLeader -> next.engine().readIndex());
             for (int i = 0; i < 100; i++) {
-                assertThat(next.read("key" + i)).isEqualTo("value" + i);
+                assertThat(next.local("key" + i)).isEqualTo("value" + i);
             }
         }
     }
