@@ -111,8 +111,8 @@ final class MonitoringIT {
             assertThat(prometheus.alertingRules()).allSatisfy(rule -> {
                 assertThat(rule.path("health").asText()).as(rule.toString()).isNotEqualTo("err");
                 String name = rule.path("name").asText();
-                // On a machine that runs other tests too, those about time may be right.
-                if (!name.matches(".*(Slow|Latency).*")) {
+                // Alerts about latency and disk space depend on the machine, which runs other tests too.
+                if (!name.matches(".*(Slow|Latency|DataDiskFills).*")) {
                     assertThat(rule.path("alerts")).as(name).isEmpty();
                 }
             });
