@@ -1,5 +1,6 @@
 package io.raftkv.ctl.testing;
 
+import io.raftkv.api.ExitCode;
 import io.raftkv.campaign.Campaign;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.WriteCondition;
@@ -12,6 +13,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 
 /**
  * A client that writes one key after another, remembers what was acknowledged, and how long it ever had to wait. It
@@ -22,16 +24,18 @@ public final class ContinuousWriter implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int PAUSE_MILLIS = 150;
 
-    private final AgentClient client;
+    private final Supplier<AgentClient> connector;
     private final String prefix;
     private final TreeSet<String> acknowledged = new TreeSet<>();
     private final Thread thread = new Thread(this::write, "steady-writer");
     private volatile boolean stopped;
     private volatile long longestGapNanos;
     private volatile int failures;
+    private AgentClient client;
 
     private ContinuousWriter(Context cluster, Optional<String> token, String prefix) {
-        this.client = AgentClient.of(cluster, token, TIMEOUT);
+        this.connector = () -> AgentClient.of(cluster, token, TIMEOUT);
+        this.client = connector.get();
         this.prefix = prefix;
         thread.start();
     }
@@ -58,6 +62,11 @@ public final class ContinuousWriter implements AutoCloseable {
                 last = now;
             } catch (CtlException unknown) {
                 failures++; // neither promised nor denied: it may be there or not
+                if (unknown.exitCode() == ExitCode.REFUSED) {
+                    // A client accepts only the first epoch that it sees, and a restore begins another.
+                    client.close();
+                    client = connector.get();
+                }
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(Campaign.scaled(PAUSE_MILLIS, 0)));
         }

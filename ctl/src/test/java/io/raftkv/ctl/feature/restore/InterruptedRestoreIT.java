@@ -65,10 +65,11 @@ final class InterruptedRestoreIT {
             Await.that("writes", SOON, () -> writer.acknowledged().size() > WRITES);
             TreeSet<String> lost = writer.acknowledged();
             restoreThroughKills(nodes, agents);
+            int untilRestored = writer.acknowledged().size();
             Await.that(
                     "writes after the restore",
                     SOON,
-                    () -> writer.acknowledged().size() > lost.size() + WRITES);
+                    () -> writer.acknowledged().size() > untilRestored + WRITES);
             requireNotMixed(lost, writer.acknowledged());
         }
     }
