@@ -15,7 +15,7 @@
 
   <properties>
     <!-- The tests are in the agent module, because their fixtures write snapshots and logs with the real state machine. -->
-    <raftkv.unit.skip>true</raftkv.unit.skip>
+    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
   </properties>
 
   <!-- raftkvctl ships every dependency of this module, so server libraries do not belong here. -->
