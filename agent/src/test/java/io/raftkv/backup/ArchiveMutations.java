@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 
-/** What disks, networks and people do to archives. */
+/** Corrupts archives as disks, networks and manual edits do. */
 final class ArchiveMutations {
     private ArchiveMutations() {}
 

@@ -22,7 +22,7 @@ public final class MaliciousArchives {
     private static final int MEMBERS = 100;
     private static final int FLIPPED_BYTES = 64;
 
-    /** What is wrong, and how that is told. */
+    /** A defect in an archive, with the expected error message. */
     public enum Harm {
         TRAVERSAL("the name \".*\" has a component that is empty, '\\.' or '\\.\\.'"),
         ABSOLUTE_NAME("the name \".*\" is absolute"),

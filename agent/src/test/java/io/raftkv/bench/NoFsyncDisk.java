@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 
-/** The local disk without its forces, so that processor time is seen and not the disk; for benchmarks only. */
+/** A local disk that skips fsync, so that benchmarks measure CPU time. */
 final class NoFsyncDisk {
     private NoFsyncDisk() {}
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What is in force, where it comes from, and that the same value reads the same however it was written. */
+/** Checks the effective settings, their sources, and the normalization of their values. */
 final class EffectiveSettingsResolverTest {
     private static final String SECRET = "0123456789abcdef0123456789abcdef";
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What would keep an agent from starting is found when its configuration is read. */
+/** Checks that loading the configuration detects the problems that would prevent startup. */
 class StartupValidationTest {
     @TempDir
     private static Path directory;

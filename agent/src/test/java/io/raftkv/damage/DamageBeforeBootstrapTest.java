@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The operator has moved {@code raft/} away, as the runbook's restores do, and something else is damaged: the node
- * founds anew from all that there is, or refuses. It never goes back to an older snapshot by itself, and never founds
- * an empty cluster beside data that it cannot read.
+ * bootstraps from all of its data, or refuses to start. It never falls back to an older snapshot, and never bootstraps
+ * an empty cluster next to data that it cannot read.
  */
 class DamageBeforeBootstrapTest {
     private static TmpfsDirectory tmpfsDirectory;

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /** Damages copies of a stopped node's directory, starts them, and judges what came of it. */
 final class DamageTrial {
-    /** What may come of damage. */
+    /** The possible outcomes of starting on corrupt data. */
     enum Ending {
         SAME_DATA,
         CLEAN_PREFIX,

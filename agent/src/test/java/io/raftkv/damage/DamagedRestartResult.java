@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a start on a damaged directory came to.
+ * The result of starting a node on a corrupt data directory.
  *
  * @param refusal why it did not start; then the rest is empty
  * @param manifest of the snapshot that it builds on; empty without one
@@ -52,7 +52,7 @@ record DamagedRestartResult(
         }
     }
 
-    /** What {@code raftkv-agent offline check} says. */
+    /** The result of {@code raftkv-agent offline check}. */
     record Checked(int exitCode, String text) {
         static Checked of(Path data) {
             StringWriter out = new StringWriter();

@@ -152,7 +152,7 @@ final class BootstrapCheck {
                             + ": a cluster still counts this node as a member");
         }
         if (unrelated.isPresent()) {
-            return liveCluster(unrelated.get(), Finding.STRANGER, " and does not know this node");
+            return liveCluster(unrelated.get(), Finding.NOT_MEMBER, " and does not know this node");
         }
         return unsure.map(response -> liveCluster(response, Finding.UNSURE, " and is still loading its member list"))
                 .orElseGet(BootstrapCheckResult::none);

@@ -14,7 +14,7 @@ record BootstrapCheckResult(Finding finding, String text) {
         /** No peer was queried, none responded, or the responding nodes have no cluster. */
         NOTHING,
         /** There is a live cluster, and this node is not a member of it. */
-        STRANGER,
+        NOT_MEMBER,
         /**
          * There is a live cluster, but the responding member is still catching up and does not know whether this node
          * belongs to it.

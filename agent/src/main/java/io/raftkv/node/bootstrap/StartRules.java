@@ -105,7 +105,7 @@ final class StartRules {
                                 + ". To restore a backup alongside that cluster: raftkvctl restore run"
                                 + " --new-cluster-id. To replace that cluster, use raftkvctl restore run, which"
                                 + " stops its nodes");
-            case STRANGER ->
+            case NOT_MEMBER ->
                 settings.raftEnabled()
                         ? new Join("rule 3: " + peerCheck.text() + ": this node joins instead of bootstrapping"
                                 + setAsideText())
@@ -131,7 +131,7 @@ final class StartRules {
      */
     private StartDecision interruptedJoin() {
         boolean hasJoinTarget = switch (peerCheck.finding()) {
-            case MEMBER, STRANGER, UNSURE -> true;
+            case MEMBER, NOT_MEMBER, UNSURE -> true;
             case ADDRESSED -> settings.joinAddrSet();
             case NOTHING -> false;
         };

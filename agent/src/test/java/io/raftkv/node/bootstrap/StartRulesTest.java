@@ -70,11 +70,11 @@ class StartRulesTest {
         }
 
         boolean aliveElsewhere() {
-            return heard == Finding.STRANGER || heard == Finding.UNSURE;
+            return heard == Finding.NOT_MEMBER || heard == Finding.UNSURE;
         }
 
         boolean nobodyObjects() {
-            return heard == Finding.NOTHING || (heard == Finding.STRANGER && !enabled);
+            return heard == Finding.NOTHING || (heard == Finding.NOT_MEMBER && !enabled);
         }
     }
 

@@ -105,7 +105,7 @@ final class BackupDrillCommand extends CtlCommand {
         }
         Path agentBinary = AgentBinaryLocator.find(invocation.environment());
         Path directory = workDirectory.choose(invocation);
-        BackupUnderTest subject = subject(invocation);
+        DrillTarget subject = subject(invocation);
         if (!new ConfirmationPrompt(invocation, change).proceedUnlessDryRun(plan(subject, directory))) {
             return ExitCode.OK;
         }
@@ -131,7 +131,7 @@ final class BackupDrillCommand extends CtlCommand {
      * Runs the drill and records whether the backup is restorable. Only this method records that, because other
      * failures say nothing about the backup.
      */
-    private DrillResult result(Invocation invocation, BackupUnderTest subject, Path agentBinary, Path directory)
+    private DrillResult result(Invocation invocation, DrillTarget subject, Path agentBinary, Path directory)
             throws IOException {
         Output output = invocation.output();
         try {
@@ -171,7 +171,7 @@ final class BackupDrillCommand extends CtlCommand {
         }
     }
 
-    private DrillResult drill(Invocation invocation, BackupUnderTest subject, Path agentBinary, Path directory)
+    private DrillResult drill(Invocation invocation, DrillTarget subject, Path agentBinary, Path directory)
             throws IOException, UnrestorableException {
         Output output = invocation.output();
         OfflineAgentRunner offlineAgent =
@@ -214,17 +214,17 @@ final class BackupDrillCommand extends CtlCommand {
         return Optional.of(invocation.client().withTimeout(LIVE_REQUEST_TIMEOUT));
     }
 
-    private BackupUnderTest subject(Invocation invocation) throws IOException {
+    private DrillTarget subject(Invocation invocation) throws IOException {
         boolean inRepository =
                 what == null || what.equals(Repository.LATEST) || BackupId.isReference(what) || repository.isGiven();
         if (!inRepository) {
             Path archive = TildeExpander.of(what);
             Optional<Path> configured = RepositoryOption.keyFileFor(invocation, archive);
             keyFile.requireEncrypted(configured, List.of(archive));
-            return BackupUnderTest.file(archive, keyFile.key(invocation, configured));
+            return DrillTarget.file(archive, keyFile.key(invocation, configured));
         }
         var location = repository.location(invocation);
-        BackupUnderTest subject = BackupUnderTest.cataloged(
+        DrillTarget subject = DrillTarget.cataloged(
                 RepositoryOption.open(invocation, location),
                 RepositoryOption.owner(invocation, location),
                 what == null ? Repository.LATEST : what,
@@ -235,7 +235,7 @@ final class BackupDrillCommand extends CtlCommand {
         return subject;
     }
 
-    private Plan plan(BackupUnderTest subject, Path directory) {
+    private Plan plan(DrillTarget subject, Path directory) {
         return new Plan(
                 "Test backup " + subject.name(),
                 List.of(

@@ -34,7 +34,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** The archive or backup chain that a drill restores. Records the drill's result if the backup is in a repository. */
-final class BackupUnderTest {
+final class DrillTarget {
     /**
      * The time to wait for the repository lock, so that a prune that holds it for a few seconds does not lose a long
      * drill's result.
@@ -49,18 +49,18 @@ final class BackupUnderTest {
 
     private record Cataloged(Repository repository, RepositoryIdentity owner, BackupChain chain) {}
 
-    private BackupUnderTest(List<Path> archives, Optional<BackupKey> key, Optional<Cataloged> cataloged) {
+    private DrillTarget(List<Path> archives, Optional<BackupKey> key, Optional<Cataloged> cataloged) {
         this.archives = List.copyOf(archives);
         this.key = key;
         this.cataloged = cataloged;
     }
 
     /** Returns a target for an archive outside any repository. Its result is printed but not recorded. */
-    static BackupUnderTest file(Path archive, Optional<BackupKey> key) throws IOException {
+    static DrillTarget file(Path archive, Optional<BackupKey> key) throws IOException {
         if (!Files.exists(archive)) {
             throw new NoSuchFileException(archive.toString());
         }
-        return new BackupUnderTest(List.of(archive), key, Optional.empty());
+        return new DrillTarget(List.of(archive), key, Optional.empty());
     }
 
     /**
@@ -70,7 +70,7 @@ final class BackupUnderTest {
      * @param id a backup ID, or {@code latest} for the newest backup that the catalog considers restorable
      * @param cluster restricts {@code latest} to one cluster; empty for all clusters
      */
-    static BackupUnderTest cataloged(
+    static DrillTarget cataloged(
             Repository repository,
             RepositoryIdentity owner,
             String id,
@@ -98,7 +98,7 @@ final class BackupUnderTest {
         for (CatalogEntry entry : selected.archives()) {
             archives.add(repository.file(entry));
         }
-        return new BackupUnderTest(archives, key, Optional.of(new Cataloged(repository, owner, selected)));
+        return new DrillTarget(archives, key, Optional.of(new Cataloged(repository, owner, selected)));
     }
 
     /** Returns the backup's ID or path. */
