@@ -13,7 +13,6 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.function.BooleanSupplier;
-import org.eclipse.jetty.http.HttpHeader;
 
 /**
  * Authenticates a request and authorizes it for its route. {@link AuthorizingKvService} handles per-key authorization.
@@ -56,7 +55,7 @@ public final class AccessControl {
         if (route.role() == Role.PUBLIC) {
             return;
         }
-        String authorization = exchange.header(HttpHeader.AUTHORIZATION);
+        String authorization = exchange.authorization();
         long changes = authenticator.changeCount();
         Caller caller = authenticate(exchange, authorization);
         if (caller.kind() == CallerKind.TOLERATED) {

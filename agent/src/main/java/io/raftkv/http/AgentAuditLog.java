@@ -220,6 +220,7 @@ public final class AgentAuditLog {
                 "operation",
                 "take_over",
                 "ttl_ms",
+                "datacenter",
                 "level",
                 "logger");
 

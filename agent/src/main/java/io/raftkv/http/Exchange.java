@@ -6,6 +6,7 @@ import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
 import io.raftkv.auth.AuthException;
 import io.raftkv.auth.Caller;
+import io.raftkv.command.Bytes;
 import io.raftkv.node.cluster.NotLeaderException;
 import io.raftkv.node.write.RequestTrace;
 import java.io.IOException;
@@ -60,6 +61,8 @@ public final class Exchange implements Callback {
     private Route route;
     private Caller caller = Caller.ANONYMOUS;
     private boolean fromMember;
+    private String authorization;
+    private int untranslatedStatus;
     private BooleanSupplier authRecheck;
     private QueryParameters parameters;
     private byte[] body = EMPTY;
@@ -115,6 +118,43 @@ public final class Exchange implements Callback {
 
     void target(RawRequestTarget parsed) {
         target = parsed;
+        authorization = isConsul()
+                ? ConsulProtocol.authorization(request.getHeaders(), parsed.query())
+                : header(HttpHeader.AUTHORIZATION);
+    }
+
+    public boolean isConsul() {
+        return target != null && ConsulProtocol.handles(target.path());
+    }
+
+    /** Returns the credentials in the form of an {@code Authorization} header, or {@code null} if there are none. */
+    String authorization() {
+        return authorization;
+    }
+
+    /** Returns the status that a native client would have received, which distinguishes more kinds of errors. */
+    int nativeStatus() {
+        return untranslatedStatus == 0 ? status() : untranslatedStatus;
+    }
+
+    /** Returns the ID of the node that the client contacted. The value is unverified, so it is only a label. */
+    public String contactedNode() {
+        String forwarder =
+                ForwardedBy.parse(request.getHeaders().get(ForwardedBy.HEADER)).node();
+        return forwarder == null ? context.nodeId() : forwarder;
+    }
+
+    /** Decodes the part of the path that the route's variable matches. */
+    public Bytes pathVariable() {
+        try {
+            return PercentEncoding.decode(
+                    target.path(),
+                    route.pathBeforeVariable().length(),
+                    target.path().length(),
+                    false);
+        } catch (IllegalArgumentException e) {
+            throw QueryParameters.badRequest("the path is not valid: " + e.getMessage());
+        }
     }
 
     /** Returns the matched route, or {@code null} if none matches. */
@@ -162,7 +202,7 @@ public final class Exchange implements Callback {
         setIdleTimeoutUntilComplete(0);
     }
 
-    boolean isParked() {
+    public boolean isParked() {
         return parked;
     }
 
@@ -400,6 +440,9 @@ public final class Exchange implements Callback {
     /** Writes the response on the connection's thread, so that threads that produce results never wait for sockets. */
     private void send(int status, HttpField contentType, byte[] content, HttpField extraHeader, int reservedBytes) {
         Runnable sending = () -> {
+            if (status >= 400 && sendAsConsulError(status, content)) {
+                return;
+            }
             setHeaders(contentType, extraHeader);
             if (ResponseWriter.weight(content) > 0) {
                 // A buffered response gets a shorter timeout than an idle connection between requests.
@@ -415,6 +458,20 @@ public final class Exchange implements Callback {
         } else {
             connection().execute(sending);
         }
+    }
+
+    /** Only the node that the client contacted translates an error, because a forwarding node reads the native form. */
+    private boolean sendAsConsulError(int status, byte[] content) {
+        if (!isConsul() || ForwardingAuthenticator.isPresentIn(request.getHeaders())) {
+            return false;
+        }
+        Optional<ConsulError> translated = ConsulError.translate(content, authorization != null);
+        translated.ifPresent(error -> {
+            untranslatedStatus = status;
+            setHeaders(ConsulError.TEXT, null);
+            responseWriter.send(error.status(), error.body(), 0, this);
+        });
+        return translated.isPresent();
     }
 
     private void setHeaders(HttpField contentType, HttpField extraHeader) {

@@ -18,8 +18,11 @@ record ForwardedBy(String node, String address) {
             Pattern.compile("by=([A-Za-z0-9._-]{1,128});for=([0-9A-Fa-f.:%a-z]{1,64})");
 
     static ForwardedBy of(HttpFields headers, ForwardingAuthenticator mark) {
-        String header = headers.get(HEADER);
-        if (header == null || mark.canVerify() && !mark.isVerifiedIn(headers)) {
+        return mark.canVerify() && !mark.isVerifiedIn(headers) ? NONE : parse(headers.get(HEADER));
+    }
+
+    static ForwardedBy parse(String header) {
+        if (header == null) {
             return NONE;
         }
         Matcher matcher = HEADER_PATTERN.matcher(header);

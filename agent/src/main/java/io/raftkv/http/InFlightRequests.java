@@ -67,7 +67,7 @@ public final class InFlightRequests {
         int data = 0;
         for (Exchange exchange : exchanges) {
             Route route = exchange.route();
-            data += route != null && route.isData() && exchange.startNanos() - nanos < 0 ? 1 : 0;
+            data += route != null && route.isData() && !route.isConsul() && exchange.startNanos() - nanos < 0 ? 1 : 0;
         }
         return data;
     }

@@ -50,7 +50,7 @@ public final class JsonErrorHandler implements Request.Handler {
 
     private static String message(ErrorCode code, int status) {
         return switch (code) {
-            case TOO_LARGE -> "the request line or a header is too long";
+            case TOO_LARGE -> "the request line or a header is too large";
             case INTERNAL -> "the request failed on this node; see the agent's log for the cause";
             case BAD_REQUEST ->
                 status == 505 ? "this server supports only HTTP/1.1" : "the request is not valid HTTP/1.1";

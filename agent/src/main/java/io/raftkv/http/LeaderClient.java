@@ -47,8 +47,7 @@ public final class LeaderClient implements AutoCloseable {
     /** Reported by {@link javax.net.ssl.SSLEngine#getSession} until the first handshake is complete. */
     private static final String NO_CIPHER_SUITE = "SSL_NULL_WITH_NULL_NULL";
 
-    private static final List<HttpHeader> FORWARDED_HEADERS =
-            List.of(HttpHeader.AUTHORIZATION, HttpHeader.IF_MATCH, HttpHeader.IF_NONE_MATCH);
+    private static final List<HttpHeader> FORWARDED_HEADERS = List.of(HttpHeader.IF_MATCH, HttpHeader.IF_NONE_MATCH);
     private static final List<String> FORWARDED_HEADER_NAMES =
             List.of(ApiHeaders.LEASE, AgentAuditLog.OPERATION, AgentAuditLog.OPERATOR);
     private static final List<HttpHeader> RELAYED_RESPONSE_HEADERS =
@@ -117,7 +116,7 @@ public final class LeaderClient implements AutoCloseable {
         long startNanos = System.nanoTime();
         Request request = requestTo(url)
                 .method(exchange.method())
-                .path(pathAndQuery(exchange.target()))
+                .path(pathAndQuery(exchange))
                 .timeout(remainingMillis(exchange), TimeUnit.MILLISECONDS)
                 // Only the timeout above applies while awaiting the response. It is longer for some routes.
                 .idleTimeout(0, TimeUnit.MILLISECONDS)
@@ -185,12 +184,15 @@ public final class LeaderClient implements AutoCloseable {
     }
 
     /** Re-encodes the key, so that an unusual encoding cannot violate the HTTP client's URI rules. */
-    private static String pathAndQuery(RawRequestTarget target) {
-        String path = target.path();
-        if (path.startsWith(RouteTable.KEY_PREFIX)) {
-            int start = RouteTable.KEY_PREFIX.length();
-            path = RouteTable.KEY_PREFIX
-                    + PercentEncoding.encode(PercentEncoding.decode(path, start, path.length(), false));
+    private static String pathAndQuery(Exchange exchange) {
+        RawRequestTarget target = exchange.target();
+        Route route = exchange.route();
+        String path = route.hasPathVariable()
+                ? route.pathBeforeVariable() + PercentEncoding.encode(exchange.pathVariable())
+                : target.path();
+        if (route.isConsul()) {
+            // Only known parameters are sent. A token from the query travels as a header, and only where that is safe.
+            return path + "?" + exchange.parameters().encode();
         }
         // A request waits on the node that received it, so that it does not occupy one of the few connections to the
         // leader.
@@ -229,8 +231,8 @@ public final class LeaderClient implements AutoCloseable {
         }
         headers.put(Exchange.REQUEST_ID, exchange.requestId());
         headers.put(ForwardingAuthenticator.HEADER, withSecrets ? mark.value() : ForwardingAuthenticator.UNVERIFIED);
-        if (!withSecrets) {
-            headers.remove(HttpHeader.AUTHORIZATION);
+        if (withSecrets && exchange.authorization() != null) {
+            headers.put(HttpHeader.AUTHORIZATION, exchange.authorization());
         }
         headers.put(ForwardedBy.HEADER, ForwardedBy.header(exchange.context().nodeId(), exchange.remoteAddress()));
     }

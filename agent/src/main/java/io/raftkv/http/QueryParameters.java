@@ -25,9 +25,20 @@ public final class QueryParameters {
             "query parameter 'wait' must be a duration of at most 10m, such as 500ms or 30s";
 
     private final Map<String, Bytes> values = new HashMap<>();
+    private final boolean strict;
 
     /** @param allowed all parameters that the route accepts */
     QueryParameters(String query, List<String> allowed) {
+        this(query, allowed, true);
+    }
+
+    /** Parses as Consul does: unknown parameters are ignored, and the first of repeated parameters counts. */
+    static QueryParameters lenient(String query, List<String> known) {
+        return new QueryParameters(query, known, false);
+    }
+
+    private QueryParameters(String query, List<String> allowed, boolean strict) {
+        this.strict = strict;
         if (query == null || query.isEmpty()) {
             return;
         }
@@ -53,12 +64,26 @@ public final class QueryParameters {
             throw badRequest("query parameter " + quoted(query.substring(start, nameEnd)) + ": " + e.getMessage());
         }
         if (!allowed.contains(name)) {
+            if (!strict) {
+                return;
+            }
             throw badRequest("unknown query parameter " + quoted(name) + ": "
                     + (allowed.isEmpty() ? "this route accepts none" : NameSuggester.hint(name, allowed)));
         }
-        if (values.putIfAbsent(name, value) != null) {
+        if (values.putIfAbsent(name, value) != null && strict) {
             throw badRequest("query parameter " + quoted(name) + " is given twice");
         }
+    }
+
+    /** Encodes the known parameters as a query string. */
+    String encode() {
+        return values.entrySet().stream()
+                .map(parameter -> parameter.getKey() + "=" + PercentEncoding.encode(parameter.getValue()))
+                .collect(Collectors.joining("&"));
+    }
+
+    public boolean has(String name) {
+        return values.containsKey(name);
     }
 
     public Optional<Bytes> bytes(String name) {

@@ -81,7 +81,11 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking {
         insecureClients.onAdmitted(exchange);
         if (route.execution() != EndpointExecutionMode.PROBE) {
             admission.checkCapacity(exchange);
-            exchange.parameters(new QueryParameters(exchange.target().query(), route.parameters()));
+            String query = exchange.target().query();
+            exchange.parameters(
+                    route.isConsul()
+                            ? QueryParameters.lenient(query, route.parameters())
+                            : new QueryParameters(query, route.parameters()));
         }
         if (route.body()) {
             exchange.readBody(exchange.isParked() ? waitingBodyLimit : bodyLimit, () -> serve(exchange));

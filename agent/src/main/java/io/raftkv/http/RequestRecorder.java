@@ -66,7 +66,7 @@ public final class RequestRecorder {
         inFlight.remove(exchange);
         Route route = exchange.route();
         if (route != null && route.isData() && route.effect() == RouteEffect.WRITES) {
-            writeFailureDetector.record(exchange.status());
+            writeFailureDetector.record(exchange.nativeStatus());
         }
         long nanos = System.nanoTime() - exchange.startNanos();
         RouteMeter meter = exchange.route() == null ? metrics.unmatched() : meters.get(exchange.route());
@@ -78,7 +78,7 @@ public final class RequestRecorder {
         if (exchange.status() >= 400
                 && !ForwardingAuthenticator.isPresentIn(exchange.request().getHeaders())) {
             usage.recordResponse(
-                    exchange.status(),
+                    exchange.nativeStatus(),
                     exchange.route() != null && exchange.route().isData());
         }
         if (isSlow(exchange, nanos)) {

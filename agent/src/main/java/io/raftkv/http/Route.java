@@ -91,17 +91,33 @@ public record Route(
 
     /** Returns whether this route serves client data rather than cluster administration. */
     boolean isData() {
-        return template.startsWith("/keys") || template.equals("/batch") || template.equals(RoutePaths.SESSIONS);
+        return template.startsWith("/keys")
+                || template.equals("/batch")
+                || template.equals(RoutePaths.SESSIONS)
+                || isConsul();
+    }
+
+    public boolean isConsul() {
+        return ConsulProtocol.handles(template);
     }
 
     /** Returns whether a request with this query may block for a change for as long as the client wants. */
     boolean mayWait(String query) {
+        if (isConsul()) {
+            return template.equals(ConsulProtocol.KEY_ROUTE)
+                    && effect == RouteEffect.READS
+                    && ConsulProtocol.mayBlock(query);
+        }
         return template.equals(RoutePaths.WATCH)
                 || (query != null && parameters.contains(QueryParameters.WAIT) && QueryParameters.hasWait(query));
     }
 
-    /** Returns whether the rest of the path is a key. */
-    boolean hasKeyInPath() {
-        return template.endsWith("/{key}");
+    /** Returns whether the template ends with a variable, such as a key, that matches the rest of the path. */
+    boolean hasPathVariable() {
+        return template.endsWith("}");
+    }
+
+    String pathBeforeVariable() {
+        return template.substring(0, template.indexOf('{'));
     }
 }

@@ -12,20 +12,20 @@ public final class RouteTable {
 
     private final List<Route> routes;
     private final Map<String, Map<String, Route>> byPath = new HashMap<>();
-    private final Map<String, Route> keyRoutes = new LinkedHashMap<>();
+    private final Map<String, Map<String, Route>> byPrefix = new LinkedHashMap<>();
 
     public RouteTable(List<Route> routes) {
         this.routes = List.copyOf(routes);
         for (Route route : routes) {
-            Map<String, Route> methods = route.hasKeyInPath()
-                    ? keyRoutes
+            Map<String, Route> methods = route.hasPathVariable()
+                    ? byPrefix.computeIfAbsent(route.pathBeforeVariable(), prefix -> new LinkedHashMap<>())
                     : byPath.computeIfAbsent(route.template(), path -> new LinkedHashMap<>());
             Check.argument(methods.put(route.method(), route) == null, "two routes for %s", route);
         }
         for (Map<String, Route> methods : byPath.values()) {
             addImplicitMethods(methods);
         }
-        addImplicitMethods(keyRoutes);
+        byPrefix.values().forEach(RouteTable::addImplicitMethods);
     }
 
     public List<Route> routes() {
@@ -34,7 +34,12 @@ public final class RouteTable {
 
     /** Returns a path's routes by method, or {@code null} if the path is unknown. */
     Map<String, Route> routesFor(String path) {
-        return path.startsWith(KEY_PREFIX) ? keyRoutes : byPath.get(path);
+        for (Map.Entry<String, Map<String, Route>> prefixed : byPrefix.entrySet()) {
+            if (path.startsWith(prefixed.getKey())) {
+                return prefixed.getValue();
+            }
+        }
+        return byPath.get(path);
     }
 
     /** Adds HEAD for every GET route (RFC 9110, section 9.1). Jetty omits the content. */

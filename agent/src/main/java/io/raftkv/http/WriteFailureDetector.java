@@ -33,7 +33,9 @@ public final class WriteFailureDetector {
         if ((status >= 200 && status < 300) || status == ErrorCode.CONDITION_FAILED.httpStatus()) {
             failed.set(false);
             failingChecks.set(0);
-        } else if (status >= 500 && status != ErrorCode.NO_SPACE.httpStatus()) {
+        } else if (status >= 500
+                && status != ErrorCode.NO_SPACE.httpStatus()
+                && status != ErrorCode.NOT_SUPPORTED.httpStatus()) {
             failed.set(true);
         }
     }

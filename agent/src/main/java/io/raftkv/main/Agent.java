@@ -155,6 +155,7 @@ final class Agent {
                 new EndpointServices(
                         node.keyValues(),
                         node.sessions(),
+                        node.consul(),
                         node.cluster(),
                         node.leases(),
                         node.tokens(),

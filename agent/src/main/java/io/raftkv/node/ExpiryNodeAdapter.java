@@ -5,7 +5,6 @@ import io.raftkv.command.Command;
 import io.raftkv.command.CommandResult;
 import io.raftkv.node.cluster.LeaderTracker;
 import io.raftkv.node.cluster.NotLeaderException;
-import io.raftkv.node.cluster.ServingGate;
 import io.raftkv.node.cluster.TtlFeatureGate;
 import io.raftkv.node.expiry.LeaderOperations;
 import io.raftkv.node.write.CommandSubmitter;
@@ -18,7 +17,7 @@ import java.util.function.Supplier;
 /** Adapts this node to the interface that key expiry and sessions use. */
 record ExpiryNodeAdapter(
         RaftEngine engine,
-        ServingGate gate,
+        Supplier<Optional<ApiException>> servingCheck,
         LeaderTracker leadership,
         ReadIndexBatcher rounds,
         CommandSubmitter writer,
@@ -28,7 +27,7 @@ record ExpiryNodeAdapter(
 
     @Override
     public Optional<ApiException> rejection() {
-        return gate.rejection().or(formats::rejection).or(leadership::notLeader);
+        return servingCheck.get().or(formats::rejection).or(leadership::notLeader);
     }
 
     @Override

@@ -8,13 +8,16 @@ import io.raftkv.command.CommandResult;
 import io.raftkv.command.Condition;
 import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.Mutation;
+import io.raftkv.command.StepType;
+import io.raftkv.command.TransactionStep;
+import io.raftkv.node.cluster.ConsulFeatureGate;
 import io.raftkv.node.cluster.LeaderTracker;
-import io.raftkv.node.cluster.ServingGate;
 import io.raftkv.node.write.CommandSubmitter;
 import io.raftkv.node.write.RequestPhase;
 import io.raftkv.node.write.RequestTrace;
 import io.raftkv.raft.RaftEngine;
 import io.raftkv.statemachine.KeySpace;
+import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.KeySpaceView;
 import io.raftkv.statemachine.StoredValue;
 import java.time.Duration;
@@ -24,6 +27,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -31,11 +36,12 @@ import java.util.function.Supplier;
  * query the cache and the key space. Anything that may access the disk runs on {@code readers}, never on an engine
  * thread.
  */
-final class ReplicatedKvService implements KvService {
+final class ReplicatedKvService implements KvService, TransactionService {
     private final CommandSubmitter writer;
     private final KeySpace keySpace;
     private final ReadCache cache;
-    private final ServingGate gate;
+    private final Supplier<Optional<ApiException>> servingError;
+    private final BooleanSupplier consulEnabled;
     private final Supplier<Optional<ApiException>> diskSpaceError;
     private final LeaderTracker leaderTracker;
     private final Executor readers;
@@ -53,7 +59,8 @@ final class ReplicatedKvService implements KvService {
             CommandSubmitter writer,
             KeySpace keySpace,
             ReadCache cache,
-            ServingGate gate,
+            Supplier<Optional<ApiException>> servingError,
+            BooleanSupplier consulEnabled,
             Supplier<Optional<ApiException>> diskSpaceError,
             LeaderTracker leaderTracker,
             Executor readers,
@@ -62,7 +69,8 @@ final class ReplicatedKvService implements KvService {
         this.writer = writer;
         this.keySpace = keySpace;
         this.cache = cache;
-        this.gate = gate;
+        this.servingError = servingError;
+        this.consulEnabled = consulEnabled;
         this.diskSpaceError = diskSpaceError;
         this.leaderTracker = leaderTracker;
         this.readers = readers;
@@ -73,7 +81,7 @@ final class ReplicatedKvService implements KvService {
 
     @Override
     public CompletableFuture<Optional<StoredValue>> get(Bytes key, ReadConsistency consistency, RequestTrace trace) {
-        Optional<ApiException> rejection = gate.rejection();
+        Optional<ApiException> rejection = servingError.get();
         if (rejection.isPresent()) {
             return CompletableFuture.failedFuture(rejection.get());
         }
@@ -93,7 +101,7 @@ final class ReplicatedKvService implements KvService {
     @Override
     public CompletableFuture<CommandResult> write(
             List<Condition> conditions, List<Mutation> mutations, RequestTrace trace) {
-        Optional<ApiException> rejection = gate.rejection().or(() -> writeRejection(mutations));
+        Optional<ApiException> rejection = servingError.get().or(() -> writeRejection(mutations));
         if (rejection.isPresent()) {
             return CompletableFuture.failedFuture(new StacklessRejection(rejection.get()));
         }
@@ -102,12 +110,43 @@ final class ReplicatedKvService implements KvService {
 
     @Override
     public CompletableFuture<ListPage> list(ListQuery query, ReadConsistency consistency) {
-        Optional<ApiException> rejection = gate.rejection();
+        return scan(consistency, view -> page(view, query));
+    }
+
+    @Override
+    public <T> CompletableFuture<T> lookUp(ReadConsistency consistency, Function<KeySpaceReader, T> query) {
+        return readView(consistency, query, readers);
+    }
+
+    @Override
+    public <T> CompletableFuture<T> scan(ReadConsistency consistency, Function<KeySpaceReader, T> query) {
+        return readView(consistency, query, scanners);
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> transact(List<TransactionStep> steps, RequestTrace trace) {
+        // Releasing a lock must work on a full disk, or the lock's next holder would wait for the session's end.
+        boolean grows = steps.stream().anyMatch(step -> step.type().setsValue() && step.type() != StepType.UNLOCK);
+        Optional<ApiException> rejection =
+                servingError.get().or(leaderTracker::notLeader).or(grows ? diskSpaceError : Optional::empty);
+        if (rejection.isPresent()) {
+            return CompletableFuture.failedFuture(new StacklessRejection(rejection.get()));
+        }
+        return writer.submit(new Command.Transaction(steps), trace);
+    }
+
+    private <T> CompletableFuture<T> readView(
+            ReadConsistency consistency, Function<KeySpaceReader, T> query, Executor pool) {
+        Optional<ApiException> rejection = servingError.get();
         if (rejection.isPresent()) {
             return CompletableFuture.failedFuture(rejection.get());
         }
-        return awaitConsistency(consistency, new RequestTrace())
-                .thenCompose(ignored -> read(() -> page(query), scanners));
+        Supplier<T> onView = () -> {
+            try (KeySpaceView view = keySpace.view()) {
+                return query.apply(view);
+            }
+        };
+        return awaitConsistency(consistency, new RequestTrace()).thenCompose(ignored -> read(onView, pool));
     }
 
     /** Runs a read on the pool, unless it has been queued for longer than the request timeout. */
@@ -123,22 +162,20 @@ final class ReplicatedKvService implements KvService {
                 pool);
     }
 
-    private ListPage page(ListQuery query) {
+    private static ListPage page(KeySpaceReader view, ListQuery query) {
         List<ListItem> items = new ArrayList<>();
         boolean[] hasMore = new boolean[1];
         long[] bytes = new long[1];
-        try (KeySpaceView view = keySpace.view()) {
-            view.scan(KeyNamespace.DATA, query.range(), query.reverse(), (key, value) -> {
-                if (items.size() == query.limit() || bytes[0] > query.bytesMax()) {
-                    hasMore[0] = true;
-                    return false;
-                }
-                items.add(new ListItem(key, value.revision(), query.values() ? value.value() : null, value.expiry()));
-                bytes[0] += key.length() + (query.values() ? value.value().length() : 0);
-                return true;
-            });
-            return new ListPage(items, hasMore[0], view.header().revision());
-        }
+        view.scan(KeyNamespace.DATA, query.range(), query.reverse(), (key, value) -> {
+            if (items.size() == query.limit() || bytes[0] > query.bytesMax()) {
+                hasMore[0] = true;
+                return false;
+            }
+            items.add(new ListItem(key, value.revision(), query.values() ? value.value() : null, value.expiry()));
+            bytes[0] += key.length() + (query.values() ? value.value().length() : 0);
+            return true;
+        });
+        return new ListPage(items, hasMore[0], view.header().revision());
     }
 
     private CompletableFuture<?> awaitConsistency(ReadConsistency consistency, RequestTrace trace) {
@@ -156,6 +193,9 @@ final class ReplicatedKvService implements KvService {
     }
 
     private Optional<ApiException> writeRejection(List<Mutation> mutations) {
+        if (Mutation.anyFlagged(mutations) && !consulEnabled.getAsBoolean()) {
+            return Optional.of(ConsulFeatureGate.notEnabled());
+        }
         boolean grows = mutations.stream().anyMatch(Mutation.Put.class::isInstance);
         return leaderTracker.notLeader().or(grows ? diskSpaceError : Optional::empty);
     }

@@ -13,6 +13,7 @@ import io.raftkv.node.bootstrap.AgentFormats;
 import io.raftkv.node.bootstrap.PeerClient;
 import io.raftkv.node.bootstrap.StartRefusedException;
 import io.raftkv.node.cluster.BootIdCodec;
+import io.raftkv.node.cluster.ConsulFeatureGate;
 import io.raftkv.node.cluster.LeaderExecutor;
 import io.raftkv.node.cluster.LeaderTracker;
 import io.raftkv.node.cluster.LeaseService;
@@ -77,6 +78,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -124,6 +127,7 @@ public final class RunningNode implements AutoCloseable {
     private final ExpiryTracker expiryState;
     private final ExpiryScheduler expiry;
     private final RaftSessionService raftSessionService;
+    private final ConsulServices consul;
     private final MembershipService membership;
     private final LocalNodeService status;
 
@@ -326,26 +330,43 @@ public final class RunningNode implements AutoCloseable {
                         () -> checkAccessCaughtUp(epoch, carried)),
                 onFatalError);
 
-        keyValues = new ReplicatedKvService(
-                engine,
-                writer,
-                parts.state(),
-                cache,
-                gate,
-                this::diskSpaceError,
-                leaderTracker,
-                readers,
-                scanners,
-                timeout);
+        Function<Supplier<Optional<ApiException>>, ReplicatedKvService> keysBehind =
+                servingError -> new ReplicatedKvService(
+                        engine,
+                        writer,
+                        parts.state(),
+                        cache,
+                        servingError,
+                        () -> expiryState.consul().isPresent(),
+                        this::diskSpaceError,
+                        leaderTracker,
+                        readers,
+                        scanners,
+                        timeout);
+        keyValues = keysBehind.apply(gate::rejection);
         watched.attach(engine, leaderTracker, keyValues, timeout);
         TtlFeatureGate formats =
                 new TtlFeatureGate(expiryState::isInUse, directory, changes, leases, leaderExecutor, gate);
         ReadIndexBatcher rounds =
                 new ReadIndexBatcher(new ReadBarrier(engine, timeout)::await, ReadIndexBatcher.MIN_INTERVAL_NANOS);
-        ExpiryNodeAdapter expiryNode =
-                new ExpiryNodeAdapter(engine, gate, leaderTracker, rounds, writer, formats, this::diskSpaceError);
+        ExpiryNodeAdapter expiryNode = new ExpiryNodeAdapter(
+                engine, gate::rejection, leaderTracker, rounds, writer, formats, this::diskSpaceError);
         expiry = new ExpiryScheduler(expiryState, expiryNode, System::nanoTime);
         raftSessionService = new RaftSessionService(expiryState, expiryNode, expiry, parts.state(), readers);
+        ReplicatedKvService consulKeys = keysBehind.apply(gate::rejectionIgnoringDrain);
+        consul = new ConsulServices(
+                expiryState::consul,
+                new ConsulFeatureGate(directory, changes, writer, leases, leaderExecutor, gate),
+                consulKeys,
+                consulKeys,
+                raftSessionService.admittedBy(new ExpiryNodeAdapter(
+                        engine,
+                        gate::rejectionIgnoringDrain,
+                        leaderTracker,
+                        rounds,
+                        writer,
+                        formats,
+                        this::diskSpaceError)));
         membership = new MembershipService(
                 view,
                 gate,
@@ -410,6 +431,10 @@ public final class RunningNode implements AutoCloseable {
     /** Returns the watch service, or empty if watches are disabled. */
     public Optional<WatchHub> watches() {
         return watches;
+    }
+
+    public ConsulServices consul() {
+        return consul;
     }
 
     public ClusterService cluster() {
@@ -522,6 +547,9 @@ public final class RunningNode implements AutoCloseable {
      */
     private Map<String, Integer> raisedFormats() {
         Map<String, Integer> raised = new HashMap<>(expiryState.isInUse() ? AgentFormats.WITH_TTL : Map.of());
+        if (expiryState.consul().isPresent()) {
+            raised.putAll(AgentFormats.WITH_CONSUL);
+        }
         if (access.isUsed()) {
             raised.put(TokenApi.FORMAT, TokenApi.FORMAT_VERSION);
         }

@@ -107,6 +107,24 @@ record DumpedEntry(
                                 .map(due -> DumpedChange.ofKey("expire", KeyNamespace.DATA, due.key(), due.revision()))
                                 .toList();
             }
+
+            @Override
+            public List<DumpedChange> enableConsul(Command.EnableConsul enable) {
+                return List.of(DumpedChange.numbered("enable_consul", null));
+            }
+
+            @Override
+            public List<DumpedChange> transaction(Command.Transaction transaction) {
+                return transaction.steps().stream()
+                        .map(step -> DumpedChange.ofKey(
+                                step.type().name().toLowerCase(Locale.ROOT), KeyNamespace.DATA, step.key(), null))
+                        .toList();
+            }
+
+            @Override
+            public List<DumpedChange> prune(Command.Prune prune) {
+                return List.of(DumpedChange.numbered("prune", prune.floor()));
+            }
         });
     }
 

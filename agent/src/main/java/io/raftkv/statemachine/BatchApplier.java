@@ -15,8 +15,7 @@ import io.raftkv.command.StateHeader;
 import io.raftkv.util.InvariantViolation;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Applies a batch of entries in memory, accumulating their changes without modifying the underlying key space. */
@@ -27,7 +26,9 @@ final class BatchApplier implements Command.Visitor<CommandResult> {
     /** The listener for a serving agent, which does not need replaced values and so avoids reading them. */
     static final Consumer<KeyChange> NO_LISTENER = change -> {};
 
-    private final KeySpaceReader before;
+    /** The state including the changes of this batch. */
+    private final KeySpaceReader state;
+
     private final ValueMetadataCache recent;
     private final StateHasher hasher;
     private final Consumer<KeyChange> listener;
@@ -45,6 +46,10 @@ final class BatchApplier implements Command.Visitor<CommandResult> {
     private long commandStartRevision;
     /** The service clock, which is set from the first entry with a timed command onward. */
     private long clockMillis;
+    /** The current record, or {@code null} until a command needs it. Puts never do. */
+    private Optional<ConsulRecord> consul;
+
+    private boolean consulChanged;
 
     /**
      * Creates a batch.
@@ -57,7 +62,7 @@ final class BatchApplier implements Command.Visitor<CommandResult> {
             ValueMetadataCache recent,
             StateHasher hasher,
             Consumer<KeyChange> listener) {
-        this.before = before;
+        this.state = new OverlayReader(before, changeSet);
         this.recent = recent;
         this.hasher = hasher;
         this.listener = listener;
@@ -82,6 +87,10 @@ final class BatchApplier implements Command.Visitor<CommandResult> {
         for (Command command : entry.group().commands()) {
             commandStartRevision = revision;
             results.add(command.accept(this));
+        }
+        if (consulChanged) {
+            replaceDerivedRecord(ConsulRecord.KEY, consul.orElseThrow().encode());
+            consulChanged = false;
         }
         return results;
     }
@@ -108,7 +117,7 @@ final class BatchApplier implements Command.Visitor<CommandResult> {
         for (Mutation mutation : write.mutations()) {
             if (mutation instanceof Mutation.Put put
                     && put.expiry() instanceof ExpiryPolicy.Session session
-                    && !isSessionActive(session.id())) {
+                    && SessionRecord.readActive(state, session.id()).isEmpty()) {
                 return new CommandResult.SessionGone(session.id());
             }
         }
@@ -133,6 +142,8 @@ final class BatchApplier implements Command.Visitor<CommandResult> {
             epoch = openEpoch.epoch();
             revision = openEpoch.revisionAfter(revisionPlus(REVISIONS_LEFT_MIN) - REVISIONS_LEFT_MIN);
             appliedChanges = new AppliedChanges(revision, new ArrayList<>());
+            // After a restore, every prefix may differ from what a client has seen.
+            consul().ifPresent(record -> setConsul(record.withFloorAtLeast(revision)));
         }
         return new CommandResult.EpochOpened(epoch, revision);
     }
@@ -140,7 +151,7 @@ final class BatchApplier implements Command.Visitor<CommandResult> {
     @Override
     public CommandResult openSession(Command.OpenSession open) {
         long id = revisionPlus(1);
-        putSession(id, new SessionRecord(open.ttlMillis(), open.name(), open.by(), Bytes.EMPTY));
+        putSession(id, new SessionRecord(open.ttlMillis(), open.name(), open.by(), Bytes.EMPTY, open.options()));
         return new CommandResult.SessionOpened(id);
     }
 
@@ -153,13 +164,30 @@ final class BatchApplier implements Command.Visitor<CommandResult> {
         // Resume where the last step stopped, because skipping tombstones is slow.
         KeyRange remaining =
                 KeyExpiry.withSession(end.id()).indexRange().intersect(new KeyRange(session.endedAt(), null));
-        int deleted = 0;
+        long delayMillis = session.options() == null ? 0 : session.options().effectiveLockDelayMillis();
+        int keys = 0;
+        long releasedBytes = 0;
         for (Bytes entry : firstEntries(remaining, Command.EndSession.KEYS_MAX + 1)) {
-            if (deleted++ == Command.EndSession.KEYS_MAX) {
-                putSession(end.id(), new SessionRecord(session.ttlMillis(), session.name(), session.by(), entry));
+            if (keys++ == Command.EndSession.KEYS_MAX || releasedBytes >= Command.EndSession.RELEASED_BYTES_MAX) {
+                putSession(end.id(), session.endingAt(entry));
                 return new CommandResult.SessionEnded(false);
             }
-            mutate(KeyNamespace.DATA, new Mutation.Delete(ExpiryKind.SESSION.keyOf(entry)), ExpiryCause.SESSION);
+            Bytes key = ExpiryKind.SESSION.keyOf(entry);
+            ValueMetadata current = metadata(KeyNamespace.DATA, key);
+            if (current != null && current.expiry() != null && current.expiry().kind() == ExpiryKind.LOCK) {
+                store(
+                        KeyNamespace.DATA,
+                        key,
+                        current,
+                        state.get(KeyNamespace.DATA, key).releasedAt(revisionPlus(1)),
+                        null);
+                releasedBytes += current.bytes();
+            } else {
+                change(KeyNamespace.DATA, new Mutation.Delete(key), current, ExpiryCause.SESSION);
+            }
+            if (delayMillis > 0) {
+                replaceDerivedRecord(LockDelays.recordKey(key), LockDelays.until(clockMillis + delayMillis));
+            }
         }
         mutate(KeyNamespace.SYSTEM, new Mutation.Delete(SessionRecord.key(end.id())), null);
         return new CommandResult.SessionEnded(true);
@@ -181,23 +209,75 @@ final class BatchApplier implements Command.Visitor<CommandResult> {
         return new CommandResult.Expired(deleted);
     }
 
+    @Override
+    public CommandResult enableConsul(Command.EnableConsul enable) {
+        revision = revisionPlus(1);
+        setConsul(new ConsulRecord(
+                enable.datacenter(),
+                consul().map(ConsulRecord::floor).orElse(revision),
+                consul().map(ConsulRecord::tombstones).orElse(0L)));
+        return new CommandResult.Done();
+    }
+
+    @Override
+    public CommandResult transaction(Command.Transaction transaction) {
+        return new TransactionEvaluator(state, revision, clockMillis)
+                .run(
+                        transaction.steps(),
+                        (key, next) -> store(KeyNamespace.DATA, key, metadata(KeyNamespace.DATA, key), next, null));
+    }
+
+    @Override
+    public CommandResult prune(Command.Prune prune) {
+        consul().ifPresent(record -> setConsul(record.withFloorAtLeast(Math.min(prune.floor(), revision))));
+        revision = revisionPlus(1);
+        for (Bytes key : prune.records()) {
+            StoredValue record = state.get(KeyNamespace.SYSTEM, key);
+            if (record == null) {
+                continue;
+            }
+            if (LockDelays.ALL.contains(key) && LockDelays.endMillis(record) <= clockMillis) {
+                updateDerivedRecord(key, record, null);
+            } else if (Tombstones.ALL.contains(key)
+                    && record.revision() <= consul().orElseThrow().floor()) {
+                updateDerivedRecord(key, record, null);
+                setConsul(consul().orElseThrow().plusTombstones(-1));
+            }
+        }
+        return new CommandResult.Done();
+    }
+
+    private Optional<ConsulRecord> consul() {
+        if (consul == null) {
+            consul = ConsulRecord.read(state);
+        }
+        return consul;
+    }
+
+    /** Changes the record, which is hashed and stored once, at the end of the entry. */
+    private void setConsul(ConsulRecord record) {
+        consul = Optional.of(record);
+        consulChanged = true;
+    }
+
+    private void addTombstone(Bytes key) {
+        if (replaceDerivedRecord(Tombstones.recordKey(key), new StoredValue(revision, Bytes.EMPTY)) == null) {
+            setConsul(consul().orElseThrow().plusTombstones(1));
+        }
+    }
+
     private boolean isExpired(KeyExpiry end) {
         return end != null && end.kind() == ExpiryKind.DEADLINE && end.number() <= clockMillis;
     }
 
     private void advanceClock(ClockReading reading) {
-        StoredValue stored = get(KeyNamespace.SYSTEM, ClockRecord.KEY);
+        StoredValue stored = state.get(KeyNamespace.SYSTEM, ClockRecord.KEY);
         clockMillis = Math.max(ClockRecord.millis(stored), reading.term() == position.term() ? reading.millis() : 0);
         updateDerivedRecord(ClockRecord.KEY, stored, ClockRecord.of(clockMillis));
     }
 
-    private boolean isSessionActive(long id) {
-        SessionRecord session = session(id);
-        return session != null && !session.hasEnded();
-    }
-
     private SessionRecord session(long id) {
-        StoredValue stored = get(KeyNamespace.SYSTEM, SessionRecord.key(id));
+        StoredValue stored = state.get(KeyNamespace.SYSTEM, SessionRecord.key(id));
         return stored == null ? null : SessionRecord.decode(stored);
     }
 
@@ -205,23 +285,9 @@ final class BatchApplier implements Command.Visitor<CommandResult> {
         mutate(KeyNamespace.SYSTEM, new Mutation.Put(SessionRecord.key(id), session.encode()), null);
     }
 
-    /**
-     * Returns at least the first {@code count} index entries that exist, merging the store with this batch's pending
-     * changes.
-     */
-    private SortedSet<Bytes> firstEntries(KeyRange index, int count) {
-        SortedSet<Bytes> entries = new TreeSet<>();
-        before.scan(KeyNamespace.SYSTEM, index, false, (entry, value) -> {
-            if (!changeSet.contains(KeyNamespace.SYSTEM, entry)) {
-                entries.add(entry);
-            }
-            return entries.size() < count;
-        });
-        changeSet.forEach(KeyNamespace.SYSTEM, index, (entry, value) -> {
-            if (value != null) {
-                entries.add(entry.key());
-            }
-        });
+    private List<Bytes> firstEntries(KeyRange index, int count) {
+        List<Bytes> entries = new ArrayList<>();
+        state.scan(KeyNamespace.SYSTEM, index, false, (entry, value) -> entries.add(entry) && entries.size() < count);
         return entries;
     }
 
@@ -243,18 +309,32 @@ final class BatchApplier implements Command.Visitor<CommandResult> {
 
     private MutationResult change(
             KeyNamespace keyNamespace, Mutation mutation, ValueMetadata current, ExpiryCause cause) {
-        Bytes key = mutation.key();
-        if (current == null && !(mutation instanceof Mutation.Put)) {
-            return new MutationResult(0, false);
+        if (mutation instanceof Mutation.Put put) {
+            long next = revisionPlus(1);
+            return store(
+                    keyNamespace,
+                    put.key(),
+                    current,
+                    new StoredValue(next, put.value(), expiryOf(put.expiry()), next, put.flags(), 0),
+                    cause);
         }
+        return current == null
+                ? new MutationResult(0, false)
+                : store(keyNamespace, mutation.key(), current, null, cause);
+    }
+
+    /**
+     * Replaces or deletes a key at the next revision.
+     *
+     * @param next {@code null} for a deletion
+     */
+    private MutationResult store(
+            KeyNamespace keyNamespace, Bytes key, ValueMetadata current, StoredValue next, ExpiryCause cause) {
         boolean first = revision == commandStartRevision;
         revision = revisionPlus(1);
-        StoredValue next = mutation instanceof Mutation.Put put
-                ? new StoredValue(revision, put.value(), expiryOf(put.expiry()))
-                : null;
         if (listener != NO_LISTENER) {
             listener.accept(new KeyChange(
-                    position, stampMillis, revision, keyNamespace, key, get(keyNamespace, key), next, cause));
+                    position, stampMillis, revision, keyNamespace, key, state.get(keyNamespace, key), next, cause));
         }
         if (keyNamespace == KeyNamespace.DATA) {
             long previous = current == null ? 0 : current.revision();
@@ -274,6 +354,9 @@ final class BatchApplier implements Command.Visitor<CommandResult> {
         if (next == null) {
             changeSet.remove(keyNamespace, key);
             recent.remove(keyNamespace, key);
+            if (keyNamespace == KeyNamespace.DATA && consul().isPresent()) {
+                addTombstone(key);
+            }
             return new MutationResult(0, true);
         }
         changeSet.put(keyNamespace, key, next);
@@ -306,6 +389,13 @@ final class BatchApplier implements Command.Visitor<CommandResult> {
         }
     }
 
+    /** Sets a derived record and returns its previous value, or {@code null}. */
+    private StoredValue replaceDerivedRecord(Bytes key, StoredValue next) {
+        StoredValue current = state.get(KeyNamespace.SYSTEM, key);
+        updateDerivedRecord(key, current, next);
+        return current;
+    }
+
     private void count(KeyNamespace keyNamespace, int keys, long bytes) {
         if (keyNamespace == KeyNamespace.DATA) {
             keyCount += keys;
@@ -319,7 +409,7 @@ final class BatchApplier implements Command.Visitor<CommandResult> {
         if (cached != null) {
             return cached;
         }
-        StoredValue current = get(keyNamespace, key);
+        StoredValue current = state.get(keyNamespace, key);
         return current == null ? null : cacheMetadata(keyNamespace, key, current);
     }
 
@@ -329,10 +419,6 @@ final class BatchApplier implements Command.Visitor<CommandResult> {
                 new ValueMetadata(value.revision(), bytes, hasher.of(keyNamespace, key, value), value.expiry());
         recent.put(keyNamespace, key, metadata);
         return metadata;
-    }
-
-    private StoredValue get(KeyNamespace keyNamespace, Bytes key) {
-        return changeSet.contains(keyNamespace, key) ? changeSet.get(keyNamespace, key) : before.get(keyNamespace, key);
     }
 
     private long revisionPlus(long increment) {

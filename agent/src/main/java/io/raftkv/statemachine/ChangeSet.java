@@ -3,7 +3,10 @@ package io.raftkv.statemachine;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyNamespace;
 import io.raftkv.util.Check;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -53,10 +56,20 @@ public final class ChangeSet {
         byKey.forEach(visitor);
     }
 
-    /** Visits the changes in a range, which must have an upper bound. */
-    void forEach(KeyNamespace keyNamespace, KeyRange range, BiConsumer<SpaceKey, StoredValue> visitor) {
-        byKey.subMap(new SpaceKey(keyNamespace, range.start()), new SpaceKey(keyNamespace, range.end()))
-                .forEach(visitor);
+    /** Returns the puts in a range, in key order. */
+    Iterator<Map.Entry<SpaceKey, StoredValue>> putsIn(KeyNamespace keyNamespace, KeyRange range) {
+        List<Map.Entry<SpaceKey, StoredValue>> puts = new ArrayList<>();
+        for (Map.Entry<SpaceKey, StoredValue> change :
+                byKey.tailMap(new SpaceKey(keyNamespace, range.start())).entrySet()) {
+            if (change.getKey().space() != keyNamespace
+                    || !range.contains(change.getKey().key())) {
+                break;
+            }
+            if (change.getValue() != null) {
+                puts.add(change);
+            }
+        }
+        return puts.iterator();
     }
 
     /** Returns the changes in key order. A {@code null} value is a removal. */

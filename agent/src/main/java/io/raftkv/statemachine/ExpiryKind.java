@@ -3,10 +3,13 @@ package io.raftkv.statemachine;
 import io.raftkv.command.Bytes;
 import java.util.Arrays;
 
-/** The kinds of key expiry, each with its own index. */
+/** The kinds of key expiry and their indexes. */
 public enum ExpiryKind {
     DEADLINE(1, "due/"),
-    SESSION(2, "of/");
+    /** The key is deleted when its session ends. */
+    SESSION(2, "of/"),
+    /** The key is released, and remains, when its session ends. */
+    LOCK(3, "of/");
 
     private final byte code;
     final String prefix;

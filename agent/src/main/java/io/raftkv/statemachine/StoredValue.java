@@ -1,25 +1,46 @@
 package io.raftkv.statemachine;
 
 import io.raftkv.command.Bytes;
+import io.raftkv.command.KeyEntry;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
  * A value as stored in the key space, with the revision of its last put.
  *
- * @param expiry the key's expiry, or {@code null} if the key does not expire
+ * @param expiry the key's deadline or session, or {@code null} if it has neither
+ * @param createRevision the revision of the put that created the key. A native put always creates the key anew
+ * @param flags an unsigned number that belongs to the client
+ * @param lockCount the number of times that a transaction has locked the key
  */
-public record StoredValue(long revision, Bytes value, KeyExpiry expiry) {
-    /**
-     * The revision's top bit indicates that an expiry follows, so values without an expiry are stored and hashed as in
-     * version 1.
-     */
-    private static final long HAS_EXPIRY = Long.MIN_VALUE;
-
-    private static final int EXPIRY_BYTES = 1 + Long.BYTES;
+public record StoredValue(
+        long revision, Bytes value, KeyExpiry expiry, long createRevision, long flags, long lockCount) {
+    /** The revision's top bit indicates that a kind byte follows. Other values are stored and hashed as in version 1. */
+    private static final long HAS_KIND = Long.MIN_VALUE;
+    /** This bit of the kind byte indicates that the three attributes follow. It is set only if they are needed. */
+    private static final int HAS_ATTRIBUTES = 0x80;
 
     public StoredValue(long revision, Bytes value) {
         this(revision, value, null);
+    }
+
+    public StoredValue(long revision, Bytes value, KeyExpiry expiry) {
+        this(revision, value, expiry, revision, 0, 0);
+    }
+
+    /** Returns the ID of the session that holds the key, or 0. */
+    public long holder() {
+        return expiry == null || expiry.kind() == ExpiryKind.DEADLINE ? 0 : expiry.number();
+    }
+
+    public KeyEntry toEntry(Bytes key) {
+        return new KeyEntry(key, value, flags, holder(), lockCount, createRevision, revision);
+    }
+
+    /** Returns this value without its holder. */
+    StoredValue releasedAt(long newRevision) {
+        return new StoredValue(newRevision, value, null, createRevision, flags, lockCount);
     }
 
     /** Encodes the value as specified in {@code agent/docs/formats/state.md}. */
@@ -32,31 +53,55 @@ public record StoredValue(long revision, Bytes value, KeyExpiry expiry) {
     /**
      * Decodes a stored value.
      *
-     * @throws KeySpaceException if the bytes are shorter than the header
+     * @throws KeySpaceException if the header is incomplete or invalid
      */
     public static StoredValue decode(byte[] bytes) {
-        boolean hasExpiry = bytes.length > 0 && bytes[0] < 0;
-        int headerBytes = Long.BYTES + (hasExpiry ? EXPIRY_BYTES : 0);
-        if (bytes.length < headerBytes) {
-            throw new KeySpaceException("a stored value of " + bytes.length + " bytes has no revision", null);
+        ByteBuffer source = ByteBuffer.wrap(bytes);
+        try {
+            long first = source.getLong();
+            long revision = first & ~HAS_KIND;
+            if (first == revision) {
+                return new StoredValue(revision, remainder(source));
+            }
+            int kind = Byte.toUnsignedInt(source.get());
+            KeyExpiry expiry = kind == HAS_ATTRIBUTES
+                    ? null
+                    : new KeyExpiry(ExpiryKind.ofCode((byte) (kind & ~HAS_ATTRIBUTES)), source.getLong());
+            if ((kind & HAS_ATTRIBUTES) == 0) {
+                return new StoredValue(revision, remainder(source), expiry);
+            }
+            long createRevision = source.getLong();
+            long flags = source.getLong();
+            long lockCount = source.getLong();
+            return new StoredValue(revision, remainder(source), expiry, createRevision, flags, lockCount);
+        } catch (BufferUnderflowException e) {
+            throw new KeySpaceException("a stored value of " + bytes.length + " bytes has no revision", e);
         }
-        ByteBuffer header = ByteBuffer.wrap(bytes);
-        return new StoredValue(
-                header.getLong() & ~HAS_EXPIRY,
-                Bytes.wrap(Arrays.copyOfRange(bytes, headerBytes, bytes.length)),
-                hasExpiry ? new KeyExpiry(ExpiryKind.ofCode(header.get()), header.getLong()) : null);
+    }
+
+    private static Bytes remainder(ByteBuffer source) {
+        return Bytes.wrap(Arrays.copyOfRange(source.array(), source.position(), source.limit()));
+    }
+
+    private boolean hasAttributes() {
+        return createRevision != revision || flags != 0 || lockCount != 0;
     }
 
     /** Returns the size of the header that precedes the value. */
     int headerBytes() {
-        return Long.BYTES + (expiry == null ? 0 : EXPIRY_BYTES);
+        int optionalBytes = (expiry == null ? 0 : Long.BYTES) + (hasAttributes() ? 3 * Long.BYTES : 0);
+        return Long.BYTES + (optionalBytes == 0 ? 0 : 1 + optionalBytes);
     }
 
     ByteBuffer putHeader(ByteBuffer target) {
-        return expiry == null
-                ? target.putLong(revision)
-                : target.putLong(revision | HAS_EXPIRY)
-                        .put(expiry.kind().code())
-                        .putLong(expiry.number());
+        int kind = (expiry == null ? 0 : expiry.kind().code()) | (hasAttributes() ? HAS_ATTRIBUTES : 0);
+        if (kind == 0) {
+            return target.putLong(revision);
+        }
+        target.putLong(revision | HAS_KIND).put((byte) kind);
+        if (expiry != null) {
+            target.putLong(expiry.number());
+        }
+        return hasAttributes() ? target.putLong(createRevision).putLong(flags).putLong(lockCount) : target;
     }
 }

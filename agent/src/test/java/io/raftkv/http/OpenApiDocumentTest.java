@@ -116,7 +116,7 @@ final class OpenApiDocumentTest {
                     .containsExactlyInAnyOrderElementsOf(route.parameters());
             assertThat(parameters(route, "path"))
                     .as(name(route))
-                    .isEqualTo(route.hasKeyInPath() ? List.of("key") : List.of());
+                    .isEqualTo(route.hasPathVariable() ? List.of("key") : List.of());
         }
     }
 

@@ -22,6 +22,7 @@ import io.raftkv.history.MetricsSampler;
 import io.raftkv.http.server.EndpointServices;
 import io.raftkv.http.server.HttpServer;
 import io.raftkv.metrics.Metrics;
+import io.raftkv.node.ConsulServices;
 import io.raftkv.node.expiry.SteppedExpiry;
 import io.raftkv.node.watch.WatchHub;
 import io.raftkv.node.watch.WatchLimits;
@@ -75,7 +76,16 @@ public final class TestServer implements AutoCloseable {
         historyRecorder = new HistoryRecorder(history.orElse(audit.dir()), Optional.empty());
         server = HttpServer.start(
                 loaded(),
-                new EndpointServices(kv, sessions.service, cluster, leases, tokens, node, kv.watches, historyRecorder),
+                new EndpointServices(
+                        kv,
+                        sessions.service,
+                        new ConsulServices(Optional::empty, null, kv, null, sessions.service),
+                        cluster,
+                        leases,
+                        tokens,
+                        node,
+                        kv.watches,
+                        historyRecorder),
                 authenticator,
                 certificates,
                 metrics);

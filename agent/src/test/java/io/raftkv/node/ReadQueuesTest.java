@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.command.Bytes;
-import io.raftkv.node.cluster.ServingGate;
 import io.raftkv.node.write.RequestTrace;
 import io.raftkv.raft.RaftEngineStub;
 import io.raftkv.statemachine.KeyRange;
@@ -44,7 +43,8 @@ final class ReadQueuesTest {
                 null,
                 new MemoryKeySpace(),
                 new ReadCache(true, 10, 1000, Duration.ZERO),
-                new ServingGate(),
+                Optional::empty,
+                () -> false,
                 Optional::empty,
                 null,
                 Runnable::run,

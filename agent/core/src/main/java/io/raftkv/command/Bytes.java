@@ -37,6 +37,12 @@ public final class Bytes implements Comparable<Bytes> {
         return array.length;
     }
 
+    public Bytes concat(Bytes suffix) {
+        byte[] joined = Arrays.copyOf(array, array.length + suffix.array.length);
+        System.arraycopy(suffix.array, 0, joined, array.length, suffix.array.length);
+        return new Bytes(joined);
+    }
+
     public boolean isEmpty() {
         return array.length == 0;
     }

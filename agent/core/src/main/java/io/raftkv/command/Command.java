@@ -9,10 +9,8 @@ public sealed interface Command {
     /** Dispatches to the matching visitor method, so that a new command compiles only once every visitor handles it. */
     <R> R accept(Visitor<R> visitor);
 
-    /** Returns whether this command involves TTLs or sessions, which format version 1 cannot encode. */
-    default boolean isTimed() {
-        return true;
-    }
+    /** Returns the oldest {@link FormatVersions format version} that can encode this command. */
+    int formatVersion();
 
     /** A visitor with one method per command type. */
     interface Visitor<R> {
@@ -25,6 +23,12 @@ public sealed interface Command {
         R endSession(EndSession endSession);
 
         R expire(Expire expire);
+
+        R enableConsul(EnableConsul enable);
+
+        R transaction(Transaction transaction);
+
+        R prune(Prune prune);
     }
 
     /**
@@ -40,8 +44,11 @@ public sealed interface Command {
         }
 
         @Override
-        public boolean isTimed() {
-            return Mutation.anyTimed(mutations);
+        public int formatVersion() {
+            if (Mutation.anyFlagged(mutations)) {
+                return FormatVersions.CONSUL;
+            }
+            return Mutation.anyTimed(mutations) ? FormatVersions.TTL : FormatVersions.INITIAL;
         }
 
         @Override
@@ -70,8 +77,8 @@ public sealed interface Command {
         }
 
         @Override
-        public boolean isTimed() {
-            return false;
+        public int formatVersion() {
+            return FormatVersions.INITIAL;
         }
 
         @Override
@@ -93,22 +100,33 @@ public sealed interface Command {
     /**
      * Opens a session, whose ID is the revision at which it is opened.
      *
+     * @param ttlMillis 0 if the session never expires, which requires options
      * @param by the caller's name; empty if unauthenticated
+     * @param options {@code null} for a session that deletes its keys and has no lock delay
      */
-    record OpenSession(long ttlMillis, Bytes name, Bytes by) implements Command {
+    record OpenSession(long ttlMillis, Bytes name, Bytes by, SessionOptions options) implements Command {
         public OpenSession {
-            Check.argument(ttlMillis > 0, "invalid TTL: %s ms", ttlMillis);
+            Check.argument(ttlMillis > 0 || (ttlMillis == 0 && options != null), "invalid TTL: %s ms", ttlMillis);
+        }
+
+        public OpenSession(long ttlMillis, Bytes name, Bytes by) {
+            this(ttlMillis, name, by, null);
         }
 
         @Override
         public <R> R accept(Visitor<R> visitor) {
             return visitor.openSession(this);
         }
+
+        @Override
+        public int formatVersion() {
+            return options == null ? FormatVersions.TTL : FormatVersions.CONSUL;
+        }
     }
 
     /**
-     * Ends a session and deletes up to {@link #KEYS_MAX} of its keys. The command must be repeated for any remaining
-     * keys.
+     * Ends a session, and deletes or releases up to {@link #KEYS_MAX} of its keys. The command must be repeated for any
+     * remaining keys.
      *
      * @param expiredInTerm 0 if the client closed the session; otherwise the term of the leader that detected the
      *     expiry. In any other term the command has no effect, because an intervening leader may have acknowledged a
@@ -116,6 +134,8 @@ public sealed interface Command {
      */
     record EndSession(long id, long expiredInTerm) implements Command {
         public static final int KEYS_MAX = 1000;
+        /** Limits the values that one command rewrites when it releases keys. */
+        public static final int RELEASED_BYTES_MAX = 8 << 20;
 
         public EndSession {
             Check.argument(id > 0, "invalid session ID: %s", id);
@@ -125,6 +145,11 @@ public sealed interface Command {
         @Override
         public <R> R accept(Visitor<R> visitor) {
             return visitor.endSession(this);
+        }
+
+        @Override
+        public int formatVersion() {
+            return FormatVersions.TTL;
         }
     }
 
@@ -140,6 +165,66 @@ public sealed interface Command {
         @Override
         public <R> R accept(Visitor<R> visitor) {
             return visitor.expire(this);
+        }
+
+        @Override
+        public int formatVersion() {
+            return FormatVersions.TTL;
+        }
+    }
+
+    /** Switches the state to format version 3, in which deletions leave tombstones. Repeating it changes the name. */
+    record EnableConsul(Bytes datacenter) implements Command {
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.enableConsul(this);
+        }
+
+        @Override
+        public int formatVersion() {
+            return FormatVersions.CONSUL;
+        }
+    }
+
+    /** Runs steps on client keys in order. Each step sees the earlier steps, and all or none of them take effect. */
+    record Transaction(List<TransactionStep> steps) implements Command {
+        /** Limits the keys that all prefix steps of one transaction read or delete. */
+        public static final int PREFIX_KEYS_MAX = 10_000;
+        /** Limits the size of one transaction's results. */
+        public static final int RESULT_BYTES_MAX = 8 << 20;
+
+        public Transaction {
+            steps = List.copyOf(steps);
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.transaction(this);
+        }
+
+        @Override
+        public int formatVersion() {
+            return FormatVersions.CONSUL;
+        }
+    }
+
+    /**
+     * Raises the revision floor. Then removes those of the given system records that are tombstones at or below the floor,
+     * or lock delays that have ended.
+     */
+    record Prune(long floor, List<Bytes> records) implements Command {
+        public Prune {
+            records = List.copyOf(records);
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.prune(this);
+        }
+
+        @Override
+        public int formatVersion() {
+            return FormatVersions.CONSUL;
         }
     }
 }

@@ -1,9 +1,11 @@
 package io.raftkv.command;
 
+import io.raftkv.util.Check;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Encodes and decodes a {@link CommandGroup} for the log. See {@code agent/docs/formats/command.md}.
@@ -13,9 +15,9 @@ import java.util.List;
  */
 public final class CommandCodec {
     /** The format version for a group without timed commands. */
-    public static final int VERSION_FIRST = 1;
-    /** The format version that adds the service clock and timed commands. */
-    public static final int VERSION = 2;
+    public static final int VERSION_FIRST = FormatVersions.INITIAL;
+    /** The newest format version. */
+    public static final int VERSION = FormatVersions.CONSUL;
 
     static final int HEADER_BYTES = 1 + Long.BYTES + Integer.BYTES;
     static final int KIND_WRITE = 1;
@@ -23,12 +25,20 @@ public final class CommandCodec {
     static final int KIND_OPEN_SESSION = 3;
     static final int KIND_END_SESSION = 4;
     static final int KIND_EXPIRE = 5;
+    static final int KIND_ENABLE_CONSUL = 6;
+    static final int KIND_OPEN_SESSION_WITH_OPTIONS = 7;
+    static final int KIND_TRANSACTION = 8;
+    static final int KIND_PRUNE = 9;
     static final int CONDITION_REVISION_IS = 1;
     static final int CONDITION_EXISTS = 2;
     static final int MUTATION_PUT = 1;
     static final int MUTATION_DELETE = 2;
     static final int MUTATION_PUT_WITH_TTL = 3;
     static final int MUTATION_PUT_IN_SESSION = 4;
+    /** Precedes a put that has flags. */
+    static final int MUTATION_FLAGS = 5;
+
+    private static final int STEP_BYTES_MIN = 1 + 2 * Integer.BYTES + 3 * Long.BYTES;
 
     private static final int STAMP_OFFSET_BYTES = 1;
 
@@ -41,7 +51,7 @@ public final class CommandCodec {
             sizeBytes = Math.addExact(sizeBytes, sizeBytes(command));
         }
         ByteBuffer target = ByteBuffer.allocate(sizeBytes);
-        target.put((byte) (clock == null ? VERSION_FIRST : VERSION));
+        target.put((byte) group.formatVersion());
         target.putLong(group.stampMillis());
         if (clock != null) {
             target.putLong(clock.term()).putLong(clock.millis());
@@ -116,7 +126,10 @@ public final class CommandCodec {
                 if (source.hasRemaining()) {
                     throw new CommandFormatException(source.remaining() + " bytes after the last command");
                 }
-                return new CommandGroup(stampMillis, clock, commands);
+                CommandGroup group = new CommandGroup(stampMillis, clock, commands);
+                Check.argument(
+                        group.formatVersion() == source.get(0), "its commands need version %s", group.formatVersion());
+                return group;
             } catch (BufferUnderflowException e) {
                 throw new CommandFormatException("command group ends at byte " + source.limit() + " inside a field", e);
             } catch (IllegalArgumentException e) {
@@ -132,8 +145,32 @@ public final class CommandCodec {
                 case CommandCodec.KIND_OPEN_SESSION -> new Command.OpenSession(source.getLong(), bytes(), bytes());
                 case CommandCodec.KIND_END_SESSION -> new Command.EndSession(source.getLong(), source.getLong());
                 case CommandCodec.KIND_EXPIRE -> expire();
+                case CommandCodec.KIND_ENABLE_CONSUL -> new Command.EnableConsul(bytes());
+                case CommandCodec.KIND_OPEN_SESSION_WITH_OPTIONS ->
+                    new Command.OpenSession(source.getLong(), bytes(), bytes(), SessionOptions.decode(source));
+                case CommandCodec.KIND_TRANSACTION -> new Command.Transaction(list(STEP_BYTES_MIN, this::step));
+                case CommandCodec.KIND_PRUNE -> new Command.Prune(source.getLong(), list(Integer.BYTES, this::bytes));
                 default -> throw unknown("command", kind);
             };
+        }
+
+        private TransactionStep step() {
+            return new TransactionStep(
+                    StepType.ofCode(source.get()),
+                    bytes(),
+                    bytes(),
+                    source.getLong(),
+                    source.getLong(),
+                    source.getLong());
+        }
+
+        private <T> List<T> list(int elementBytesMin, Supplier<T> element) {
+            int count = count(elementBytesMin);
+            List<T> elements = new ArrayList<>(count);
+            for (int i = 0; i < count; i++) {
+                elements.add(element.get());
+            }
+            return elements;
         }
 
         private Command expire() {
@@ -171,6 +208,17 @@ public final class CommandCodec {
 
         private Mutation mutation() {
             int kind = source.get();
+            if (kind != CommandCodec.MUTATION_FLAGS) {
+                return mutation(kind);
+            }
+            long flags = source.getLong();
+            if (flags != 0 && mutation(source.get()) instanceof Mutation.Put put) {
+                return new Mutation.Put(put.key(), put.value(), put.expiry(), flags);
+            }
+            throw new CommandFormatException("flags must be nonzero and precede a put");
+        }
+
+        private Mutation mutation(int kind) {
             return switch (kind) {
                 case CommandCodec.MUTATION_PUT -> new Mutation.Put(bytes(), bytes());
                 case CommandCodec.MUTATION_DELETE -> new Mutation.Delete(bytes());
@@ -247,9 +295,13 @@ public final class CommandCodec {
 
         @Override
         public Void openSession(Command.OpenSession open) {
-            target.put((byte) CommandCodec.KIND_OPEN_SESSION).putLong(open.ttlMillis());
+            int kind = open.options() == null ? KIND_OPEN_SESSION : KIND_OPEN_SESSION_WITH_OPTIONS;
+            target.put((byte) kind).putLong(open.ttlMillis());
             put(open.name());
             put(open.by());
+            if (open.options() != null) {
+                open.options().encode(target);
+            }
             return null;
         }
 
@@ -269,7 +321,39 @@ public final class CommandCodec {
             return null;
         }
 
+        @Override
+        public Void enableConsul(Command.EnableConsul enable) {
+            target.put((byte) CommandCodec.KIND_ENABLE_CONSUL);
+            put(enable.datacenter());
+            return null;
+        }
+
+        @Override
+        public Void transaction(Command.Transaction transaction) {
+            target.put((byte) CommandCodec.KIND_TRANSACTION)
+                    .putInt(transaction.steps().size());
+            for (TransactionStep step : transaction.steps()) {
+                target.put(step.type().code());
+                put(step.key());
+                put(step.value());
+                target.putLong(step.flags()).putLong(step.revision()).putLong(step.session());
+            }
+            return null;
+        }
+
+        @Override
+        public Void prune(Command.Prune prune) {
+            target.put((byte) CommandCodec.KIND_PRUNE)
+                    .putLong(prune.floor())
+                    .putInt(prune.records().size());
+            prune.records().forEach(this::put);
+            return null;
+        }
+
         private void put(Mutation.Put put) {
+            if (put.flags() != 0) {
+                target.put((byte) CommandCodec.MUTATION_FLAGS).putLong(put.flags());
+            }
             if (put.expiry() instanceof ExpiryPolicy.Ttl ttl) {
                 put(CommandCodec.MUTATION_PUT_WITH_TTL, put).putLong(ttl.millis());
             } else if (put.expiry() instanceof ExpiryPolicy.Session session) {
@@ -310,6 +394,7 @@ public final class CommandCodec {
                 if (mutation instanceof Mutation.Put put) {
                     size = Math.addExact(
                             size, lengthPrefixedSize(put.value()) + (put.expiry() == null ? 0 : Long.BYTES));
+                    size += put.flags() == 0 ? 0 : 1 + Long.BYTES;
                 }
             }
             return size;
@@ -322,7 +407,11 @@ public final class CommandCodec {
 
         @Override
         public Integer openSession(Command.OpenSession open) {
-            return 1 + Long.BYTES + lengthPrefixedSize(open.name()) + lengthPrefixedSize(open.by());
+            return 1
+                    + Long.BYTES
+                    + lengthPrefixedSize(open.name())
+                    + lengthPrefixedSize(open.by())
+                    + (open.options() == null ? 0 : open.options().encodedBytes());
         }
 
         @Override
@@ -335,6 +424,31 @@ public final class CommandCodec {
             int size = 1 + COUNT_BYTES;
             for (Condition.RevisionIs key : expire.keys()) {
                 size = Math.addExact(size, lengthPrefixedSize(key.key()) + Long.BYTES);
+            }
+            return size;
+        }
+
+        @Override
+        public Integer enableConsul(Command.EnableConsul enable) {
+            return 1 + lengthPrefixedSize(enable.datacenter());
+        }
+
+        @Override
+        public Integer transaction(Command.Transaction transaction) {
+            int size = 1 + COUNT_BYTES;
+            for (TransactionStep step : transaction.steps()) {
+                size = Math.addExact(
+                        size,
+                        STEP_BYTES_MIN + step.key().length() + step.value().length());
+            }
+            return size;
+        }
+
+        @Override
+        public Integer prune(Command.Prune prune) {
+            int size = 1 + Long.BYTES + COUNT_BYTES;
+            for (Bytes record : prune.records()) {
+                size = Math.addExact(size, lengthPrefixedSize(record));
             }
             return size;
         }

@@ -9,7 +9,7 @@ import java.util.List;
  *
  * @param stampMillis the leader's wall-clock time at proposal, in epoch milliseconds. If the clock moved backward, the
  *     previous entry's timestamp is applied instead, so that timestamps never decrease
- * @param clock the leader's service clock at proposal; {@code null} unless a command {@link Command#isTimed is timed}
+ * @param clock the leader's service clock at proposal; {@code null} in format version 1
  */
 public record CommandGroup(long stampMillis, ClockReading clock, List<Command> commands) {
     public CommandGroup {
@@ -26,10 +26,19 @@ public record CommandGroup(long stampMillis, ClockReading clock, List<Command> c
 
     public static boolean needClock(List<Command> commands) {
         for (Command command : commands) {
-            if (command.isTimed()) {
+            if (command.formatVersion() > FormatVersions.INITIAL) {
                 return true;
             }
         }
         return false;
+    }
+
+    /** Returns the oldest format version that can encode all commands. */
+    public int formatVersion() {
+        int version = FormatVersions.INITIAL;
+        for (Command command : commands) {
+            version = Math.max(version, command.formatVersion());
+        }
+        return version;
     }
 }

@@ -1,6 +1,7 @@
 package io.raftkv.command;
 
 import java.util.List;
+import java.util.SortedMap;
 
 /** The outcome of applying one command. Failures are represented as values, never as exceptions. */
 public sealed interface CommandResult {
@@ -46,4 +47,22 @@ public sealed interface CommandResult {
      * @param keys the number of deleted keys
      */
     record Expired(int keys) implements CommandResult {}
+
+    /**
+     * All steps of a transaction succeeded.
+     *
+     * @param entries the results of the steps, in order
+     * @param keysLeft whether a {@link StepType#DELETE_PREFIX_PART} must be repeated
+     */
+    record Committed(List<KeyEntry> entries, int puts, int deletes, boolean keysLeft) implements CommandResult {}
+
+    /**
+     * A transaction changed nothing.
+     *
+     * @param failures the failed steps by their zero-based index
+     */
+    record Aborted(SortedMap<Integer, StepFailure> failures) implements CommandResult {}
+
+    /** A command that has no result was applied. */
+    record Done() implements CommandResult {}
 }

@@ -17,14 +17,28 @@ public sealed interface Mutation {
         return false;
     }
 
+    static boolean anyFlagged(List<Mutation> mutations) {
+        for (Mutation mutation : mutations) {
+            if (mutation instanceof Put put && put.flags() != 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /**
      * Sets a key, whether or not it exists.
      *
      * @param expiry {@code null} for a permanent key, which clears any previous TTL or session
+     * @param flags an unsigned number that is stored with the value
      */
-    record Put(Bytes key, Bytes value, ExpiryPolicy expiry) implements Mutation {
+    record Put(Bytes key, Bytes value, ExpiryPolicy expiry, long flags) implements Mutation {
         public Put {
             Check.argument(!key.isEmpty(), "a key must not be empty");
+        }
+
+        public Put(Bytes key, Bytes value, ExpiryPolicy expiry) {
+            this(key, value, expiry, 0);
         }
 
         public Put(Bytes key, Bytes value) {

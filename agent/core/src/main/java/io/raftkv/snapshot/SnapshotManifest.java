@@ -1,5 +1,6 @@
 package io.raftkv.snapshot;
 
+import io.raftkv.command.FormatVersions;
 import io.raftkv.command.LogPosition;
 import io.raftkv.command.StateHeader;
 import io.raftkv.util.Check;
@@ -38,8 +39,8 @@ public record SnapshotManifest(
         String createdBy) {
     /** The version for a state that has never contained an expiring key or a session. */
     public static final int FORMAT_VERSION_FIRST = 1;
-    /** Has the same fields as version 1, but locks out older releases that would misread expiring keys. */
-    public static final int FORMAT_VERSION = 2;
+    /** The newest version. All versions have the same fields, but lock out releases that would misread the state. */
+    public static final int FORMAT_VERSION = FormatVersions.CONSUL;
 
     public static final String FILE_NAME = "MANIFEST.json";
 

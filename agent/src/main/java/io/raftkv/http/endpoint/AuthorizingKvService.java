@@ -30,7 +30,8 @@ import java.util.concurrent.CompletableFuture;
  * nothing about the key. A denied call throws {@link ApiException} FORBIDDEN.
  */
 public final class AuthorizingKvService {
-    static final String WATCHES_DISABLED = "watches and waiting requests are disabled on this node: watch.history is 0";
+    public static final String WATCHES_DISABLED =
+            "watches and waiting requests are disabled on this node: watch.history is 0";
     /** The range for watches that only wait for a timeout. It contains no key, so any caller may watch it. */
     static final KeyRange NO_KEY = KeyRange.only(Bytes.EMPTY);
 
@@ -105,8 +106,11 @@ public final class AuthorizingKvService {
      * @throws ApiException BAD_REQUEST if watches are disabled
      */
     long watchedRevision() {
-        return watches.orElseThrow(() -> QueryParameters.badRequest(WATCHES_DISABLED))
-                .revision();
+        return watchHub().revision();
+    }
+
+    WatchHub watchHub() {
+        return watches.orElseThrow(() -> QueryParameters.badRequest(WATCHES_DISABLED));
     }
 
     /** @throws ApiException UNKNOWN_PATH if watches are disabled */
@@ -118,7 +122,7 @@ public final class AuthorizingKvService {
                 .open(request, watchSink);
     }
 
-    static boolean permits(Caller caller, Role role, Bytes key) {
+    public static boolean permits(Caller caller, Role role, Bytes key) {
         return caller.hasRole(role)
                 || caller.prefixesOf(role).stream().anyMatch(prefix -> key.startsWith(Bytes.utf8(prefix)));
     }

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 
 /** Records metrics for key-value operations. Forwarded requests are counted on the node that serves them. */
 public final class InstrumentedKvService implements KvService {
@@ -61,20 +62,36 @@ public final class InstrumentedKvService implements KvService {
     @Override
     public CompletableFuture<CommandResult> write(
             List<Condition> conditions, List<Mutation> mutations, RequestTrace trace) {
+        return recordWrite(
+                operation(conditions, mutations), mutations, trace, () -> kv.write(conditions, mutations, trace));
+    }
+
+    /**
+     * Runs a write and records its metrics.
+     *
+     * @param mutations empty for a transaction, whose result has the counts
+     */
+    public CompletableFuture<CommandResult> recordWrite(
+            StorageOperation operation,
+            List<Mutation> mutations,
+            RequestTrace trace,
+            Supplier<CompletableFuture<CommandResult>> write) {
         long start = System.nanoTime();
         raft.proposed();
         CompletableFuture<CommandResult> result;
         try {
-            result = kv.write(conditions, mutations, trace);
+            result = write.get();
         } catch (RuntimeException e) {
             result = CompletableFuture.failedFuture(e);
         }
         return result.whenComplete((outcome, failure) -> {
-            StorageOperation operation = operation(conditions, mutations);
             if (failure == null) {
                 raft.committed();
                 if (outcome instanceof CommandResult.Written written) {
                     countMutations(mutations, written);
+                } else if (outcome instanceof CommandResult.Committed committed) {
+                    usage.puts().add(committed.puts());
+                    usage.deletes().add(committed.deletes());
                 }
                 recordOperation(operation, outcome(operation, outcome), start);
                 record(trace);
@@ -118,7 +135,7 @@ public final class InstrumentedKvService implements KvService {
     }
 
     private static StorageOutcome outcome(StorageOperation operation, CommandResult result) {
-        if (!(result instanceof CommandResult.Written)) {
+        if (!(result instanceof CommandResult.Written || result instanceof CommandResult.Committed)) {
             return StorageOutcome.CONFLICT;
         }
         return operation == StorageOperation.DELETE

@@ -16,6 +16,7 @@ import io.raftkv.http.RouteTable;
 import io.raftkv.node.ReadConsistency;
 import io.raftkv.statemachine.ExpiryKind;
 import io.raftkv.statemachine.KeyExpiry;
+import io.raftkv.statemachine.KeyRange;
 import io.raftkv.statemachine.StoredValue;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,7 +59,15 @@ public final class KeyEndpoints {
                     "query parameter 'wait' cannot be combined with consistency=stale: a partitioned"
                             + " node would report that nothing has changed");
         } else {
-            new KeyLongPoll(exchange, kv, writeScheduler, key, preconditions::isUnchanged, respond)
+            new BlockingRead<Optional<StoredValue>>(
+                            exchange,
+                            kv.watchHub(),
+                            writeScheduler,
+                            KeyRange.only(key),
+                            level -> kv.get(exchange.caller(), key, level, exchange.trace()),
+                            stored -> preconditions.isUnchanged(
+                                    stored.map(StoredValue::revision).orElse(0L)),
+                            respond)
                     .begin(waitTimeout.get());
         }
     }

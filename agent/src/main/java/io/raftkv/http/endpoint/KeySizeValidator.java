@@ -5,11 +5,11 @@ import io.raftkv.api.ErrorCode;
 import io.raftkv.command.Bytes;
 
 /** Enforces the maximum key size wherever a key is accepted. */
-final class KeySizeValidator {
+public final class KeySizeValidator {
     private KeySizeValidator() {}
 
     /** @throws ApiException TOO_LARGE if the key is longer than {@code bytesMax} */
-    static void check(Bytes key, int bytesMax) {
+    public static void check(Bytes key, int bytesMax) {
         if (key.length() > bytesMax) {
             throw new ApiException(
                     ErrorCode.TOO_LARGE,

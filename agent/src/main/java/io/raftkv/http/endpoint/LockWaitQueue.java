@@ -222,7 +222,7 @@ final class LockWaitQueue {
         private void watch(KeyRange range) {
             activeWatch = kv.watch(
                     exchange.caller(),
-                    KeyLongPoll.untilChange(range, checkedRevision, deadlineNanos - System.nanoTime()),
+                    BlockingRead.untilChange(range, checkedRevision, deadlineNanos - System.nanoTime()),
                     this);
         }
 

@@ -1,6 +1,7 @@
 package io.raftkv.http.server;
 
 import io.raftkv.history.HistoryRecorder;
+import io.raftkv.node.ConsulServices;
 import io.raftkv.node.KvService;
 import io.raftkv.node.NodeService;
 import io.raftkv.node.cluster.LeaseService;
@@ -18,6 +19,7 @@ import java.util.Optional;
 public record EndpointServices(
         KvService kv,
         SessionService sessions,
+        ConsulServices consul,
         ClusterService cluster,
         LeaseService leases,
         TokenService tokens,

@@ -30,6 +30,7 @@ import io.raftkv.http.RouteTable;
 import io.raftkv.http.ServerContext;
 import io.raftkv.http.SlowOperationLog;
 import io.raftkv.http.WriteFailureDetector;
+import io.raftkv.http.consul.ConsulRoutes;
 import io.raftkv.http.endpoint.AuditEndpoint;
 import io.raftkv.http.endpoint.AuthorizingKvService;
 import io.raftkv.http.endpoint.BackupEndpoint;
@@ -56,6 +57,7 @@ import io.raftkv.metrics.Metrics;
 import io.raftkv.metrics.MetricsCatalog;
 import io.raftkv.metrics.StorageMetrics;
 import io.raftkv.metrics.WatchMetrics;
+import io.raftkv.node.ConsulServices;
 import io.raftkv.node.KvService;
 import io.raftkv.node.NodeService;
 import io.raftkv.node.cluster.LeaseService;
@@ -73,6 +75,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.eclipse.jetty.server.NetworkConnectionLimit;
 import org.eclipse.jetty.server.Server;
@@ -92,6 +95,7 @@ final class HttpServerAssembler {
     private final ConfigEndpoint configuration;
     private final KvService kv;
     private final SessionService sessions;
+    private final ConsulServices consul;
     private final Optional<WatchHub> watches;
     private final int streamsMax;
     private final ClusterService cluster;
@@ -117,6 +121,7 @@ final class HttpServerAssembler {
         this.configuration = new ConfigEndpoint(loaded);
         this.kv = services.kv();
         this.sessions = services.sessions();
+        this.consul = services.consul();
         this.watches = services.watches();
         this.streamsMax =
                 JettySetup.streamsMax(config.watch(), Runtime.getRuntime().maxMemory());
@@ -205,15 +210,10 @@ final class HttpServerAssembler {
 
     private List<Route> routes() {
         int keySizeBytesMax = config.limits().maxKeySizeBytes();
-        AuthorizingKvService authorizingKv = new AuthorizingKvService(
-                new InstrumentedKvService(
-                        kv,
-                        new StorageMetrics(metrics, config.cache().enabled()),
-                        metrics.raft(),
-                        metrics.usage(),
-                        slow),
-                sessions,
-                watches);
+        StorageMetrics storage = new StorageMetrics(metrics, config.cache().enabled());
+        Function<KvService, InstrumentedKvService> instrumented =
+                keys -> new InstrumentedKvService(keys, storage, metrics.raft(), metrics.usage(), slow);
+        AuthorizingKvService authorizingKv = new AuthorizingKvService(instrumented.apply(kv), sessions, watches);
         WatchWriteScheduler writeScheduler = new WatchWriteScheduler();
         WatchMetrics watchMetrics = new WatchMetrics(
                 metrics,
@@ -233,6 +233,15 @@ final class HttpServerAssembler {
         SessionEndpoints sessionEndpoints = new SessionEndpoints(sessions);
         sessionEndpoints.register(metrics);
         routes.addAll(Routes.sessions(sessionEndpoints));
+        routes.addAll(new ConsulRoutes(
+                        consul,
+                        instrumented.apply(consul.keys()),
+                        cluster,
+                        node,
+                        watches,
+                        writeScheduler,
+                        keySizeBytesMax)
+                .list());
         routes.addAll(Routes.cluster(new ClusterEndpoints(cluster)));
         routes.addAll(Routes.lease(new LeaseEndpoints(leases)));
         routes.addAll(Routes.tokens(tokens));

@@ -6,6 +6,8 @@ import io.raftkv.api.HealthProblem;
 import io.raftkv.api.Json;
 import io.raftkv.api.node.HealthResponse;
 import io.raftkv.config.AgentConfig;
+import io.raftkv.http.ConsulError;
+import io.raftkv.http.ConsulProtocol;
 import io.raftkv.http.Exchange;
 import io.raftkv.http.JettyTls;
 import io.raftkv.http.RawTargetConnection;
@@ -145,6 +147,12 @@ public final class StartupServer implements AutoCloseable {
             byte[] content = Json.mapper().writeValueAsBytes(body);
             response.setStatus(ErrorCode.NOT_READY.httpStatus());
             response.getHeaders().put(Exchange.JSON);
+            if (ConsulProtocol.handles(path) && body instanceof ApiError error) {
+                ConsulError translated = ConsulError.of(ErrorCode.NOT_READY, error.error(), false);
+                content = translated.body();
+                response.setStatus(translated.status());
+                response.getHeaders().put(ConsulError.TEXT);
+            }
             response.getHeaders().put(Exchange.REQUEST_ID, requestId);
             response.getHeaders().put(HttpHeader.RETRY_AFTER, RETRY_AFTER_SECONDS);
             response.getHeaders().put(HttpHeader.CONTENT_LENGTH, content.length);

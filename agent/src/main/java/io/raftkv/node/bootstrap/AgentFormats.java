@@ -3,6 +3,7 @@ package io.raftkv.node.bootstrap;
 import io.raftkv.api.SupportedFormats;
 import io.raftkv.api.access.TokenApi;
 import io.raftkv.command.CommandCodec;
+import io.raftkv.command.FormatVersions;
 import io.raftkv.snapshot.SnapshotManifest;
 import java.util.Map;
 
@@ -29,7 +30,11 @@ public final class AgentFormats {
 
     /** The versions that a cluster writes after its first TTL key or session. */
     public static final Map<String, Integer> WITH_TTL =
-            Map.of("command", CommandCodec.VERSION, "snapshot", SnapshotManifest.FORMAT_VERSION);
+            Map.of("command", FormatVersions.TTL, "snapshot", FormatVersions.TTL);
+
+    /** The versions that a cluster writes once the Consul API is enabled. */
+    public static final Map<String, Integer> WITH_CONSUL =
+            Map.of("command", FormatVersions.CONSUL, "snapshot", FormatVersions.CONSUL);
 
     private AgentFormats() {}
 }

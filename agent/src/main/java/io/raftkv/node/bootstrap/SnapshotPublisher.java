@@ -1,5 +1,6 @@
 package io.raftkv.node.bootstrap;
 
+import io.raftkv.command.FormatVersions;
 import io.raftkv.command.StateHeader;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.DiskFile;
@@ -13,7 +14,9 @@ import io.raftkv.snapshot.SnapshotManifest;
 import io.raftkv.snapshot.SnapshotStore;
 import io.raftkv.snapshot.SnapshotVerificationLevel;
 import io.raftkv.statemachine.ClockRecord;
+import io.raftkv.statemachine.ConsulRecord;
 import io.raftkv.statemachine.KeySpaceException;
+import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.KeySpaceView;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -141,9 +144,7 @@ public final class SnapshotPublisher {
         try (KeySpaceView state = keySpace.openCheckpoint(staging)) {
             StateHeader header = state.header();
             return new SnapshotManifest(
-                    ClockRecord.existsIn(state)
-                            ? SnapshotManifest.FORMAT_VERSION
-                            : SnapshotManifest.FORMAT_VERSION_FIRST,
+                    formatVersion(state),
                     origin.clusterId(),
                     origin.epoch(),
                     header.applied().index(),
@@ -186,5 +187,12 @@ public final class SnapshotPublisher {
             file.sync();
             return file.size();
         }
+    }
+
+    private static int formatVersion(KeySpaceReader state) {
+        if (ConsulRecord.read(state).isPresent()) {
+            return FormatVersions.CONSUL;
+        }
+        return ClockRecord.existsIn(state) ? FormatVersions.TTL : FormatVersions.INITIAL;
     }
 }

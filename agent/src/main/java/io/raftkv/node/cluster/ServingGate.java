@@ -67,6 +67,11 @@ public final class ServingGate {
         return firstRejection(NotServingReason::fences);
     }
 
+    /** Returns the same error as {@link #rejection}, except on a drained node. Consul clients know only one address. */
+    public Optional<ApiException> rejectionIgnoringDrain() {
+        return closed.isEmpty() ? Optional.empty() : firstRejection(reason -> reason != NotServingReason.DRAINING);
+    }
+
     private Optional<ApiException> firstRejection(Predicate<NotServingReason> filter) {
         return closed.entrySet().stream()
                 .filter(entry -> filter.test(entry.getKey()))

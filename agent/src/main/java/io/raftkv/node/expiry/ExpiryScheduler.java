@@ -5,6 +5,7 @@ import io.raftkv.command.Command;
 import io.raftkv.command.CommandResult;
 import io.raftkv.util.DaemonThreads;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -115,11 +116,13 @@ public final class ExpiryScheduler implements AutoCloseable {
             long startNanos = nanoClock.getAsLong();
             boolean moreSessions = expireSessions(term, nowMillis);
             boolean moreKeys = expireKeys(nowMillis);
+            Optional<Command.Prune> prune = expiryState.pruner.next(nowMillis);
+            prune.ifPresent(command -> node.submit(command).join());
             if (nowMillis - expiryState.storedMillis() >= TICK_MILLIS && expiryState.keys.hasDeadlines()) {
                 node.submit(Command.Expire.TICK).join();
             }
             lastFailure = "";
-            return moreSessions || moreKeys
+            return moreSessions || moreKeys || prune.isPresent()
                     ? Math.min(CHECK_INTERVAL_NANOS, PAUSE_FACTOR * (nanoClock.getAsLong() - startNanos))
                     : CHECK_INTERVAL_NANOS;
         } catch (RuntimeException failure) {

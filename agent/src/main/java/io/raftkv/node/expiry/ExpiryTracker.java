@@ -5,9 +5,12 @@ import io.raftkv.command.ClockReading;
 import io.raftkv.command.KeyNamespace;
 import io.raftkv.node.cluster.SystemRecordCache;
 import io.raftkv.statemachine.ClockRecord;
+import io.raftkv.statemachine.ConsulRecord;
 import io.raftkv.statemachine.KeySpaceReader;
+import io.raftkv.statemachine.LockDelays;
 import io.raftkv.statemachine.SessionRecord;
 import io.raftkv.statemachine.StoredValue;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
@@ -18,6 +21,7 @@ public final class ExpiryTracker implements SystemRecordCache {
     final ServiceClock clock;
     final SessionTable sessions;
     final ExpiredKeyScanner keys;
+    final RecordPruner pruner;
     private volatile StoredValue storedClock;
     private volatile Runnable changeListener = () -> {};
 
@@ -25,12 +29,14 @@ public final class ExpiryTracker implements SystemRecordCache {
         clock = new ServiceClock(nanoClock);
         sessions = new SessionTable(clock);
         keys = new ExpiredKeyScanner(state);
+        pruner = new RecordPruner(state);
     }
 
     @Override
     public void load(KeySpaceReader reader) {
         storedClock = reader.get(KeyNamespace.SYSTEM, ClockRecord.KEY);
         sessions.clear();
+        pruner.load(reader);
         if (isInUse()) {
             keys.mark(ExpiredKeyScanner.INDEX.start());
             reader.scan(KeyNamespace.SYSTEM, SessionRecord.ALL, false, (key, value) -> {
@@ -49,6 +55,9 @@ public final class ExpiryTracker implements SystemRecordCache {
             changeListener.run();
         } else if (value != null && ExpiredKeyScanner.INDEX.contains(key)) {
             keys.mark(key);
+            changeListener.run();
+        } else if (key.equals(ConsulRecord.KEY) || LockDelays.ALL.contains(key)) {
+            pruner.onApplied(key, value);
             changeListener.run();
         }
     }
@@ -76,6 +85,11 @@ public final class ExpiryTracker implements SystemRecordCache {
         return storedClock != null;
     }
 
+    /** Returns the record that exists once the Consul API is enabled. */
+    public Optional<ConsulRecord> consul() {
+        return pruner.consul();
+    }
+
     public ClockReading reading() {
         return clock.reading();
     }
@@ -91,7 +105,7 @@ public final class ExpiryTracker implements SystemRecordCache {
 
     /** Returns whether this node is the leader and a key or session may expire. */
     boolean needsExpiryChecks() {
-        return clock.term() != 0 && (keys.mayHaveDeadlines() || sessions.size() > 0);
+        return clock.term() != 0 && (keys.mayHaveDeadlines() || sessions.size() > 0 || pruner.hasWork());
     }
 
     /** @param listener called on the apply thread when {@link #needsExpiryChecks} may have become true */

@@ -4,13 +4,13 @@ import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Role;
 import io.raftkv.auth.Caller;
-import io.raftkv.auth.CallerKind;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Command;
 import io.raftkv.command.CommandResult;
 import io.raftkv.command.ExpiryPolicy;
 import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.Mutation;
+import io.raftkv.command.SessionOptions;
 import io.raftkv.node.write.RequestTrace;
 import io.raftkv.statemachine.ExpiryKind;
 import io.raftkv.statemachine.KeyExpiry;
@@ -24,7 +24,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Implements {@link SessionService} on a running node. A renewal is kept only in the leader's memory and is
@@ -40,9 +42,9 @@ public final class RaftSessionService implements SessionService {
     private final ExpiryScheduler expiry;
     private final KeySpaceReader state;
     private final Executor readers;
-    private final LongAdder renewed = new LongAdder();
-    private final LongAdder lost = new LongAdder();
-    private final LongAdder closed = new LongAdder();
+    private final Counters counters;
+
+    private record Counters(LongAdder renewed, LongAdder lost, LongAdder closed) {}
 
     /** @param readers runs reads that are slow or may block on disk I/O */
     public RaftSessionService(
@@ -51,6 +53,23 @@ public final class RaftSessionService implements SessionService {
             ExpiryScheduler expiry,
             KeySpaceReader state,
             Executor readers) {
+        this(
+                expiryState,
+                node,
+                expiry,
+                state,
+                readers,
+                new Counters(new LongAdder(), new LongAdder(), new LongAdder()));
+    }
+
+    private RaftSessionService(
+            ExpiryTracker expiryState,
+            LeaderOperations node,
+            ExpiryScheduler expiry,
+            KeySpaceReader state,
+            Executor readers,
+            Counters counters) {
+        this.counters = counters;
         this.expiryState = expiryState;
         this.node = node;
         this.expiry = expiry;
@@ -59,15 +78,35 @@ public final class RaftSessionService implements SessionService {
     }
 
     @Override
-    public CompletableFuture<ActiveSession> open(Caller caller, Duration ttl, String name, RequestTrace trace) {
-        String by = owner(caller);
-        Command open = new Command.OpenSession(ttl.toMillis(), Bytes.utf8(name), Bytes.utf8(by));
+    public CompletableFuture<ActiveSession> open(
+            Caller caller, Duration ttl, String name, SessionOptions options, RequestTrace trace) {
+        String by = SessionService.ownerName(caller);
+        Command open = new Command.OpenSession(ttl.toMillis(), Bytes.utf8(name), Bytes.utf8(by), options);
         return unlessRejected(
                         node.rejection().or(node::diskSpaceError).or(this::checkSessionLimit),
                         () -> upgradeFormats(caller, trace))
                 .thenCompose(raised -> node.submit(open))
                 .thenApply(result -> new ActiveSession(
-                        ((CommandResult.SessionOpened) result).id(), name, by, ttl.toMillis(), ttl.toMillis()));
+                        ((CommandResult.SessionOpened) result).id(),
+                        name,
+                        by,
+                        ttl.toMillis(),
+                        ttl.toMillis(),
+                        options));
+    }
+
+    /** Returns a service with the same sessions and statistics that admits requests by other rules. */
+    public SessionService admittedBy(LeaderOperations other) {
+        return new RaftSessionService(expiryState, other, expiry, state, readers, counters);
+    }
+
+    @Override
+    public CompletableFuture<Set<Long>> usable(Caller caller, Set<Long> ids) {
+        Predicate<Long> isUsable = id -> find(caller, Role.WRITE, id).isPresent();
+        return ids.stream().allMatch(isUsable)
+                ? CompletableFuture.completedFuture(ids)
+                : confirmLeadership()
+                        .thenApply(term -> ids.stream().filter(isUsable).collect(Collectors.toSet()));
     }
 
     private Optional<ApiException> checkSessionLimit() {
@@ -85,11 +124,11 @@ public final class RaftSessionService implements SessionService {
         return confirmLeadership().thenCompose(term -> {
             Optional<ActiveSession> session = find(caller, Role.WRITE, id);
             if (session.isEmpty()) {
-                lost.increment();
+                counters.lost().increment();
                 throw SessionService.lost(id);
             }
             if (expiryState.sessions.renew(id, term)) {
-                renewed.increment();
+                counters.renewed().increment();
                 return CompletableFuture.completedFuture(session.get());
             }
             // The expiry may already be in the log, or may never get there. Settle it and report the outcome to the
@@ -107,7 +146,7 @@ public final class RaftSessionService implements SessionService {
                         "session " + id + " was opened without credentials, and may have keys that this token may not"
                                 + " write: stop renewing it instead");
             }
-            return closeFully(id).thenRun(closed::increment);
+            return closeFully(id).thenRun(counters.closed()::increment);
         });
     }
 
@@ -143,7 +182,7 @@ public final class RaftSessionService implements SessionService {
         return confirmLeadership()
                 .thenApplyAsync(
                         term -> expiryState.sessions.list(
-                                after, limit, session -> canAccess(caller, Role.READ, session)),
+                                after, limit, session -> SessionService.canAccess(caller, Role.READ, session.by())),
                         readers);
     }
 
@@ -176,9 +215,9 @@ public final class RaftSessionService implements SessionService {
     public SessionStats stats() {
         return new SessionStats(
                 expiryState.sessions.size(),
-                renewed.sum(),
-                lost.sum(),
-                closed.sum(),
+                counters.renewed().sum(),
+                counters.lost().sum(),
+                counters.closed().sum(),
                 expiry.expiredSessions(),
                 expiry.expiredKeys(),
                 expiry.backlogMillis());
@@ -204,15 +243,7 @@ public final class RaftSessionService implements SessionService {
     }
 
     private Optional<ActiveSession> find(Caller caller, Role role, long id) {
-        return expiryState.sessions.find(id).filter(session -> canAccess(caller, role, session));
-    }
-
-    private static boolean canAccess(Caller caller, Role role, ActiveSession session) {
-        return caller.hasRole(role) || session.by().isEmpty() || session.by().equals(owner(caller));
-    }
-
-    private static String owner(Caller caller) {
-        return caller.kind() == CallerKind.TOKEN || caller.kind() == CallerKind.JWT ? caller.name() : "";
+        return expiryState.sessions.find(id).filter(session -> SessionService.canAccess(caller, role, session.by()));
     }
 
     private static <T> CompletableFuture<T> unlessRejected(

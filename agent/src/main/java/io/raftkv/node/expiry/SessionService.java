@@ -2,11 +2,15 @@ package io.raftkv.node.expiry;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
+import io.raftkv.api.Role;
 import io.raftkv.auth.Caller;
+import io.raftkv.auth.CallerKind;
 import io.raftkv.command.Mutation;
+import io.raftkv.command.SessionOptions;
 import io.raftkv.node.write.RequestTrace;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -19,7 +23,16 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface SessionService {
     /** @param trace is marked if this was the feature's first use in the cluster, as in {@link #admit} */
-    CompletableFuture<ActiveSession> open(Caller caller, Duration ttl, String name, RequestTrace trace);
+    default CompletableFuture<ActiveSession> open(Caller caller, Duration ttl, String name, RequestTrace trace) {
+        return open(caller, ttl, name, null, trace);
+    }
+
+    /** @param options may be given only once the Consul API is enabled */
+    CompletableFuture<ActiveSession> open(
+            Caller caller, Duration ttl, String name, SessionOptions options, RequestTrace trace);
+
+    /** Returns those of the sessions that are active and that the caller may use for locks. */
+    CompletableFuture<Set<Long>> usable(Caller caller, Set<Long> ids);
 
     /** Renews the session for at least its TTL, measured from just before this call. */
     CompletableFuture<ActiveSession> renew(Caller caller, long id);
@@ -48,5 +61,14 @@ public interface SessionService {
                 "session " + id
                         + " has ended or belongs to another client, so you do not hold its keys or locks. Open a"
                         + " new session");
+    }
+
+    /** Checks whether the caller may use a session that belongs to {@code owner}. */
+    static boolean canAccess(Caller caller, Role role, String owner) {
+        return caller.hasRole(role) || owner.isEmpty() || owner.equals(ownerName(caller));
+    }
+
+    static String ownerName(Caller caller) {
+        return caller.kind() == CallerKind.TOKEN || caller.kind() == CallerKind.JWT ? caller.name() : "";
     }
 }

@@ -70,7 +70,7 @@ final class SessionTable {
             Row row = entry.getValue();
             if (row.record.hasEnded()
                     || row.dueInTerm == term
-                    || row.renewedMillis + row.record.ttlMillis() <= nowMillis) {
+                    || (row.record.ttlMillis() > 0 && row.renewedMillis + row.record.ttlMillis() <= nowMillis)) {
                 row.dueInTerm = term;
                 due.add(entry.getKey());
                 if (due.size() == limit) {
@@ -109,6 +109,7 @@ final class SessionTable {
                 row.record.name().toUtf8(),
                 row.record.by().toUtf8(),
                 ttl,
-                Math.max(0, Math.min(ttl, remainingMillis)));
+                Math.max(0, Math.min(ttl, remainingMillis)),
+                row.record.options());
     }
 }

@@ -115,6 +115,7 @@ public final class WatchHub implements AutoCloseable {
      * read.
      */
     public void awaitEnded() {
+        post(watcherRegistry::beginShutdown);
         if (!hasWatchers) {
             return;
         }

@@ -15,4 +15,9 @@ public interface WatchSink {
 
     /** Disconnects a client that is not reading. The subscription is already closed. */
     void disconnect();
+
+    /** Returns whether the watch continues on a drained node, until the node stops. */
+    default boolean survivesDrain() {
+        return false;
+    }
 }

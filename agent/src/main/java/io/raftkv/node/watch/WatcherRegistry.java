@@ -49,6 +49,7 @@ final class WatcherRegistry {
     private Long unconfirmedSinceNanos;
 
     private int drainBatchSize;
+    private boolean stopping;
 
     WatcherRegistry(
             WatchBuffer buffer, WatchBackend node, Executor executor, LongSupplier nanoClock, WatchLimits limits) {
@@ -72,9 +73,18 @@ final class WatcherRegistry {
         watcher.bookmarkDueNanos = watcher.openedNanos
                 + watcher.request.timeout().orElse(limits.bookmark()).toNanos();
         node.rejection()
+                .filter(rejection -> rejection.code() != ErrorCode.DRAINING || endsWithDrain(watcher))
                 .ifPresentOrElse(
                         rejection -> watchDispatcher.end(watcher, WatchDispatcher.terminationFor(rejection)),
                         () -> requestRound(watcher));
+    }
+
+    void beginShutdown() {
+        stopping = true;
+    }
+
+    private boolean endsWithDrain(Watcher watcher) {
+        return stopping || !watcher.watchSink.survivesDrain();
     }
 
     void onSent(Watcher watcher) {
@@ -176,6 +186,7 @@ final class WatcherRegistry {
         drainBatchSize = Math.max(drainBatchSize, (all.size() + DRAIN_STEPS - 1) / DRAIN_STEPS);
         all.stream()
                 .filter(Watcher::isLive)
+                .filter(this::endsWithDrain)
                 .limit(drainBatchSize)
                 .toList()
                 .forEach(one -> watchDispatcher.endWithBookmark(one, reason));

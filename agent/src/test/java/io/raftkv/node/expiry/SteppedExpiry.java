@@ -90,7 +90,7 @@ public final class SteppedExpiry implements LeaderOperations {
         if (losesProposals) {
             return CompletableFuture.failedFuture(new ApiException(ErrorCode.OUTCOME_UNKNOWN, "lost"));
         }
-        ClockReading clock = command.isTimed() ? expiryState.reading() : null;
+        ClockReading clock = CommandGroup.needClock(List.of(command)) ? expiryState.reading() : null;
         log.add(new CommandGroup(0, clock, List.of(command)));
         KvStateMachine.AppliedEntry applied = machine.apply(new LogPosition(term, log.size()), log.get(log.size() - 1));
         applied.changes().forEach((key, value) -> {

@@ -331,6 +331,23 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
             }
 
             @Override
+            public Integer transaction(Command.Transaction transaction) {
+                return (int) transaction.steps().stream()
+                        .filter(step -> step.type().writes())
+                        .count();
+            }
+
+            @Override
+            public Integer enableConsul(Command.EnableConsul enable) {
+                return 0;
+            }
+
+            @Override
+            public Integer prune(Command.Prune prune) {
+                return 0;
+            }
+
+            @Override
             public Integer openSession(Command.OpenSession open) {
                 return 0;
             }

@@ -1,11 +1,11 @@
 package io.raftkv.http.endpoint;
 
 import io.raftkv.api.ErrorCode;
-import io.raftkv.command.Bytes;
 import io.raftkv.http.Exchange;
 import io.raftkv.node.ReadConsistency;
 import io.raftkv.node.watch.EncodedWatchResponse;
 import io.raftkv.node.watch.WatchEncoder;
+import io.raftkv.node.watch.WatchHub;
 import io.raftkv.node.watch.WatchRequest;
 import io.raftkv.node.watch.WatchResponse;
 import io.raftkv.node.watch.WatchSink;
@@ -13,14 +13,15 @@ import io.raftkv.node.watch.WatchSpec;
 import io.raftkv.node.watch.WatchSubscription;
 import io.raftkv.node.watch.WatchTermination;
 import io.raftkv.statemachine.KeyRange;
-import io.raftkv.statemachine.StoredValue;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.LongPredicate;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
-/** Serves {@code GET /keys/{key}?wait=}. Reads the key and, while it is unchanged, watches it and reads again. */
-final class KeyLongPoll implements WatchSink {
+/** Serves a read that waits for a change. It reads and, while the result is unchanged, watches and reads again. */
+public final class BlockingRead<T> implements WatchSink {
     /** Encodes no payload, because only the notification matters. */
     private static final WatchEncoder EMPTY_FORMAT = new WatchEncoder() {
         @Override
@@ -35,28 +36,31 @@ final class KeyLongPoll implements WatchSink {
     };
 
     private final Exchange exchange;
-    private final AuthorizingKvService kv;
+    private final WatchHub watches;
     private final WatchWriteScheduler writeScheduler;
-    private final Bytes key;
-    private final LongPredicate isUnchanged;
-    private final Consumer<Optional<StoredValue>> responder;
+    private final KeyRange range;
+    private final Function<ReadConsistency, CompletableFuture<T>> reader;
+    private final Predicate<T> isUnchanged;
+    private final Consumer<T> responder;
 
     // The next two fields are guarded by this.
     private long deadlineNanos;
     private WatchSubscription activeWatch;
 
-    /** @param isUnchanged tests the key's revision, which is 0 while the key is absent */
-    KeyLongPoll(
+    /** @param reader must check the caller's access, because a change in the range only triggers another read */
+    public BlockingRead(
             Exchange exchange,
-            AuthorizingKvService kv,
+            WatchHub watches,
             WatchWriteScheduler writeScheduler,
-            Bytes key,
-            LongPredicate isUnchanged,
-            Consumer<Optional<StoredValue>> responder) {
+            KeyRange range,
+            Function<ReadConsistency, CompletableFuture<T>> reader,
+            Predicate<T> isUnchanged,
+            Consumer<T> responder) {
         this.exchange = exchange;
-        this.kv = kv;
+        this.watches = watches;
         this.writeScheduler = writeScheduler;
-        this.key = key;
+        this.range = range;
+        this.reader = reader;
         this.isUnchanged = isUnchanged;
         this.responder = responder;
     }
@@ -70,7 +74,7 @@ final class KeyLongPoll implements WatchSink {
                 Optional.of(Duration.ofNanos(nanos)));
     }
 
-    void begin(Duration timeout) {
+    public void begin(Duration timeout) {
         synchronized (this) {
             deadlineNanos = exchange.startNanos() + timeout.toNanos();
         }
@@ -87,10 +91,10 @@ final class KeyLongPoll implements WatchSink {
 
     private void read(ReadConsistency consistency) {
         // Captured before the read, so that a change in between costs an extra read but is not missed.
-        long startRevision = kv.watchedRevision();
-        exchange.respondWhen(kv.get(exchange.caller(), key, consistency, exchange.trace()), stored -> {
-            if (!isUnchanged.test(stored.map(StoredValue::revision).orElse(0L)) || !watchAfter(startRevision)) {
-                responder.accept(stored);
+        long startRevision = watches.revision();
+        exchange.respondWhen(reader.apply(consistency), result -> {
+            if (!isUnchanged.test(result) || !watchAfter(startRevision)) {
+                responder.accept(result);
             }
         });
     }
@@ -99,7 +103,7 @@ final class KeyLongPoll implements WatchSink {
     private synchronized boolean watchAfter(long revision) {
         long remainingNanos = deadlineNanos - System.nanoTime();
         if (remainingNanos > 0) {
-            activeWatch = kv.watch(exchange.caller(), untilChange(KeyRange.only(key), revision, remainingNanos), this);
+            activeWatch = watches.open(untilChange(range, revision, remainingNanos), this);
         }
         return remainingNanos > 0;
     }
@@ -110,7 +114,7 @@ final class KeyLongPoll implements WatchSink {
     }
 
     /**
-     * Rereads the key locally. A stale read suffices, because this node has just applied the change or a read-index
+     * Reads again locally. A stale read suffices, because this node has just applied the change or a read-index
      * round has confirmed that nothing changed.
      */
     @Override
@@ -125,6 +129,8 @@ final class KeyLongPoll implements WatchSink {
         writeScheduler.execute(exchange, () -> {
             if (watchTermination.code() == ErrorCode.COMPACTED) {
                 read(ReadConsistency.STALE);
+            } else if (watchTermination.code() == ErrorCode.DRAINING && survivesDrain()) {
+                exchange.respondWhen(reader.apply(ReadConsistency.STALE), responder);
             } else {
                 exchange.error(watchTermination.code(), watchTermination.message(), null);
             }
@@ -135,5 +141,10 @@ final class KeyLongPoll implements WatchSink {
     @Override
     public void disconnect() {
         exchange.error(ErrorCode.DRAINING, WatchEndpoint.STOPPING, null);
+    }
+
+    @Override
+    public boolean survivesDrain() {
+        return exchange.isConsul();
     }
 }

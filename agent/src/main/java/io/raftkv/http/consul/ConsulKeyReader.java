@@ -1,0 +1,140 @@
+package io.raftkv.http.consul;
+
+import io.raftkv.api.ApiException;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.Role;
+import io.raftkv.command.Bytes;
+import io.raftkv.command.KeyNamespace;
+import io.raftkv.http.Exchange;
+import io.raftkv.http.QueryParameters;
+import io.raftkv.http.RawRequestTarget;
+import io.raftkv.http.endpoint.AuthorizingKvService;
+import io.raftkv.http.endpoint.BlockingRead;
+import io.raftkv.http.endpoint.KeySizeValidator;
+import io.raftkv.http.endpoint.WatchWriteScheduler;
+import io.raftkv.node.KvService;
+import io.raftkv.node.ReadConsistency;
+import io.raftkv.node.TransactionService;
+import io.raftkv.node.watch.WatchHub;
+import io.raftkv.statemachine.KeyRange;
+import io.raftkv.statemachine.StoredValue;
+import io.raftkv.statemachine.Tombstones;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.eclipse.jetty.http.HttpField;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.PreEncodedHttpField;
+
+/** Serves {@code GET /v1/kv/{key}}, including lists and blocking queries. */
+record ConsulKeyReader(
+        KvService keys,
+        TransactionService views,
+        Optional<WatchHub> watches,
+        WatchWriteScheduler writeScheduler,
+        ConsulResponses responses,
+        int keySizeBytesMax) {
+    private static final HttpField FILTERED = new PreEncodedHttpField("X-Consul-Results-Filtered-By-ACLs", "true");
+
+    void get(Exchange exchange) {
+        Bytes key = exchange.pathVariable();
+        KeySizeValidator.check(key, keySizeBytesMax);
+        QueryParameters query = exchange.parameters();
+        if (exchange.target().path().contains("//")) {
+            redirectToCleanPath(exchange);
+        } else if (query.has("keys")) {
+            list(
+                    exchange,
+                    key,
+                    Optional.of(query.text("separator")
+                            .or(() -> query.text("seperator"))
+                            .orElse("")));
+        } else if (query.has("recurse")) {
+            list(exchange, key, Optional.empty());
+        } else {
+            getOne(exchange, key);
+        }
+    }
+
+    private static void redirectToCleanPath(Exchange exchange) {
+        RawRequestTarget target = exchange.target();
+        String location = target.path().replaceAll("/+", "/") + (target.query() == null ? "" : "?" + target.query());
+        exchange.respond(301, null, Exchange.EMPTY, new HttpField(HttpHeader.LOCATION, location));
+    }
+
+    private void list(Exchange exchange, Bytes prefix, Optional<String> separator) {
+        long knownIndex = ConsulRequests.knownIndex(exchange);
+        List<Bytes> parts = PrefixListing.readableParts(exchange.caller(), prefix);
+        if (!parts.contains(prefix)) {
+            exchange.responseHeader(FILTERED);
+        }
+        serve(
+                exchange,
+                KeyRange.prefix(prefix),
+                Exchange.JSON,
+                consistency -> views.scan(
+                        consistency,
+                        view -> new PrefixListing(prefix, separator).read(view, parts, knownIndex, responses)));
+    }
+
+    private void getOne(Exchange exchange, Bytes key) {
+        if (key.isEmpty()) {
+            throw QueryParameters.badRequest("Missing key name");
+        }
+        if (!AuthorizingKvService.permits(exchange.caller(), Role.READ, key)) {
+            throw new ApiException(ErrorCode.FORBIDDEN, "this token may not read this key");
+        }
+        long knownIndex = ConsulRequests.knownIndex(exchange);
+        boolean raw = exchange.parameters().has("raw");
+        Function<StoredValue, byte[]> encoder =
+                value -> raw ? value.value().unsafeArray() : responses.entries(List.of(value.toEntry(key)));
+        serve(
+                exchange,
+                KeyRange.only(key),
+                raw ? Exchange.BINARY : Exchange.JSON,
+                consistency -> keys.get(key, consistency, exchange.trace())
+                        .thenCompose(found -> withIndex(key, found, knownIndex, encoder)));
+    }
+
+    /** Uses the value, which usually comes from the cache, if it determines the index. Otherwise reads a view. */
+    private CompletableFuture<IndexedRead> withIndex(
+            Bytes key, Optional<StoredValue> found, long knownIndex, Function<StoredValue, byte[]> encoder) {
+        if (found.isPresent() && found.get().revision() >= knownIndex) {
+            long index = found.get().revision();
+            return CompletableFuture.completedFuture(new IndexedRead(index, index == knownIndex, found.map(encoder)));
+        }
+        // The first read has already waited for the requested consistency.
+        return views.lookUp(ReadConsistency.STALE, view -> {
+            Optional<StoredValue> value = Optional.ofNullable(view.get(KeyNamespace.DATA, key));
+            long index = value.map(StoredValue::revision)
+                    .orElseGet(() -> Math.max(IndexedRead.floor(view), Tombstones.lastDeletion(view, key)));
+            return IndexedRead.of(view, index, knownIndex, value.map(encoder));
+        });
+    }
+
+    private void serve(
+            Exchange exchange,
+            KeyRange range,
+            HttpField contentType,
+            Function<ReadConsistency, CompletableFuture<IndexedRead>> reader) {
+        ReadConsistency consistency = ConsulRequests.consistency(exchange);
+        Duration wait = ConsulRequests.waitTime(exchange);
+        Consumer<IndexedRead> responder = read -> {
+            responses.addReadHeaders(exchange, read.index());
+            read.body()
+                    .ifPresentOrElse(
+                            body -> exchange.respond(200, contentType, body),
+                            () -> exchange.respond(404, null, Exchange.EMPTY));
+        };
+        if (!exchange.isParked()) {
+            exchange.respondWhen(reader.apply(consistency), responder);
+            return;
+        }
+        WatchHub hub =
+                watches.orElseThrow(() -> new ApiException(ErrorCode.CONFLICT, AuthorizingKvService.WATCHES_DISABLED));
+        new BlockingRead<>(exchange, hub, writeScheduler, range, reader, IndexedRead::unchanged, responder).begin(wait);
+    }
+}

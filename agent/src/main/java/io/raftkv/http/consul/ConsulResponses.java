@@ -1,0 +1,104 @@
+package io.raftkv.http.consul;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.util.ByteArrayBuilder;
+import io.raftkv.api.Json;
+import io.raftkv.command.Bytes;
+import io.raftkv.command.KeyEntry;
+import io.raftkv.http.Exchange;
+import io.raftkv.node.member.ClusterService;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.eclipse.jetty.http.HttpField;
+import org.eclipse.jetty.http.PreEncodedHttpField;
+
+/** Encodes the response bodies and headers that Consul's routes share. */
+final class ConsulResponses {
+    private static final HttpField KNOWN_LEADER = new PreEncodedHttpField("X-Consul-KnownLeader", "true");
+    private static final HttpField NO_LEADER = new PreEncodedHttpField("X-Consul-KnownLeader", "false");
+    private static final HttpField LAST_CONTACT = new PreEncodedHttpField("X-Consul-LastContact", "0");
+    private static final byte[] TRUE = "true".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] FALSE = "false".getBytes(StandardCharsets.US_ASCII);
+
+    private final ClusterService cluster;
+    private final SessionUuids uuids;
+
+    ConsulResponses(ClusterService cluster, SessionUuids uuids) {
+        this.cluster = cluster;
+        this.uuids = uuids;
+    }
+
+    static void respondBoolean(Exchange exchange, boolean result) {
+        exchange.respond(200, Exchange.JSON, result ? TRUE : FALSE);
+    }
+
+    void addReadHeaders(Exchange exchange, long index) {
+        boolean hasLeader = !exchange.parameters().has("stale")
+                || !cluster.leader().leader().isEmpty();
+        exchange.responseHeader(new HttpField("X-Consul-Index", Long.toString(index)));
+        exchange.responseHeader(hasLeader ? KNOWN_LEADER : NO_LEADER);
+        exchange.responseHeader(LAST_CONTACT);
+    }
+
+    byte[] entries(List<KeyEntry> entries) {
+        ByteArrayBuilder body = new ByteArrayBuilder();
+        try (JsonGenerator json = Json.mapper().getFactory().createGenerator(body)) {
+            json.writeStartArray();
+            for (KeyEntry entry : entries) {
+                write(json, entry);
+            }
+            json.writeEndArray();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return body.toByteArray();
+    }
+
+    byte[] transactionResults(List<KeyEntry> entries) {
+        ByteArrayBuilder body = new ByteArrayBuilder();
+        try (JsonGenerator json = Json.mapper().getFactory().createGenerator(body)) {
+            json.writeStartObject();
+            json.writeArrayFieldStart("Results");
+            for (KeyEntry entry : entries) {
+                if (isListable(entry.key())) {
+                    json.writeStartObject();
+                    json.writeFieldName("KV");
+                    write(json, entry);
+                    json.writeEndObject();
+                }
+            }
+            json.writeEndArray();
+            json.writeNullField("Errors");
+            json.writeEndObject();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return body.toByteArray();
+    }
+
+    /** Checks whether a key is valid UTF-8. JSON cannot represent other keys. */
+    static boolean isListable(Bytes key) {
+        return Bytes.utf8(key.toUtf8()).equals(key);
+    }
+
+    private void write(JsonGenerator json, KeyEntry entry) throws IOException {
+        json.writeStartObject();
+        json.writeNumberField("LockIndex", entry.lockCount());
+        json.writeStringField("Key", entry.key().toUtf8());
+        json.writeFieldName("Flags");
+        json.writeNumber(Long.toUnsignedString(entry.flags()));
+        if (entry.value().isEmpty()) {
+            json.writeNullField("Value");
+        } else {
+            json.writeBinaryField("Value", entry.value().unsafeArray());
+        }
+        if (entry.holder() != 0) {
+            json.writeStringField("Session", uuids.format(entry.holder()));
+        }
+        json.writeNumberField("CreateIndex", entry.createRevision());
+        json.writeNumberField("ModifyIndex", entry.revision());
+        json.writeEndObject();
+    }
+}

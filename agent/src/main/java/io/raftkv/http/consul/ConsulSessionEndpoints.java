@@ -1,0 +1,183 @@
+package io.raftkv.http.consul;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftkv.api.ApiException;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.Json;
+import io.raftkv.api.Role;
+import io.raftkv.auth.Caller;
+import io.raftkv.command.Bytes;
+import io.raftkv.command.KeyNamespace;
+import io.raftkv.command.SessionOptions;
+import io.raftkv.http.ConsulError;
+import io.raftkv.http.Exchange;
+import io.raftkv.http.QueryParameters;
+import io.raftkv.node.ReadConsistency;
+import io.raftkv.node.TransactionService;
+import io.raftkv.node.cluster.LeaderTracker;
+import io.raftkv.node.expiry.SessionService;
+import io.raftkv.node.member.ClusterService;
+import io.raftkv.statemachine.KeyRange;
+import io.raftkv.statemachine.KeySpaceReader;
+import io.raftkv.statemachine.SessionRecord;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** Serves {@code /v1/session/}. The leader serves changes and renewals, and any node serves reads. */
+record ConsulSessionEndpoints(
+        SessionService sessions,
+        TransactionService views,
+        ClusterService cluster,
+        SessionUuids uuids,
+        ConsulResponses responses) {
+    /** Sessions cannot be watched. Delaying a blocking query keeps its client from polling in a tight loop. */
+    private static final long BLOCK_MILLIS_MAX = 1000;
+
+    void create(Exchange exchange) {
+        SessionCreateRequest request = SessionCreateRequest.parse(
+                ConsulRequests.body(exchange),
+                exchange.contactedNode(),
+                id -> cluster.nodes().nodes().stream()
+                        .anyMatch(member -> member.id().equals(id)));
+        if (exchange.tryMarkSubmitted()) {
+            exchange.respondWhen(
+                    sessions.open(
+                            exchange.caller(), request.ttl(), request.name(), request.options(), exchange.trace()),
+                    session -> exchange.respondJson(200, Map.of("ID", uuids.format(session.id()))));
+        }
+    }
+
+    void renew(Exchange exchange) {
+        exchange.respondWhen(
+                sessions.renew(exchange.caller(), id(exchange))
+                        .thenApply(Optional::of)
+                        .exceptionally(failure -> ifLost(failure, Optional.empty())),
+                renewed -> renewed.ifPresentOrElse(
+                        session -> exchange.respondJson(
+                                200,
+                                List.of(toJson(session.id(), session.name(), session.ttlMillis(), session.options()))),
+                        () -> exchange.respond(
+                                404, ConsulError.TEXT, "Session not found".getBytes(StandardCharsets.UTF_8))));
+    }
+
+    /** Succeeds for a session that has already ended, but not for an active session of another token. */
+    void destroy(Exchange exchange) {
+        long id = id(exchange);
+        if (!exchange.tryMarkSubmitted()) {
+            return;
+        }
+        CompletableFuture<Boolean> ended = sessions.close(exchange.caller(), id)
+                .thenApply(done -> true)
+                .exceptionally(failure -> ifLost(failure, false))
+                .thenCompose(closed -> closed
+                        ? CompletableFuture.completedFuture(true)
+                        : views.lookUp(
+                                ReadConsistency.STALE,
+                                view -> SessionRecord.readActive(view, id).isEmpty()));
+        exchange.respondWhen(ended, gone -> {
+            if (!gone) {
+                throw new ApiException(ErrorCode.FORBIDDEN, "the session belongs to another token");
+            }
+            ConsulResponses.respondBoolean(exchange, true);
+        });
+    }
+
+    void info(Exchange exchange) {
+        read(exchange, KeyRange.only(SessionRecord.key(id(exchange))), session -> true);
+    }
+
+    void list(Exchange exchange) {
+        read(exchange, SessionRecord.ALL, session -> true);
+    }
+
+    void listForNode(Exchange exchange) {
+        Bytes node = exchange.pathVariable();
+        if (node.isEmpty()) {
+            throw QueryParameters.badRequest("Missing node name");
+        }
+        read(
+                exchange,
+                SessionRecord.ALL,
+                session -> session.options() != null
+                        && session.options().nodeLabel().equals(node));
+    }
+
+    private record Listing(List<JsonNode> sessions, long revision) {}
+
+    private void read(Exchange exchange, KeyRange records, Predicate<SessionRecord> filter) {
+        ReadConsistency consistency = ConsulRequests.consistency(exchange);
+        long knownIndex = ConsulRequests.knownIndex(exchange);
+        long delayMillis =
+                Math.min(BLOCK_MILLIS_MAX, ConsulRequests.waitTime(exchange).toMillis());
+        Supplier<CompletableFuture<Listing>> reader =
+                () -> views.scan(consistency, view -> listing(view, records, filter, exchange.caller()));
+        exchange.respondWhen(
+                reader.get()
+                        .thenCompose(first -> first.revision() > knownIndex
+                                ? CompletableFuture.completedFuture(first)
+                                : new CompletableFuture<Boolean>()
+                                        .completeOnTimeout(true, delayMillis, TimeUnit.MILLISECONDS)
+                                        .thenCompose(waited -> reader.get())),
+                listing -> {
+                    responses.addReadHeaders(exchange, listing.revision());
+                    exchange.respondJson(200, listing.sessions());
+                });
+    }
+
+    private Listing listing(KeySpaceReader view, KeyRange records, Predicate<SessionRecord> filter, Caller caller) {
+        List<JsonNode> found = new ArrayList<>();
+        view.scan(KeyNamespace.SYSTEM, records, false, (key, stored) -> {
+            SessionRecord session = SessionRecord.decode(stored);
+            if (!session.hasEnded()
+                    && filter.test(session)
+                    && SessionService.canAccess(caller, Role.READ, session.by().toUtf8())) {
+                found.add(toJson(
+                        SessionRecord.idOf(key), session.name().toUtf8(), session.ttlMillis(), session.options()));
+            }
+            return true;
+        });
+        return new Listing(found, view.header().revision());
+    }
+
+    /** @param options {@code null} for a native session, which is shown with the TTL that would last equally long */
+    private JsonNode toJson(long id, String name, long ttlMillis, SessionOptions options) {
+        SessionOptions shown =
+                options != null ? options : new SessionOptions(false, 0, Bytes.utf8(ttlMillis / 2 + "ms"), Bytes.EMPTY);
+        ObjectNode json = Json.mapper()
+                .createObjectNode()
+                .put("ID", uuids.format(id))
+                .put("Name", name)
+                .put("Node", shown.nodeLabel().toUtf8())
+                .put("LockDelay", shown.lockDelayNanos())
+                .put("Behavior", shown.releasesKeys() ? "release" : "delete")
+                .put("TTL", shown.ttlLabel().toUtf8());
+        json.putArray("NodeChecks").add(SessionCreateRequest.NODE_CHECK);
+        return json.putNull("ServiceChecks").put("CreateIndex", id).put("ModifyIndex", id);
+    }
+
+    private long id(Exchange exchange) {
+        Bytes text = exchange.pathVariable();
+        if (text.isEmpty()) {
+            throw QueryParameters.badRequest("Missing session");
+        }
+        return uuids.parse(text.toUtf8());
+    }
+
+    /** Returns the fallback if the failure means that the session is lost, and rethrows any other failure. */
+    private static <T> T ifLost(Throwable failure, T fallback) {
+        Throwable cause = LeaderTracker.unwrap(failure);
+        if (cause instanceof ApiException error && error.code() == ErrorCode.SESSION_LOST) {
+            return fallback;
+        }
+        throw new CompletionException(cause);
+    }
+}

@@ -1,0 +1,75 @@
+package io.raftkv.http.consul;
+
+import io.raftkv.api.Role;
+import io.raftkv.auth.Caller;
+import io.raftkv.command.Bytes;
+import io.raftkv.command.CommandResult;
+import io.raftkv.command.StepType;
+import io.raftkv.command.TransactionStep;
+import io.raftkv.http.Exchange;
+import io.raftkv.http.QueryParameters;
+import io.raftkv.http.endpoint.AuthorizingKvService;
+import io.raftkv.http.endpoint.InstrumentedKvService;
+import io.raftkv.http.endpoint.KeySizeValidator;
+import io.raftkv.metrics.StorageOperation;
+import io.raftkv.node.TransactionService;
+import io.raftkv.node.expiry.SessionService;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/** Validates a client's transaction steps, proposes them, and records the operation metrics. */
+record TransactionSubmitter(
+        TransactionService transactions, SessionService sessions, InstrumentedKvService metrics, int keySizeBytesMax) {
+    /** @throws ApiException if the key is missing or too long, or a value would be stored where no GET can reach it */
+    void checkKey(StepType type, Bytes key) {
+        KeySizeValidator.check(key, keySizeBytesMax);
+        if (key.isEmpty() && !type.coversPrefix()) {
+            throw QueryParameters.badRequest("Missing key name");
+        }
+        if (type.setsValue() && ConsulRequests.hasEmptySegment(key)) {
+            throw QueryParameters.badRequest("a key must not begin with / or contain //");
+        }
+    }
+
+    static boolean permits(Caller caller, TransactionStep step) {
+        return AuthorizingKvService.permits(caller, step.type().writes() ? Role.WRITE : Role.READ, step.key());
+    }
+
+    /** Proposes authorized steps. A session of another token is treated as a session that has ended. */
+    CompletableFuture<CommandResult> submit(Exchange exchange, List<TransactionStep> steps) {
+        Set<Long> locking = steps.stream()
+                .filter(TransactionSubmitter::usesLock)
+                .map(TransactionStep::session)
+                .collect(Collectors.toSet());
+        if (locking.isEmpty()) {
+            return propose(exchange, steps);
+        }
+        return sessions.usable(exchange.caller(), locking)
+                .thenCompose(usable -> propose(
+                        exchange,
+                        steps.stream()
+                                .map(step -> usesLock(step) && !usable.contains(step.session())
+                                        ? step.withoutSession()
+                                        : step)
+                                .toList()));
+    }
+
+    private static boolean usesLock(TransactionStep step) {
+        return step.type() == StepType.LOCK || step.type() == StepType.UNLOCK;
+    }
+
+    private CompletableFuture<CommandResult> propose(Exchange exchange, List<TransactionStep> steps) {
+        StorageOperation operation = steps.size() > 1
+                ? StorageOperation.BATCH
+                : switch (steps.get(0).type()) {
+                    case SET -> StorageOperation.PUT;
+                    case DELETE -> StorageOperation.DELETE;
+                    case DELETE_PREFIX, DELETE_PREFIX_PART -> StorageOperation.BATCH;
+                    default -> StorageOperation.CAS;
+                };
+        return metrics.recordWrite(
+                operation, List.of(), exchange.trace(), () -> transactions.transact(steps, exchange.trace()));
+    }
+}
