@@ -114,13 +114,21 @@ public final class BatchEndpoint {
             ExpiryPolicy ttl = ExpiryParameterParser.of(
                     Optional.ofNullable(operation.ttl()), Optional.ofNullable(operation.session()), field + ".%s");
             switch (operation.op()) {
-                case "put" -> mutations.add(new Mutation.Put(key, value(operation, field), ttl));
+                case "put" ->
+                    mutations.add(new Mutation.Put(
+                            key,
+                            value(operation, field),
+                            ttl,
+                            FlagsParameterParser.of(operation.flags(), field + ".flags")));
                 case "delete" -> {
                     if (operation.value() != null) {
                         throw badRequest(field + ".value is not allowed: a delete has no value");
                     }
                     if (ttl != null) {
                         throw badRequest(field + " is a delete, and cannot have a TTL or a session");
+                    }
+                    if (operation.flags() != null) {
+                        throw badRequest(field + " is a delete, and cannot have flags");
                     }
                     mutations.add(new Mutation.Delete(key));
                 }

@@ -2,6 +2,7 @@ package io.raftkv.http.endpoint;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
+import io.raftkv.api.kv.KeyFlags;
 import io.raftkv.api.kv.SessionApi;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.CommandResult;
@@ -14,7 +15,6 @@ import io.raftkv.http.PercentEncoding;
 import io.raftkv.http.QueryParameters;
 import io.raftkv.http.RouteTable;
 import io.raftkv.node.ReadConsistency;
-import io.raftkv.statemachine.ExpiryKind;
 import io.raftkv.statemachine.KeyExpiry;
 import io.raftkv.statemachine.KeyRange;
 import io.raftkv.statemachine.StoredValue;
@@ -82,6 +82,10 @@ public final class KeyEndpoints {
             if (stored.get().expiry() != null) {
                 exchange.responseHeader(expiryHeader(stored.get().expiry()));
             }
+            if (stored.get().flags() != 0) {
+                exchange.responseHeader(new HttpField(
+                        KeyFlags.HEADER, KeyFlags.format(stored.get().flags())));
+            }
             if (preconditions.ifNoneMatchHolds(revision)) {
                 exchange.respond(200, type, stored.get().value().unsafeArray(), ApiHeaders.etag(revision));
             } else {
@@ -91,9 +95,12 @@ public final class KeyEndpoints {
     }
 
     private HttpField expiryHeader(KeyExpiry expiry) {
-        return expiry.kind() == ExpiryKind.SESSION
-                ? new HttpField(SessionApi.SESSION, Long.toString(expiry.number()))
-                : new HttpField(SessionApi.EXPIRES_IN, Long.toString((kv.millisUntil(expiry.number()) + 999) / 1000));
+        return switch (expiry.kind()) {
+            case SESSION -> new HttpField(SessionApi.SESSION, Long.toString(expiry.number()));
+            case LOCK -> new HttpField(SessionApi.HOLDER, Long.toString(expiry.number()));
+            case DEADLINE ->
+                new HttpField(SessionApi.EXPIRES_IN, Long.toString((kv.millisUntil(expiry.number()) + 999) / 1000));
+        };
     }
 
     /** Returns the requested content type. Types that a browser would execute or render as a page are not offered. */
@@ -112,8 +119,11 @@ public final class KeyEndpoints {
         }
         requirePlainBody(exchange);
         Bytes key = key(exchange);
-        Mutation put =
-                new Mutation.Put(key, Bytes.wrap(exchange.body()), ExpiryParameterParser.of(exchange.parameters()));
+        Mutation put = new Mutation.Put(
+                key,
+                Bytes.wrap(exchange.body()),
+                ExpiryParameterParser.of(exchange.parameters()),
+                FlagsParameterParser.of(exchange.parameters()));
         Runnable write = () -> write(
                 exchange,
                 key,

@@ -10,7 +10,6 @@ import io.raftkv.node.ListItem;
 import io.raftkv.node.ListPage;
 import io.raftkv.node.ListQuery;
 import io.raftkv.node.ReadConsistency;
-import io.raftkv.statemachine.ExpiryKind;
 import io.raftkv.statemachine.KeyRange;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -156,10 +155,13 @@ public final class ListEndpoint {
         json.writeStringField("value", value.isPresent() ? value.get() : TextOrBase64Codec.base64(item.value()));
         json.writeStringField("encoding", value.isPresent() ? TextOrBase64Codec.UTF8 : TextOrBase64Codec.BASE64);
         json.writeNumberField("revision", item.revision());
-        if (item.expiry() != null && item.expiry().kind() == ExpiryKind.DEADLINE) {
-            json.writeNumberField("expires_in_ms", kv.millisUntil(item.expiry().number()));
-        } else if (item.expiry() != null) {
-            json.writeStringField("session", Long.toString(item.expiry().number()));
+        if (item.expiry() != null) {
+            long number = item.expiry().number();
+            switch (item.expiry().kind()) {
+                case DEADLINE -> json.writeNumberField("expires_in_ms", kv.millisUntil(number));
+                case SESSION -> json.writeStringField("session", Long.toString(number));
+                case LOCK -> json.writeStringField("holder", Long.toString(number));
+            }
         }
         json.writeEndObject();
     }

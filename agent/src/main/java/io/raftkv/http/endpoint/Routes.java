@@ -39,7 +39,7 @@ public final class Routes {
                         Route.of("HEAD", "/keys/{key}", Role.READ, keys::get)
                                 .withParameters("consistency", "wait", "type"),
                         Route.of("PUT", "/keys/{key}", Role.WRITE, keys::put)
-                                .withParameters("ttl", "session", "wait")
+                                .withParameters("ttl", "session", "wait", "flags")
                                 .withBody()
                                 .writing(),
                         // The body is unused, but a truncated or malformed body indicates that the request is not what

@@ -8,6 +8,7 @@ import io.raftkv.api.Json;
 import io.raftkv.api.Quorum;
 import io.raftkv.api.access.AuditEntry;
 import io.raftkv.api.access.AuditResponse;
+import io.raftkv.api.cluster.ConsulSettings;
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.api.cluster.JoinResponse;
 import io.raftkv.api.cluster.LeaderResponse;
@@ -34,6 +35,7 @@ import io.raftkv.api.node.StatsResponse;
 import io.raftkv.api.node.StoreStats;
 import io.raftkv.api.node.VersionResponse;
 import io.raftkv.api.node.WalStats;
+import io.raftkv.command.FormatVersions;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -258,6 +260,13 @@ public final class FakeAgent {
             case "/health" ->
                 new HealthResponse(reasons.isEmpty() ? "healthy" : "degraded", id, reasons, vote.of(suffrage), null);
             case "/stats" -> stats();
+            case "/admin/consul" -> {
+                if (!cluster.knowsTtl) {
+                    throw new FakeFailure(ErrorCode.UNKNOWN_PATH, "no such path", null);
+                }
+                boolean enabled = cluster.commandFormat >= FormatVersions.CONSUL;
+                yield new ConsulSettings(enabled, enabled ? ConsulSettings.DEFAULT_DATACENTER : null);
+            }
             case "/version" ->
                 new VersionResponse(
                         "1.0.0",

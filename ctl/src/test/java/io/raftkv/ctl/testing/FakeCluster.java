@@ -2,6 +2,7 @@ package io.raftkv.ctl.testing;
 
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.command.Bytes;
+import io.raftkv.command.FormatVersions;
 import io.raftkv.ctl.base.client.KeyTtl;
 import io.raftkv.ctl.base.client.StoredEntry;
 import java.io.Closeable;
@@ -121,10 +122,22 @@ public final class FakeCluster implements Closeable {
         return put(key, value, KeyTtl.PERMANENT);
     }
 
+    public long put(Bytes key, byte[] value, KeyTtl life) {
+        return put(key, value, life, 0);
+    }
+
+    public long flags(String key) {
+        return data.get(Bytes.utf8(key)).flags();
+    }
+
+    public void enableConsul() {
+        commandFormat = FormatVersions.CONSUL;
+    }
+
     /** Time stands still here. */
-    public synchronized long put(Bytes key, byte[] value, KeyTtl life) {
+    public synchronized long put(Bytes key, byte[] value, KeyTtl life, long flags) {
         revision++;
-        data.put(key, new StoredEntry(value, revision, life));
+        data.put(key, new StoredEntry(value, revision, life, flags));
         return revision;
     }
 

@@ -11,9 +11,11 @@ import io.raftkv.api.kv.BatchOperation;
 import io.raftkv.api.kv.BatchOperationResult;
 import io.raftkv.api.kv.BatchRequest;
 import io.raftkv.api.kv.BatchResponse;
+import io.raftkv.api.kv.KeyFlags;
 import io.raftkv.api.kv.KeysResponse;
 import io.raftkv.api.kv.SessionApi;
 import io.raftkv.command.Bytes;
+import io.raftkv.command.FormatVersions;
 import io.raftkv.config.ValueParsers;
 import io.raftkv.ctl.base.client.KeyTtl;
 import io.raftkv.ctl.base.client.StoredEntry;
@@ -69,14 +71,21 @@ final class FakeKeys {
                 } else if (entry.life() instanceof KeyTtl.OfSession session) {
                     exchange.getResponseHeaders().set(SessionApi.SESSION, session.id());
                 }
+                if (entry.life() instanceof KeyTtl.Held held) {
+                    exchange.getResponseHeaders().set(SessionApi.HOLDER, held.session());
+                }
+                if (entry.flags() != 0) {
+                    exchange.getResponseHeaders().set(KeyFlags.HEADER, KeyFlags.format(entry.flags()));
+                }
                 exchange.sendResponseHeaders(200, entry.value().length == 0 ? -1 : entry.value().length);
                 exchange.getResponseBody().write(entry.value());
             }
             case "PUT" -> {
-                String query = exchange.getRequestURI().getQuery();
-                KeyTtl life = life(query == null ? null : query.substring("ttl=".length()), "query parameter");
+                Map<String, String> query = parameters(exchange.getRequestURI().getRawQuery());
+                KeyTtl life = life(query.get("ttl"), "query parameter");
+                long flags = flags(query.get("flags"));
                 checkConditions(exchange, entry);
-                exchange.getResponseHeaders().set("ETag", "\"" + cluster.put(key, body, life) + "\"");
+                exchange.getResponseHeaders().set("ETag", "\"" + cluster.put(key, body, life, flags) + "\"");
                 exchange.sendResponseHeaders(201, -1);
             }
             case "DELETE" -> {
@@ -95,8 +104,15 @@ final class FakeKeys {
         if (!cluster.knowsTtl) {
             throw new FakeFailure(ErrorCode.BAD_REQUEST, "unknown " + place + " 'ttl': this route accepts none", null);
         }
-        cluster.commandFormat = 2;
+        cluster.commandFormat = Math.max(cluster.commandFormat, FormatVersions.TTL);
         return new KeyTtl.Timed(ValueParsers.duration(ttl).toMillis());
+    }
+
+    private long flags(String text) {
+        if (text != null && cluster.commandFormat < FormatVersions.CONSUL) {
+            throw new FakeFailure(ErrorCode.NOT_SUPPORTED, "flags are not enabled", null);
+        }
+        return text == null ? 0 : Long.parseUnsignedLong(text);
     }
 
     private static void checkConditions(HttpExchange exchange, StoredEntry entry) {
@@ -131,7 +147,10 @@ final class FakeKeys {
                 continue;
             }
             long revision = cluster.put(
-                    Bytes.wrap(key), decode(operation.value(), operation.encoding()), life(operation.ttl(), "field"));
+                    Bytes.wrap(key),
+                    decode(operation.value(), operation.encoding()),
+                    life(operation.ttl(), "field"),
+                    flags(operation.flags()));
             results.add(new BatchOperationResult("put", revision, false));
         }
         return new BatchResponse(cluster.revision, results);
@@ -141,12 +160,17 @@ final class FakeKeys {
         return "base64".equals(encoding) ? Base64.getDecoder().decode(text) : text.getBytes(StandardCharsets.UTF_8);
     }
 
-    private KeysResponse page(String query) {
+    private static Map<String, String> parameters(String query) {
         Map<String, String> parameters = new HashMap<>();
-        for (String part : query.split("&")) {
+        for (String part : query == null ? new String[0] : query.split("&")) {
             String[] pair = part.split("=", 2);
             parameters.put(pair[0], URLDecoder.decode(pair[1].replace("+", "%2B"), StandardCharsets.UTF_8));
         }
+        return parameters;
+    }
+
+    private KeysResponse page(String query) {
+        Map<String, String> parameters = parameters(query);
         int limit = Integer.parseInt(parameters.get("limit"));
         Bytes prefix = Bytes.utf8(parameters.getOrDefault("prefix", ""));
         Bytes start = Bytes.utf8(parameters.getOrDefault("start", ""));
@@ -165,7 +189,10 @@ final class FakeKeys {
             }
             byte[] key = each.getKey().unsafeArray();
             StoredEntry entry = each.getValue();
-            ObjectNode item = new KeyRecord(key, entry.value(), entry.revision(), entry.life()).toJson();
+            ObjectNode item = new KeyRecord(key, entry.value(), entry.revision(), entry.life(), entry.flags()).toJson();
+            if (entry.life() instanceof KeyTtl.Held held) {
+                item.put("holder", held.session());
+            }
             if (item.has("ttl_ms")) {
                 item.set("expires_in_ms", item.remove("ttl_ms"));
             }

@@ -8,6 +8,8 @@ public final class SessionApi {
     public static final String EXPIRES_IN = "X-Raftkv-Expires-In";
     /** The response header that gives the ID of the session that a key is attached to. */
     public static final String SESSION = "X-Raftkv-Session";
+    /** The response header that gives the ID of the session that holds a key, if the key outlives that session. */
+    public static final String HOLDER = "X-Raftkv-Holder";
 
     public static final Duration TTL_MIN = Duration.ofSeconds(1);
     public static final Duration SESSION_TTL_DEFAULT = Duration.ofSeconds(30);

@@ -8,6 +8,7 @@ import io.raftkv.api.access.RotateTokenRequest;
 import io.raftkv.api.access.TokenChangeResponse;
 import io.raftkv.api.access.TokensResponse;
 import io.raftkv.api.access.WhoAmIResponse;
+import io.raftkv.api.cluster.ConsulSettings;
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.api.cluster.JoinResponse;
 import io.raftkv.api.cluster.LeaderResponse;
@@ -23,6 +24,7 @@ import io.raftkv.api.cluster.TransferResponse;
 import io.raftkv.api.history.HistoryResolution;
 import io.raftkv.api.history.HistoryResponse;
 import io.raftkv.api.kv.BatchResponse;
+import io.raftkv.api.kv.KeyFlags;
 import io.raftkv.api.kv.KeysResponse;
 import io.raftkv.api.kv.SessionApi;
 import io.raftkv.api.kv.SessionResponse;
@@ -312,6 +314,11 @@ public final class AgentClient implements Closeable {
         return get("/sessions?session=" + id, SessionResponse.class);
     }
 
+    /** Returns whether the Consul API is enabled. Agents without that API do not support this route. */
+    public ConsulSettings consulSettings() {
+        return get("/admin/consul", ConsulSettings.class);
+    }
+
     public WhoAmIResponse whoAmI() {
         return get("/whoami", WhoAmIResponse.class);
     }
@@ -382,10 +389,15 @@ public final class AgentClient implements Closeable {
                 HttpCall.get(KeyUrlEncoder.encodePath(key) + (stale ? "?consistency=stale" : "")), timeout);
         KeyTtl keyTtl = reply.header(SessionApi.SESSION.toLowerCase(Locale.ROOT))
                 .<KeyTtl>map(KeyTtl.OfSession::new)
+                .or(() ->
+                        reply.header(SessionApi.HOLDER.toLowerCase(Locale.ROOT)).map(KeyTtl.Held::new))
                 .or(() -> reply.header(SessionApi.EXPIRES_IN.toLowerCase(Locale.ROOT))
                         .map(seconds -> new KeyTtl.Timed(1000 * Long.parseLong(seconds))))
                 .orElse(KeyTtl.PERMANENT);
-        return new StoredEntry(reply.body(), revision(reply), keyTtl);
+        long flags = reply.header(KeyFlags.HEADER.toLowerCase(Locale.ROOT))
+                .flatMap(KeyFlags::parse)
+                .orElse(0L);
+        return new StoredEntry(reply.body(), revision(reply), keyTtl, flags);
     }
 
     /** Writes a key and returns its new revision. */
@@ -399,8 +411,16 @@ public final class AgentClient implements Closeable {
      * @param ttl the key's TTL, or empty for a permanent key
      */
     public long put(byte[] key, byte[] value, WriteCondition condition, Optional<Duration> ttl) {
+        return put(key, value, condition, ttl, 0);
+    }
+
+    /** Writes a key with flags and returns its new revision. Flags other than 0 require the Consul API. */
+    public long put(byte[] key, byte[] value, WriteCondition condition, Optional<Duration> ttl, long flags) {
         String target = KeyUrlEncoder.encodePath(key)
                 + ttl.map(time -> "?ttl=" + KeyTtl.format(time)).orElse("");
+        if (flags != 0) {
+            target += (ttl.isPresent() ? "&" : "?") + "flags=" + KeyFlags.format(flags);
+        }
         return revision(requestSender.send(new HttpCall("PUT", target, condition.headers(), value), timeout));
     }
 
@@ -431,13 +451,18 @@ public final class AgentClient implements Closeable {
         return post("/batch", json, BatchResponse.class);
     }
 
-    private <T> T get(String target, Class<T> type) {
+    /** Sends a change with this client's audit and lease headers. A non-empty body is JSON. */
+    HttpReply change(String method, String target, byte[] body) {
+        return requestSender.send(
+                new HttpCall(method, target, withHeader(body.length == 0 ? Map.of() : JSON), body), timeout);
+    }
+
+    <T> T get(String target, Class<T> type) {
         return requestSender.json(requestSender.send(HttpCall.get(target), timeout), type);
     }
 
     private <T> T post(String target, byte[] body, Class<T> type) {
-        HttpCall call = new HttpCall("POST", target, withHeader(body.length == 0 ? Map.of() : JSON), body);
-        return requestSender.json(requestSender.send(call, timeout), type);
+        return requestSender.json(change("POST", target, body), type);
     }
 
     private static long revision(HttpReply reply) {

@@ -37,4 +37,7 @@ public sealed interface KeyTtl {
 
     /** A key that expires with a session. It signals that its owner is alive, so only the owner may rewrite it. */
     record OfSession(String id) implements KeyTtl {}
+
+    /** A key that a session has locked through the Consul API. The key remains when the session ends. */
+    record Held(String session) implements KeyTtl {}
 }

@@ -163,7 +163,7 @@ public final class BackupDrill {
 
     /**
      * Compares sampled keys between a restored agent and the live cluster, if it is reachable. A key with the same
-     * revision must have the same value. Keys changed or deleted since the backup are inconclusive.
+     * revision must have the same value and flags. Keys changed or deleted since the backup are inconclusive.
      */
     static final class ValueComparison {
         private final AgentClient restored;
@@ -235,7 +235,8 @@ public final class BackupDrill {
                 StoredEntry liveEntry = live.orElseThrow().read(key.bytes(), true);
                 if (liveEntry.revision() != restoredEntry.revision()) {
                     changedSince++;
-                } else if (Arrays.equals(liveEntry.value(), restoredEntry.value())) {
+                } else if (Arrays.equals(liveEntry.value(), restoredEntry.value())
+                        && liveEntry.flags() == restoredEntry.flags()) {
                     same++;
                 } else {
                     different.add(key.displayName());

@@ -100,6 +100,7 @@ final class DirectorySource implements RecordSource {
                 entry.key().getBytes(StandardCharsets.UTF_8),
                 TextFileReader.bytes(entry.file(), SizeLimits.VALUE_BYTES_MAX),
                 Optional.empty(),
+                0,
                 entry.file().toString());
     }
 

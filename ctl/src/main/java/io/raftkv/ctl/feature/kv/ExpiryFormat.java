@@ -11,10 +11,13 @@ final class ExpiryFormat {
 
     private ExpiryFormat() {}
 
-    /** @return {@code null} for a key that does not expire */
+    /** @return {@code null} for a key that does not expire and has no holder */
     static String of(KeyTtl ttl) {
         if (ttl instanceof KeyTtl.Timed timed) {
             return "in " + HumanDuration.format(Duration.ofMillis(timed.leftMillis()));
+        }
+        if (ttl instanceof KeyTtl.Held held) {
+            return "never (held by session " + held.session() + ")";
         }
         return ttl instanceof KeyTtl.OfSession session ? "with session " + session.id() : null;
     }

@@ -5,6 +5,7 @@ import static io.raftkv.ctl.feature.kv.ExpiryFormat.keys;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.kv.KeyFlags;
 import io.raftkv.ctl.base.client.KeyTtl;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.service.keys.KeyRecord;
@@ -57,7 +58,7 @@ public final class ExportDecoder {
     private long withLease;
     private long withForeignSession;
     private long sessionKeys;
-    private long withFlags;
+    private long withInvalidFlags;
     private long withReplacedKey;
     private long omittedByLimit;
 
@@ -93,10 +94,10 @@ public final class ExportDecoder {
             }
         });
         withValue += item.value().length > 0 ? 1 : 0;
+        withInvalidFlags += KeyRecord.flagsOf(record).isEmpty() ? 1 : 0;
         if (store == SourceStoreKind.ETCD) {
             fromEtcd = true;
         } else if (store == SourceStoreKind.CONSUL) {
-            withFlags += record.path("flags").asText("0").equals("0") ? 0 : 1;
             withReplacedKey += record.path("key").asText("").indexOf(REPLACEMENT_CHARACTER) >= 0 ? 1 : 0;
         }
         candidateFormats.removeIf(other -> store != SourceStoreKind.RAFTKV || !other.mayHaveWritten(record));
@@ -125,7 +126,7 @@ public final class ExportDecoder {
         } else {
             return item;
         }
-        return new KeyRecord(item.key(), item.value(), item.revision(), options.leased());
+        return new KeyRecord(item.key(), item.value(), item.revision(), options.leased(), item.flags());
     }
 
     /** @param rest the etcd response's fields other than its records */
@@ -183,8 +184,9 @@ public final class ExportDecoder {
             warnings.add("these fields are not imported: " + String.join(", ", ignoredFields) + "; to set a TTL, write "
                     + KeyRecord.TTL + " in milliseconds");
         }
-        if (withFlags > 0) {
-            warnings.add(keys(withFlags, "has", "have") + " flags: flags are not imported");
+        if (withInvalidFlags > 0) {
+            warnings.add(keys(withInvalidFlags, "has", "have")
+                    + " invalid flags, which are not imported: flags must be " + KeyFlags.RANGE);
         }
         if (withReplacedKey > 0) {
             warnings.add(

@@ -8,5 +8,6 @@ import java.util.Optional;
  *
  * @param store the store that produced the export
  * @param leased the TTL for keys with an etcd lease or a Consul session, whose duration is never exported
+ * @param stripPrefix the prefix to remove from each key; may be empty
  */
-record ImportFileOptions(Optional<SourceStoreKind> store, KeyTtl leased) {}
+record ImportFileOptions(Optional<SourceStoreKind> store, KeyTtl leased, String stripPrefix) {}

@@ -81,7 +81,7 @@ interface ImportRecordReader {
 
     private static TransferRecord toTransferRecord(KeyRecord item, String origin) {
         Check.argument(item.key().length > 0, "the key is empty");
-        return new TransferRecord(item.key(), item.value(), item.life().ttl(), origin);
+        return new TransferRecord(item.key(), item.value(), item.life().ttl(), item.flags(), origin);
     }
 
     private static CtlException invalidInput(String origin, String problem, Exception cause) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
+import io.raftkv.api.kv.KeyFlags;
 import io.raftkv.command.Bytes;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.AgentException;
@@ -41,6 +42,7 @@ final class KeyImporter implements Closeable {
     private final AgentClient client;
     private final ProgressBar progress;
     private final boolean onlyAbsent;
+    private final boolean withFlags;
     private final ExecutorService threads =
             Executors.newFixedThreadPool(BATCHES_IN_FLIGHT_MAX, DaemonThreads.factory("import"));
     private final Semaphore inFlight = new Semaphore(BATCHES_IN_FLIGHT_MAX);
@@ -53,10 +55,14 @@ final class KeyImporter implements Closeable {
     private long bytes;
     private CtlException fatalError;
 
-    /** @param onlyAbsent whether to skip existing keys, in which case the first value of a duplicate key wins */
-    public KeyImporter(AgentClient client, ProgressBar progress, boolean onlyAbsent) {
+    /**
+     * @param onlyAbsent whether to skip existing keys, in which case the first value of a duplicate key wins
+     * @param withFlags false to omit the records' flags, for a cluster that would reject them
+     */
+    public KeyImporter(AgentClient client, ProgressBar progress, boolean onlyAbsent, boolean withFlags) {
         this.client = client;
         this.progress = progress;
+        this.withFlags = withFlags;
         this.onlyAbsent = onlyAbsent;
     }
 
@@ -80,7 +86,7 @@ final class KeyImporter implements Closeable {
                 sendUnbatched(next);
                 continue;
             }
-            batch.add(next);
+            batch.add(next, flagsOf(next));
             if (batch.isFull()) {
                 send(batch);
                 batch = new PutBatch(onlyAbsent);
@@ -166,7 +172,7 @@ final class KeyImporter implements Closeable {
     private void put(TransferRecord item) {
         try {
             WriteCondition condition = onlyAbsent ? WriteCondition.IF_ABSENT : WriteCondition.ALWAYS;
-            client.put(item.key(), item.value(), condition, item.ttl());
+            client.put(item.key(), item.value(), condition, item.ttl(), flagsOf(item));
             recordSuccess(List.of(item));
         } catch (AgentException e) {
             if (e.errorCode() == ErrorCode.CONDITION_FAILED) {
@@ -179,6 +185,10 @@ final class KeyImporter implements Closeable {
         } catch (CtlException e) {
             stop(List.of(item), e);
         }
+    }
+
+    private long flagsOf(TransferRecord item) {
+        return withFlags ? item.flags() : 0;
     }
 
     private void awaitAll() {
@@ -234,11 +244,14 @@ final class KeyImporter implements Closeable {
             return item.value().length > BYTES_MAX / 2;
         }
 
-        void add(TransferRecord item) throws IOException {
+        void add(TransferRecord item, long flags) throws IOException {
             json.writeStartObject();
             json.writeStringField("op", "put");
             write("key", "key_encoding", item.key());
             write("value", "encoding", item.value());
+            if (flags != 0) {
+                json.writeStringField(KeyFlags.NAME, KeyFlags.format(flags));
+            }
             if (item.ttl().isPresent()) {
                 json.writeStringField("ttl", KeyTtl.format(item.ttl().get()));
             }

@@ -2,6 +2,7 @@ package io.raftkv.ctl.feature.kv;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.kv.KeyFlags;
 import io.raftkv.ctl.base.client.KeyQuery;
 import io.raftkv.ctl.base.client.KeyTtl;
 import io.raftkv.ctl.base.client.StoredEntry;
@@ -34,7 +35,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -64,8 +64,8 @@ public final class KvCommand extends GroupCommand {
             name = "get",
             description = {
                 "Print a key's value to stdout, byte for byte.",
-                "With '-o wide', the command shows the key's revision, size, and remaining TTL or session instead."
-                        + " With '-o json' or '-o yaml', the value is base64-encoded.",
+                "With '-o wide', the command shows the key's revision, size, flags, and remaining TTL or session"
+                        + " instead. With '-o json' or '-o yaml', the value is base64-encoded.",
                 "Exits with code 4 if the key does not exist."
             },
             footer = {
@@ -93,7 +93,9 @@ public final class KvCommand extends GroupCommand {
                 long revision,
                 int sizeBytes,
                 Long expiresInMs,
-                String session) {}
+                String session,
+                String holder,
+                String flags) {}
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
@@ -113,11 +115,20 @@ public final class KvCommand extends GroupCommand {
             KeyTtl keyTtl = entry.life();
             Long remainingMillis = keyTtl instanceof KeyTtl.Timed timed ? timed.leftMillis() : null;
             String session = keyTtl instanceof KeyTtl.OfSession bound ? bound.id() : null;
-            Table table = keyTtl.equals(KeyTtl.PERMANENT)
-                    ? Table.withHeadings("KEY", "REVISION", "SIZE").row(key.text(), entry.revision(), size)
-                    : Table.withHeadings("KEY", "REVISION", "SIZE", ExpiryFormat.HEADING)
-                            .row(key.text(), entry.revision(), size, ExpiryFormat.of(keyTtl));
-            Value value = new Value(key.text(), base64, "base64", entry.revision(), size, remainingMillis, session);
+            String holder = keyTtl instanceof KeyTtl.Held held ? held.session() : null;
+            Table table = new KeyTable()
+                    .add(key.text(), entry.revision(), size, keyTtl, entry.flags())
+                    .build(Column.left("REVISION"), Column.left("SIZE"));
+            Value value = new Value(
+                    key.text(),
+                    base64,
+                    "base64",
+                    entry.revision(),
+                    size,
+                    remainingMillis,
+                    session,
+                    holder,
+                    KeyFlags.format(entry.flags()));
             invocation.print(CommandReport.of("KeyValue", value).table(table).name(key.text()));
             return ExitCode.OK;
         }
@@ -137,7 +148,8 @@ public final class KvCommand extends GroupCommand {
             name = "put",
             description = {
                 "Set a key's value from an argument, a file or stdin.",
-                "Without --ttl, the key does not expire, even if it previously had a TTL or a session.",
+                "Without --ttl, the key does not expire, even if it previously had a TTL or a session."
+                        + " The write also clears the key's flags and lock holder.",
                 "Exits with code 6 if the --if-revision or --if-absent condition is not met. Code 6 can also mean"
                         + " that an agent is too old for --ttl. Exits with code 8 if the outcome of the write is"
                         + " unknown."
@@ -266,8 +278,8 @@ public final class KvCommand extends GroupCommand {
 
         @Option(
                 names = "--values",
-                description = "Also show each key's revision, size, and remaining TTL or session. JSON and YAML output"
-                        + " also includes the value.")
+                description = "Also show each key's revision, size, flags, and remaining TTL or session. JSON and YAML"
+                        + " output also includes the value.")
         private boolean values;
 
         @Option(
@@ -315,21 +327,13 @@ public final class KvCommand extends GroupCommand {
         }
 
         private static Table table(List<JsonNode> keys) {
-            List<Object[]> rows = new ArrayList<>();
-            boolean anyExpires = false;
+            KeyTable table = new KeyTable();
             for (JsonNode each : keys) {
                 KeyRecord item = KeyRecord.parse(each);
                 String size = HumanSize.format(item.value().length);
-                rows.add(new Object[] {each.path("key").asText(), item.revision(), size, ExpiryFormat.of(item.life())});
-                anyExpires |= !item.life().equals(KeyTtl.PERMANENT);
+                table.add(each.path("key").asText(), item.revision(), size, item.life(), item.flags());
             }
-            Column[] columns = {
-                Column.left("KEY"), Column.right("REVISION"), Column.right("SIZE"), Column.left(ExpiryFormat.HEADING)
-            };
-            int shown = anyExpires ? columns.length : columns.length - 1;
-            Table table = Table.of(Arrays.copyOf(columns, shown));
-            rows.forEach(row -> table.row(Arrays.copyOf(row, shown)));
-            return table;
+            return table.build(Column.right("REVISION"), Column.right("SIZE"));
         }
     }
 

@@ -44,8 +44,9 @@ import picocli.CommandLine.Parameters;
         name = "export",
         description = {
             "Export keys as NDJSON, or as files in a directory tree.",
-            "NDJSON records include a key's remaining TTL as 'ttl_ms'; a directory export does not preserve TTLs."
-                    + " Keys that are attached to sessions, such as locks, are skipped.",
+            "NDJSON records include a key's flags, and its remaining TTL as 'ttl_ms'; a directory export preserves"
+                    + " neither. Keys that are deleted when their session ends are skipped. Keys that a Consul session"
+                    + " releases when it ends are exported without their holder.",
             "Keys are read in pages. Each page is consistent, but the export as a whole is not. For a point-in-time"
                     + " copy, use 'raftkvctl backup create'.",
             "Exits with code 3 if a key cannot be written as a file."
@@ -75,9 +76,11 @@ final class KvExportCommand extends CtlCommand {
 
     /**
      * @param withTtl the number of exported keys that have a TTL
+     * @param withFlags the number of exported keys that have flags
      * @param ofSessions the number of keys skipped because they are attached to sessions
      */
-    private record Summary(long exported, long bytes, List<RejectedKey> refused, long withTtl, long ofSessions) {}
+    private record Summary(
+            long exported, long bytes, List<RejectedKey> refused, long withTtl, long withFlags, long ofSessions) {}
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
@@ -107,6 +110,10 @@ final class KvExportCommand extends CtlCommand {
             invocation.warn(ExpiryFormat.keys(summary.withTtl(), "has", "have")
                     + " a TTL, which a directory export does not preserve; to keep TTLs, export without"
                     + " --dir");
+        }
+        if (directory != null && summary.withFlags() > 0) {
+            invocation.warn(ExpiryFormat.keys(summary.withFlags(), "has", "have")
+                    + " flags, which a directory export does not preserve; to keep flags, export without --dir");
         }
         String message = "exported " + summary.exported() + " keys"
                 + (summary.ofSessions() > 0 ? ", " + summary.ofSessions() + " skipped (attached to sessions)" : "")
@@ -157,6 +164,7 @@ final class KvExportCommand extends CtlCommand {
         long count = 0;
         long bytes = 0;
         long withTtl = 0;
+        long withFlags = 0;
         long ofSessions = 0;
         for (Optional<JsonNode> next = pages.next(); next.isPresent(); next = pages.next()) {
             KeyRecord item = KeyRecord.parse(next.get());
@@ -172,10 +180,11 @@ final class KvExportCommand extends CtlCommand {
             count++;
             bytes += item.value().length;
             withTtl += item.life().ttl().isPresent() ? 1 : 0;
+            withFlags += item.flags() == 0 ? 0 : 1;
             progress.note(count + " " + unit);
             progress.advance(item.value().length);
         }
-        return new Summary(count, bytes, List.copyOf(refused), withTtl, ofSessions);
+        return new Summary(count, bytes, List.copyOf(refused), withTtl, withFlags, ofSessions);
     }
 
     /**

@@ -13,6 +13,7 @@ import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.service.keys.FlagsSupportCheck;
 import io.raftkv.ctl.service.keys.KeyRecord;
 import io.raftkv.ctl.service.keys.TtlSupportCheck;
 import java.io.IOException;
@@ -38,6 +39,9 @@ import picocli.CommandLine.Parameters;
             "The field 'ttl_ms' or 'expires_in_ms' (in CSV, the column 'ttl_ms') sets a key's TTL. The TTL starts"
                     + " when the key is imported and is at least one second. Keys that are attached to a RaftKV"
                     + " session are skipped.",
+            "The JSON field 'flags' is imported if the Consul API is enabled ('raftkvctl consul enable'). Otherwise,"
+                    + " the keys are imported without flags, and a warning is printed. Vault and other programs that"
+                    + " use Consul's locks need the flags.",
             "The format of the whole input is validated before anything is written. --dry-run also lists"
                     + " keys that exceed the cluster's size limits, and exits with code 3 if there are any."
                     + " Without the admin role, it can only warn about keys that exceed the default limits.",
@@ -48,7 +52,8 @@ import picocli.CommandLine.Parameters;
         footer = {
             "raftkvctl kv import keys.ndjson",
             "raftkvctl kv import --dir ./config --prefix config/ --dry-run",
-            "raftkvctl kv import etcd-export.json --from etcd --lease-ttl 5m"
+            "raftkvctl kv import etcd-export.json --from etcd --lease-ttl 5m",
+            "raftkvctl kv import etcd-export.json --strip-prefix /"
         })
 final class KvImportCommand extends CtlCommand {
     private static final int FAILURES_SHOWN_MAX = 10;
@@ -88,6 +93,13 @@ final class KvImportCommand extends CtlCommand {
                     + " Allow enough time for the applications to rewrite the keys that they still use.")
     private String leaseTtl;
 
+    @Option(
+            names = "--strip-prefix",
+            paramLabel = "TEXT",
+            description = "Remove this prefix from each key in the file that has it, such as the leading '/' of"
+                    + " etcd keys.")
+    private String stripPrefix = "";
+
     @Option(names = "--skip-existing", description = "Skip keys that already exist, e.g. after an interruption.")
     private boolean skipExisting;
 
@@ -110,6 +122,8 @@ final class KvImportCommand extends CtlCommand {
             TtlKeySummary expiring =
                     source instanceof ValidatedImportFile checked ? checked.ttlKeys() : TtlKeySummary.NONE;
             TtlSupportCheck ttlCheck = new TtlSupportCheck(invocation::client, invocation.output(), expiring.first());
+            boolean withFlags =
+                    source instanceof ValidatedImportFile checked && checkFlags(invocation, checked.flaggedKeys());
             List<String> consequences = new ArrayList<>();
             consequences.add("existing keys are " + (skipExisting ? "skipped" : "overwritten"));
             if (expiring.count() > 0) {
@@ -127,7 +141,7 @@ final class KvImportCommand extends CtlCommand {
             }
             ttlCheck.requireSupport();
             try (ProgressBar progress = invocation.output().progress("import", source.totalBytes());
-                    KeyImporter importer = new KeyImporter(invocation.client(), progress, skipExisting);
+                    KeyImporter importer = new KeyImporter(invocation.client(), progress, skipExisting, withFlags);
                     InterruptHook ignored = InterruptHook.withMessage(
                             invocation.output(),
                             () -> "interrupted after " + importer.written()
@@ -136,6 +150,28 @@ final class KvImportCommand extends CtlCommand {
                 progress.close();
                 return reportResult(invocation, summary, importer.fatalError());
             }
+        }
+    }
+
+    /** Returns whether there are flags that the cluster will store, and warns about flags that it will not store. */
+    private boolean checkFlags(Invocation invocation, long flaggedKeys) {
+        if (flaggedKeys == 0) {
+            return false;
+        }
+        String subject = ExpiryFormat.keys(flaggedKeys, "has", "have") + " flags: ";
+        try {
+            Optional<String> missingStep = FlagsSupportCheck.missingStep(invocation.client());
+            missingStep.ifPresent(step -> invocation.warn(subject
+                    + "flags are not imported, because the Consul API is not enabled. Vault and other programs that"
+                    + " use Consul's locks need them: " + step + ", then import without --skip-existing"));
+            return missingStep.isEmpty();
+        } catch (CtlException e) {
+            if (!change.dryRun()) {
+                throw e;
+            }
+            // A dry run validates a file even without a cluster.
+            invocation.warn(subject + "cannot check whether the cluster stores flags: " + e.getMessage());
+            return false;
         }
     }
 
@@ -165,8 +201,8 @@ final class KvImportCommand extends CtlCommand {
             if (file != null) {
                 throw new CtlException(ExitCode.USAGE, "specify a file or --dir, not both");
             }
-            if (from != null || leaseTtl != null) {
-                String option = from != null ? "--from" : "--lease-ttl";
+            if (from != null || leaseTtl != null || !stripPrefix.isEmpty()) {
+                String option = from != null ? "--from" : leaseTtl != null ? "--lease-ttl" : "--strip-prefix";
                 throw new CtlException(ExitCode.USAGE, option + " cannot be combined with --dir");
             }
             return new DirectorySource(directory, prefix, Optional.ofNullable(include));
@@ -175,7 +211,7 @@ final class KvImportCommand extends CtlCommand {
             throw new CtlException(ExitCode.USAGE, "--prefix and --include need --dir");
         }
         ImportFileOptions fileOptions = new ImportFileOptions(
-                Optional.ofNullable(from), TtlSupportCheck.parseTtlOption("--lease-ttl", leaseTtl));
+                Optional.ofNullable(from), TtlSupportCheck.parseTtlOption("--lease-ttl", leaseTtl), stripPrefix);
         if (file == null || file.equals("-")) {
             if (file == null && invocation.output().console().inTerminal()) {
                 throw new CtlException(

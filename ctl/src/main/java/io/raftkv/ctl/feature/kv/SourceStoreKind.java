@@ -29,7 +29,12 @@ public enum SourceStoreKind {
             case CONSUL -> {
                 Check.argument(record.has("flags"), "not a Consul record: it has no flags");
                 byte[] key = LosslessUtf8.encode(record.path("key").asText(""));
-                yield new KeyRecord(key, base64(record, "value"), 0, KeyTtl.PERMANENT);
+                yield new KeyRecord(
+                        key,
+                        base64(record, "value"),
+                        0,
+                        KeyTtl.PERMANENT,
+                        KeyRecord.flagsOf(record).orElse(0L));
             }
         };
     }

@@ -9,4 +9,8 @@ import java.util.Optional;
  * @param ttl empty if the key does not expire
  * @param origin the source file or line, for messages
  */
-record TransferRecord(byte[] key, byte[] value, Optional<Duration> ttl, String origin) {}
+record TransferRecord(byte[] key, byte[] value, Optional<Duration> ttl, long flags, String origin) {
+    TransferRecord withKey(byte[] newKey) {
+        return new TransferRecord(newKey, value, ttl, flags, origin);
+    }
+}

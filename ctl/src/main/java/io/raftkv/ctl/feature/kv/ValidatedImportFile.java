@@ -35,6 +35,7 @@ final class ValidatedImportFile implements RecordSource {
     private final long totalBytes;
     private final List<String> warnings;
     private final TtlKeySummary ttlKeys;
+    private final long flaggedKeys;
 
     private ValidatedImportFile(
             FileChannel file,
@@ -42,7 +43,9 @@ final class ValidatedImportFile implements RecordSource {
             long count,
             long totalBytes,
             List<String> warnings,
-            TtlKeySummary ttlKeys) {
+            TtlKeySummary ttlKeys,
+            long flaggedKeys) {
+        this.flaggedKeys = flaggedKeys;
         this.ttlKeys = ttlKeys;
         this.file = file;
         this.records = records;
@@ -88,6 +91,7 @@ final class ValidatedImportFile implements RecordSource {
             rejectEtcdSnapshot(name, file);
             long count = 0;
             long bytes = 0;
+            long flaggedKeys = 0;
             TtlKeySummary ttlKeys = TtlKeySummary.NONE;
             DuplicateKeyDetector repeated = new DuplicateKeyDetector();
             ImportRecordReader all = fromStart(name, file, options);
@@ -96,10 +100,12 @@ final class ValidatedImportFile implements RecordSource {
                 bytes += next.value().length;
                 repeated.add(next);
                 ttlKeys = ttlKeys.with(next);
+                flaggedKeys += next.flags() == 0 ? 0 : 1;
             }
             List<String> warnings = new ArrayList<>(all.warnings());
             warnings.addAll(repeated.describe());
-            return new ValidatedImportFile(file, fromStart(name, file, options), count, bytes, warnings, ttlKeys);
+            return new ValidatedImportFile(
+                    file, fromStart(name, file, options), count, bytes, warnings, ttlKeys, flaggedKeys);
         } catch (TextEncodingException e) {
             file.close();
             throw new CtlException(ExitCode.USAGE, e.getMessage(), null, e);
@@ -121,7 +127,8 @@ final class ValidatedImportFile implements RecordSource {
 
     private static ImportRecordReader fromStart(String name, FileChannel file, ImportFileOptions options)
             throws IOException {
-        return ImportRecordReader.of(name, Channels.newInputStream(file.position(0)), options);
+        ImportRecordReader records = ImportRecordReader.of(name, Channels.newInputStream(file.position(0)), options);
+        return options.stripPrefix().isEmpty() ? records : new PrefixStrippingReader(records, options.stripPrefix());
     }
 
     /**
@@ -160,6 +167,10 @@ final class ValidatedImportFile implements RecordSource {
 
     long count() {
         return count;
+    }
+
+    long flaggedKeys() {
+        return flaggedKeys;
     }
 
     TtlKeySummary ttlKeys() {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
+import io.raftkv.api.kv.KeyFlags;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.AgentException;
 import io.raftkv.ctl.base.client.KeyQuery;
@@ -24,10 +25,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -37,7 +40,8 @@ import java.util.function.Supplier;
  * revision at comparison time, and is skipped if the key has changed since.
  *
  * <p>Keys attached to a session on either side are excluded. Restoring such a key would represent an owner that may be
- * gone, and overwriting or deleting it could give a lock two holders.
+ * gone, and overwriting or deleting it could give a lock two holders. A key that outlives its session is excluded
+ * only while it is held. Otherwise, it is restored without its former holder.
  */
 final class KeyRestoreDiff {
     private static final int BATCH_MAX = 200;
@@ -49,6 +53,7 @@ final class KeyRestoreDiff {
     private final List<AbsentKey> absent = new ArrayList<>();
     private KeyListPreview sessionKeys = KeyListPreview.NONE;
     private final Map<KeyDiffKind, byte[]> firstKeyWithTtl = new EnumMap<>(KeyDiffKind.class);
+    private final Set<KeyDiffKind> kindsWithFlags = EnumSet.noneOf(KeyDiffKind.class);
 
     private KeyRestoreDiff(Path file) {
         this.file = file;
@@ -95,7 +100,7 @@ final class KeyRestoreDiff {
     private static List<KeyRecord> read(AgentClient client, byte[] key) {
         try {
             StoredEntry entry = client.read(key, false);
-            return List.of(new KeyRecord(key, entry.value(), entry.revision(), entry.life()));
+            return List.of(new KeyRecord(key, entry.value(), entry.revision(), entry.life(), entry.flags()));
         } catch (AgentException e) {
             if (e.errorCode() == ErrorCode.KEY_NOT_FOUND) {
                 return List.of();
@@ -125,7 +130,7 @@ final class KeyRestoreDiff {
                                     before.get().key(), after.get().key());
             if (order <= 0 && before.get().isOfSession()) {
                 sessionKeys = sessionKeys.with(text(before.get().key()));
-            } else if (order >= 0 && after.get().isOfSession()) {
+            } else if (order >= 0 && (after.get().isOfSession() || after.get().life() instanceof KeyTtl.Held)) {
                 sessionKeys = sessionKeys.with(text(after.get().key()));
             } else if (order < 0) {
                 add(KeyDiffKind.DELETED, before.get(), 0, writer);
@@ -140,9 +145,10 @@ final class KeyRestoreDiff {
         return any;
     }
 
-    /** Compares the values and the presence of a TTL. The remaining TTL is ignored. */
+    /** Compares the values, the flags and the presence of a TTL. The remaining TTL is ignored. */
     private static boolean differ(KeyRecord restored, KeyRecord live) {
         return !Arrays.equals(restored.value(), live.value())
+                || restored.flags() != live.flags()
                 || restored.life().ttl().isPresent() != live.life().ttl().isPresent();
     }
 
@@ -156,7 +162,11 @@ final class KeyRestoreDiff {
         if (keyTtl.ttl().isPresent()) {
             firstKeyWithTtl.putIfAbsent(kind, record.key());
         }
-        ObjectNode line = new KeyRecord(record.key(), record.value(), revision, keyTtl).toJson();
+        long flags = kind == KeyDiffKind.CREATED ? 0 : record.flags();
+        if (flags != 0) {
+            kindsWithFlags.add(kind);
+        }
+        ObjectNode line = new KeyRecord(record.key(), record.value(), revision, keyTtl, flags).toJson();
         writer.write(line.put("kind", kind.name()).toString());
         writer.write('\n');
         changed.merge(
@@ -182,6 +192,11 @@ final class KeyRestoreDiff {
     /** Returns any key of the given kinds that would be restored with a TTL. */
     Optional<byte[]> anyKeyWithTtl(Predicate<KeyDiffKind> filter) {
         return firstKeyWithTtl.keySet().stream().filter(filter).findFirst().map(firstKeyWithTtl::get);
+    }
+
+    /** Returns whether any key of the given kinds would be restored with flags. */
+    boolean anyKeyWithFlags(Predicate<KeyDiffKind> filter) {
+        return kindsWithFlags.stream().anyMatch(filter);
     }
 
     /** Returns the requested keys and prefixes that exist on neither side. */
@@ -221,7 +236,7 @@ final class KeyRestoreDiff {
     /**
      * One conditional write.
      *
-     * @param record the key with its value and remaining TTL at the restore point, and its current revision
+     * @param record the key with its value, flags and remaining TTL at the restore point, and its current revision
      */
     private record Change(KeyDiffKind kind, KeyRecord record) {
         WriteCondition condition() {
@@ -236,6 +251,9 @@ final class KeyRestoreDiff {
                 operation.remove(List.of("value", "encoding"));
             }
             record.life().ttl().ifPresent(ttl -> operation.put("ttl", KeyTtl.format(ttl)));
+            if (record.flags() != 0) {
+                operation.put(KeyFlags.NAME, KeyFlags.format(record.flags()));
+            }
             operations.add(operation.put("op", kind == KeyDiffKind.CREATED ? "delete" : "put"));
             condition.remove(List.of("value", "encoding"));
             conditions.add(condition);
@@ -275,7 +293,8 @@ final class KeyRestoreDiff {
                                 record.key(),
                                 record.value(),
                                 change.condition(),
-                                record.life().ttl());
+                                record.life().ttl(),
+                                record.flags());
                     }
                 });
                 if (written) {

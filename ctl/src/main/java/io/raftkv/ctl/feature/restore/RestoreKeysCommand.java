@@ -14,6 +14,7 @@ import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyPrefixResolver;
 import io.raftkv.ctl.cli.RecentBackupOptions;
 import io.raftkv.ctl.cli.WorkDirectoryOption;
+import io.raftkv.ctl.service.keys.FlagsSupportCheck;
 import io.raftkv.ctl.service.keys.TtlSupportCheck;
 import io.raftkv.ctl.service.repository.PointNotCoveredException;
 import java.io.IOException;
@@ -40,6 +41,8 @@ import picocli.CommandLine.Parameters;
             "A key with a TTL is restored with the TTL that remained at the restore point. Keys that are"
                     + " attached to a session, either now or in the backup, are skipped, so session locks keep"
                     + " their holders.",
+            "Flags are restored too, which requires the Consul API to be enabled. A key that a Consul session releases"
+                    + " when it ends is skipped only if it is held now; otherwise, it is restored without a holder.",
             "The backup is restored into a temporary agent on this machine. This requires raftkv-agent"
                     + " and enough disk space for the whole backup. If the restore point is later than the last"
                     + " backup, the newer log entries are backed up first.",
@@ -79,7 +82,9 @@ final class RestoreKeysCommand extends CtlCommand {
                     + " incremental backups.")
     private List<String> backups = List.of();
 
-    @Option(names = "--overwrite", description = "Also restore keys whose values have changed since the restore point.")
+    @Option(
+            names = "--overwrite",
+            description = "Also restore keys whose values or flags have changed since the restore point.")
     private boolean overwrite;
 
     @Option(names = "--delete-new", description = "Also delete keys that did not exist at the restore point.")
@@ -128,6 +133,9 @@ final class RestoreKeysCommand extends CtlCommand {
                 PointInTimeView.open(invocation, selection(invocation, liveClusterId), directory)) {
             KeyRestoreDiff changes = KeyRestoreDiff.compare(
                     restored.client(), invocation.client(), prefixes, keys, restored.createFile("changes"));
+            if (changes.anyKeyWithFlags(this::isSelected)) {
+                requireFlagsSupport(invocation);
+            }
             TtlSupportCheck timed = new TtlSupportCheck(
                     invocation::client, invocation.output(), changes.anyKeyWithTtl(this::isSelected));
             Plan plan = plan(invocation.context().name(), liveClusterId, restored.point(), changes, timed);
@@ -146,6 +154,17 @@ final class RestoreKeysCommand extends CtlCommand {
             return keyRestoreResult.leftAlone().count() == 0 && changes.absent().isEmpty()
                     ? ExitCode.OK
                     : ExitCode.PARTIAL;
+        }
+    }
+
+    private static void requireFlagsSupport(Invocation invocation) {
+        Optional<String> missingStep = FlagsSupportCheck.missingStep(invocation.client());
+        if (missingStep.isPresent()) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "the keys have flags, which this cluster cannot store because the Consul API is not enabled;"
+                            + " nothing was written",
+                    missingStep.get() + ", then repeat the command");
         }
     }
 

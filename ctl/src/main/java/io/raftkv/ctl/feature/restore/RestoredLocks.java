@@ -87,7 +87,8 @@ record RestoredLocks(List<RestoredLock> locks, Optional<String> incomplete) {
         if (!locks.isEmpty()) {
             report.line(
                             "  A restored lock is held while its session is renewed, even if its client has released it since.")
-                    .line("  To free such a lock: raftkvctl kv delete KEY --if-revision REVISION");
+                    .line("  To free such a lock: raftkvctl kv delete KEY --if-revision REVISION")
+                    .line("  To free a lock of the Consul API and keep its key: raftkvctl consul sessions --end ID");
         }
         incomplete.ifPresent(reason -> report.line(
                 "  Not all sessions were checked for restored locks (", reason, "); GET /sessions lists them."));

@@ -3,6 +3,7 @@ package io.raftkv.ctl.service.keys;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkv.api.Json;
+import io.raftkv.api.kv.KeyFlags;
 import io.raftkv.command.ExpiryPolicy;
 import io.raftkv.ctl.base.client.KeyTtl;
 import io.raftkv.util.Check;
@@ -10,15 +11,16 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
  * A key and its value in the JSON form {@code {"key","value","encoding","revision"}}, used by {@code GET /keys} with
  * values and by each line of an export. {@code key_encoding} appears only if the key is not UTF-8. The remaining TTL is
  * {@code expires_in_ms} in a listing and {@code ttl_ms} in an export. A key that is attached to a session has
- * {@code session}.
+ * {@code session}. A held key has {@code holder} in a listing, but not in an export. {@code flags} appears unless it is 0.
  */
-public record KeyRecord(byte[] key, byte[] value, long revision, KeyTtl life) {
+public record KeyRecord(byte[] key, byte[] value, long revision, KeyTtl life, long flags) {
     public static final String TTL = "ttl_ms";
     public static final String SESSION = "session";
     private static final String EXPIRES_IN = "expires_in_ms";
@@ -32,6 +34,10 @@ public record KeyRecord(byte[] key, byte[] value, long revision, KeyTtl life) {
             Pattern.compile("(?![0-9]{1,3}\\.000$)[0-9]{1,18}(\\.[0-9]{1,18})?([eE]\\+?[0-9]{1,2})?");
 
     private static final int DISPLAY_LENGTH_MAX = 200;
+
+    public KeyRecord(byte[] key, byte[] value, long revision, KeyTtl life) {
+        this(key, value, revision, life, 0);
+    }
 
     /** @throws IllegalArgumentException if the JSON is not a valid key record */
     public static KeyRecord parse(JsonNode node) {
@@ -49,7 +55,15 @@ public record KeyRecord(byte[] key, byte[] value, long revision, KeyTtl life) {
                 decode(node.path("key").textValue(), node.path("key_encoding").asText("utf8")),
                 decode(node.path("value").textValue(), node.path("encoding").asText("utf8")),
                 node.path("revision").asLong(0),
-                life(node));
+                life(node),
+                flagsOf(node).orElse(0L));
+    }
+
+    /** Returns a record's flags, which may be a string or a number, or empty if they are invalid. */
+    public static Optional<Long> flagsOf(JsonNode node) {
+        return node.hasNonNull(KeyFlags.NAME)
+                ? KeyFlags.parse(node.get(KeyFlags.NAME).asText().strip())
+                : Optional.of(0L);
     }
 
     private static KeyTtl life(JsonNode node) {
@@ -66,7 +80,11 @@ public record KeyRecord(byte[] key, byte[] value, long revision, KeyTtl life) {
             ttls.add(new KeyTtl.OfSession(session));
         }
         Check.argument(ttls.size() < 2, "a key can have only one of %s, %s and %s", TTL, EXPIRES_IN, SESSION);
-        return ttls.isEmpty() ? KeyTtl.PERMANENT : ttls.get(0);
+        if (!ttls.isEmpty()) {
+            return ttls.get(0);
+        }
+        String holder = node.path("holder").asText("");
+        return NUMBER.matcher(holder).matches() ? new KeyTtl.Held(holder) : KeyTtl.PERMANENT;
     }
 
     private static KeyTtl timed(String field, String millis) {
@@ -128,6 +146,9 @@ public record KeyRecord(byte[] key, byte[] value, long revision, KeyTtl life) {
                         () -> node.put("value", Base64.getEncoder().encodeToString(value))
                                 .put("encoding", "base64"));
         node.put("revision", revision);
+        if (flags != 0) {
+            node.put(KeyFlags.NAME, KeyFlags.format(flags));
+        }
         if (life instanceof KeyTtl.Timed timed) {
             node.put(TTL, timed.leftMillis());
         } else if (life instanceof KeyTtl.OfSession session) {

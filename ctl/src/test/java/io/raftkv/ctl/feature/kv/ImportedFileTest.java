@@ -180,9 +180,11 @@ final class ImportedFileTest {
 
     @Test
     void shouldImportConsulExport() throws Exception {
+        cluster.enableConsul();
         CtlRun run = run("kv", "import", "--from=consul", input("18-consul.json"));
 
-        assertThat(run.err()).isEqualTo("warning: 1 key has flags: flags are not imported\n");
+        assertThat(run.err()).isEmpty();
+        assertThat(cluster.flags("app/greeting")).isEqualTo(42);
         assertThat(run.code()).isEqualTo(ExitCode.OK);
         assertThat(cluster.value("app/")).isEmpty();
         assertThat(cluster.value("app/greeting")).isEqualTo("hello");

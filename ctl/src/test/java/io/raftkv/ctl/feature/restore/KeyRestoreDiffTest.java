@@ -132,6 +132,34 @@ final class KeyRestoreDiffTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"f/, 2", "f/flags-only, 1"})
+    void shouldRestoreFlagsAndSkipOnlyKeysThatAreHeldNow(String prefix, int count) throws Exception {
+        KeyTtl held = new KeyTtl.Held("58");
+        try (FakeCluster past = FakeCluster.of(1);
+                FakeCluster present = FakeCluster.of(1);
+                AgentClient then = client(past);
+                AgentClient now = client(present)) {
+            present.enableConsul();
+            past.put(Bytes.utf8("f/flags-only"), new byte[] {'v'}, KeyTtl.PERMANENT, -1);
+            put(present, "f/flags-only", "v", KeyTtl.PERMANENT);
+            put(past, "f/was-held", "then", held);
+            put(past, "f/is-held", "then", KeyTtl.PERMANENT);
+            put(present, "f/is-held", "now", held);
+            put(present, "named", "now", held);
+
+            KeyRestoreDiff changes =
+                    KeyRestoreDiff.compare(then, now, List.of(prefix), List.of("named"), directory.resolve("changes"));
+
+            assertThat(changes.anyKeyWithFlags(KeyDiffKind.CHANGED::equals)).isTrue();
+            assertThat(changes.anyKeyWithFlags(KeyDiffKind.DELETED::equals)).isFalse();
+            assertThat(changes.write(now, kind -> true, () -> {}).count()).isEqualTo(count);
+            assertThat(present.flags("f/flags-only")).isEqualTo(-1);
+            assertThat(present.life("f/is-held")).isEqualTo(held);
+            assertThat(present.life("named")).isEqualTo(held);
+        }
+    }
+
     private void run(long seed) throws Exception {
         Random random = new Random(seed);
         try (FakeCluster past = FakeCluster.of(1);
