@@ -64,7 +64,7 @@ final class LabCommandsIT {
     void shouldResumeKilledRestart() throws Exception {
         List<String> boots = boots();
 
-        killRestartBehind(": stop ");
+        killRestartAfterFirstNode();
         String id = operator.unfinished();
         operator.succeed("op", "resume", id, "--yes", "--timeout", "2m");
 
@@ -75,7 +75,7 @@ final class LabCommandsIT {
 
     @Test
     void shouldRollBackKilledRestart() throws Exception {
-        killRestartBehind(": stop ");
+        killRestartAfterFirstNode();
         String id = operator.unfinished();
         operator.succeed("op", "abort", id, "--yes", "--timeout", "2m");
 
@@ -102,8 +102,8 @@ final class LabCommandsIT {
         operator.awaitHealthy();
     }
 
-    private void killRestartBehind(String words) throws Exception {
-        operator.killBehind(words, "node", "restart", "--all", "--yes", "--timeout", "2m");
+    private void killRestartAfterFirstNode() throws Exception {
+        operator.killBehind("restart service", "node", "restart", "--all", "--yes", "--timeout", "2m");
     }
 
     @Test
