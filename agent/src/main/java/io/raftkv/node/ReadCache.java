@@ -26,7 +26,7 @@ import java.util.function.Function;
  */
 public final class ReadCache {
     /** The per-entry overhead of the map node, the eviction queue nodes and the two wrappers. */
-    static final int ENTRY_OVERHEAD_BYTES = 160;
+    static final int ENTRY_OVERHEAD_BYTES = 184;
 
     // Weights are summed as a long, but each is an int. Larger units keep an entry's weight well below that limit.
     private static final long WEIGHT_MAX = 1L << 40;

@@ -40,6 +40,8 @@ public final class Proposer implements AutoCloseable {
 
     /** Minimum size for sending a second batch early. A few clients are faster in a single batch. */
     private static final int SECOND_BATCH_MIN = 4;
+    /** A batch ends once its commands may load this much stored data, which every replica holds in memory at once. */
+    private static final long LOADED_BYTES_MAX = 8L << 20;
 
     private final RaftEngine engine;
     private final LongSupplier clockMillis;
@@ -293,12 +295,14 @@ public final class Proposer implements AutoCloseable {
     private List<PendingCommand> takeBatch() {
         List<PendingCommand> batch = new ArrayList<>(Math.min(batchSize, queue.size()));
         long bytes = 0;
-        while (!queue.isEmpty() && batch.size() < batchSize) {
+        long loadedBytes = 0;
+        while (!queue.isEmpty() && batch.size() < batchSize && loadedBytes < LOADED_BYTES_MAX) {
             long next = queue.peek().bytes();
             if (!batch.isEmpty() && bytes + next > batchBytes) {
                 break;
             }
             bytes += next;
+            loadedBytes += queue.peek().command().loadedBytesMax();
             batch.add(queue.poll());
         }
         queuedBytes -= bytes;

@@ -168,7 +168,7 @@ public final class TransactionEvaluator {
     private void deletePrefix(TransactionStep step) {
         List<Bytes> keys = new ArrayList<>();
         state.scan(KeyNamespace.DATA, KeyRange.prefix(step.key()), false, (key, value) -> {
-            if (countPrefixKey()) {
+            if (countPrefixKey() && countBytes(key.length())) {
                 return keys.add(key);
             }
             keysLeft = require(step.type() == StepType.DELETE_PREFIX_PART, StepFailure.TOO_LARGE);
@@ -187,9 +187,13 @@ public final class TransactionEvaluator {
         return ++prefixKeys <= Command.Transaction.PREFIX_KEYS_MAX;
     }
 
+    private boolean countBytes(int bytes) {
+        resultBytes += bytes;
+        return resultBytes <= Command.Transaction.RESULT_BYTES_MAX;
+    }
+
     private boolean addResult(KeyEntry entry) {
-        resultBytes += entry.key().length() + entry.value().length();
-        return require(resultBytes <= Command.Transaction.RESULT_BYTES_MAX, StepFailure.TOO_LARGE)
+        return require(countBytes(entry.key().length() + entry.value().length()), StepFailure.TOO_LARGE)
                 && entries.add(entry);
     }
 }

@@ -11,6 +11,8 @@ import io.raftkv.command.CommandResult;
 import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.LogPosition;
 import io.raftkv.command.Mutation;
+import io.raftkv.command.StepType;
+import io.raftkv.command.TransactionStep;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -60,6 +62,21 @@ final class ProposerTest {
         assertThat(proposer.submit(put("fresh"))).isNotDone();
 
         assertThat(proposer.queued()).isEqualTo(1);
+    }
+
+    @Test
+    void shouldEndBatchAtCommandThatMayLoadMuchStoredData() {
+        proposer = onDemand(4, System::nanoTime);
+        for (StepType type : List.of(StepType.SET, StepType.GET_PREFIX, StepType.GET, StepType.DELETE_PREFIX)) {
+            proposer.submit(new Command.Transaction(List.of(new TransactionStep(type, Bytes.utf8("a")))));
+        }
+        submit(4);
+
+        for (int i = 0; i < 4; i++) {
+            proposer.proposeDue();
+        }
+
+        assertThat(engine.groupSizes()).containsExactly(2, 1, 1, 4);
     }
 
     @Test

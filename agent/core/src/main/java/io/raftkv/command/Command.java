@@ -12,6 +12,14 @@ public sealed interface Command {
     /** Returns the oldest {@link FormatVersions format version} that can encode this command. */
     int formatVersion();
 
+    /**
+     * Estimates the stored data that applying this command may hold in memory. A command of a few bytes can load megabytes,
+     * so log entries and apply batches are limited by this estimate as well as by their encoded size.
+     */
+    default int loadedBytesMax() {
+        return 0;
+    }
+
     /** A visitor with one method per command type. */
     interface Visitor<R> {
         R write(Write write);
@@ -134,8 +142,8 @@ public sealed interface Command {
      */
     record EndSession(long id, long expiredInTerm) implements Command {
         public static final int KEYS_MAX = 1000;
-        /** Limits the values that one command rewrites when it releases keys. */
-        public static final int RELEASED_BYTES_MAX = 8 << 20;
+        /** A command stops releasing keys once it has rewritten this many bytes. */
+        public static final int RELEASED_BYTES_MAX = 256 << 10;
 
         public EndSession {
             Check.argument(id > 0, "invalid session ID: %s", id);
@@ -145,6 +153,11 @@ public sealed interface Command {
         @Override
         public <R> R accept(Visitor<R> visitor) {
             return visitor.endSession(this);
+        }
+
+        @Override
+        public int loadedBytesMax() {
+            return RELEASED_BYTES_MAX;
         }
 
         @Override
@@ -190,7 +203,7 @@ public sealed interface Command {
     record Transaction(List<TransactionStep> steps) implements Command {
         /** Limits the keys that all prefix steps of one transaction read or delete. */
         public static final int PREFIX_KEYS_MAX = 10_000;
-        /** Limits the size of one transaction's results. */
+        /** Limits the size of one transaction's results, together with the names of the keys that it deletes by prefix. */
         public static final int RESULT_BYTES_MAX = 8 << 20;
 
         public Transaction {
@@ -200,6 +213,16 @@ public sealed interface Command {
         @Override
         public <R> R accept(Visitor<R> visitor) {
             return visitor.transaction(this);
+        }
+
+        @Override
+        public int loadedBytesMax() {
+            for (TransactionStep step : steps) {
+                if (step.type().loadsData()) {
+                    return RESULT_BYTES_MAX;
+                }
+            }
+            return 0;
         }
 
         @Override

@@ -41,4 +41,13 @@ public record CommandGroup(long stampMillis, ClockReading clock, List<Command> c
         }
         return version;
     }
+
+    /** Returns the sum of the commands' {@link Command#loadedBytesMax estimates}. */
+    public long loadedBytesMax() {
+        long bytes = 0;
+        for (Command command : commands) {
+            bytes += command.loadedBytesMax();
+        }
+        return bytes;
+    }
 }

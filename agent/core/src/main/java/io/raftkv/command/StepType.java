@@ -49,6 +49,11 @@ public enum StepType {
         return this == DELETE_PREFIX || this == DELETE_PREFIX_PART || this == GET_PREFIX;
     }
 
+    /** Returns whether the memory that the step needs depends on the stored data. */
+    boolean loadsData() {
+        return this == GET || this == GET_OR_EMPTY || coversPrefix();
+    }
+
     byte code() {
         return code;
     }

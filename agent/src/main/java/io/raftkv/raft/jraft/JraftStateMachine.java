@@ -105,7 +105,7 @@ final class JraftStateMachine extends StateMachineAdapter {
             CommandGroup group = proposal != null
                     ? proposal.group()
                     : CommandCodec.decode(LogEntryConverter.array(entries.getData()));
-            bytes += entries.getData().remaining();
+            bytes += entries.getData().remaining() + group.loadedBytesMax();
             batch.add(new CommittedEntry(new LogPosition(entries.getTerm(), entries.getIndex()), group));
             proposals.add(proposal);
             entries.next();
