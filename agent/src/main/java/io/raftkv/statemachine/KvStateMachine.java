@@ -23,7 +23,7 @@ public final class KvStateMachine {
     private StateHash cachedStateHash;
 
     public KvStateMachine(KeySpace keySpace) {
-        this(keySpace, BatchApplier.NO_LISTENER);
+        this(keySpace, PendingState.NO_LISTENER);
     }
 
     /**
@@ -55,17 +55,18 @@ public final class KvStateMachine {
             recent.clear(); // a snapshot replaced the state
         }
         cachedStateHash = null;
-        BatchApplier applyBatch = new BatchApplier(keySpace, before, recent, hasher, listener);
+        PendingState pending = new PendingState(keySpace, before, recent, hasher, listener);
+        BatchApplier applier = new BatchApplier(pending);
         List<List<CommandResult>> results = new ArrayList<>(entries.size());
         for (CommittedEntry entry : entries) {
-            results.add(isApplied(entry.position(), applyBatch.position()) ? List.of() : applyBatch.apply(entry));
+            results.add(isApplied(entry.position(), pending.position()) ? List.of() : applier.apply(entry));
         }
-        StateHeader after = applyBatch.header();
+        StateHeader after = pending.header();
         if (!after.applied().equals(before.applied())) {
-            keySpace.commit(applyBatch.changes(), after);
+            keySpace.commit(pending.changes(), after);
         }
         cachedStateHash = after.hash();
-        return new ApplyResult(results, applyBatch.changes(), applyBatch.appliedChanges(), after);
+        return new ApplyResult(results, pending.changes(), pending.appliedChanges(), after);
     }
 
     /** Advances the applied position past an entry without commands. */
