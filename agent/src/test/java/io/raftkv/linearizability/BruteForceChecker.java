@@ -69,7 +69,9 @@ final class BruteForceChecker {
         }
         Request.Write write = (Request.Write) operation.request();
         if (operation.outcome() instanceof Outcome.Refused refused) {
-            boolean named = !revisionsCount || mayHave(refused.key(), refused.revision(), state);
+            boolean named = !revisionsCount
+                    || refused.revision() == Outcome.Refused.UNREPORTED
+                    || mayHave(refused.key(), refused.revision(), state);
             return named
                     && write.conditions().stream()
                             .anyMatch(condition -> !certainlyHas(condition.key(), condition.revision(), state));

@@ -92,7 +92,7 @@ final class Component {
                 .map(condition -> guard(condition.key(), condition.revision()))
                 .toList();
         if (operation.outcome() instanceof Outcome.Refused refused) {
-            return checkMode == CheckMode.VALUES
+            return checkMode == CheckMode.VALUES || refused.revision() == Outcome.Refused.UNREPORTED
                     ? new SearchStep(operation, List.of(), conditions, List.of(), 0, 0)
                     : new SearchStep(
                             operation, List.of(guard(refused.key(), refused.revision())), conditions, List.of(), 0, 0);

@@ -30,11 +30,15 @@ public sealed interface Outcome {
         }
     }
 
-    /** The condition on {@code key} did not hold: it had {@code revision}, 0 for absent. */
+    /** The condition on {@code key} failed. The key had {@code revision}, which is 0 if it was absent. */
     record Refused(String key, long revision) implements Outcome {
+        /** The Consul API does not report the revision that the key had. */
+        public static final long UNREPORTED = -1;
+
         @Override
         public String toString() {
-            return "refused, " + key + (revision == 0 ? " is absent" : " has " + revision);
+            return "refused, " + key
+                    + (revision == 0 ? " is absent" : " has " + (revision == UNREPORTED ? "changed" : revision));
         }
     }
 

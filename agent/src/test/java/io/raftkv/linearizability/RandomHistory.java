@@ -130,7 +130,7 @@ final class RandomHistory {
                     ? store.get(condition.key()).revision()
                     : 0;
             if (actual != condition.revision()) {
-                return new Outcome.Refused(condition.key(), actual);
+                return new Outcome.Refused(condition.key(), actual % 3 == 1 ? Outcome.Refused.UNREPORTED : actual);
             }
         }
         List<Long> revisions = new ArrayList<>();

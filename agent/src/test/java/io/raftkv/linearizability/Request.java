@@ -22,6 +22,11 @@ public sealed interface Request {
 
     /** All changes in order, if every condition holds; else nothing. */
     record Write(List<Condition> conditions, List<Change> changes) implements Request {
+        /** Returns whether this write has one change and at most one condition, both on the same key. */
+        public boolean isSingle() {
+            return changes.size() == 1 && conditions.size() <= 1 && keys().size() == 1;
+        }
+
         @Override
         public Set<String> keys() {
             Set<String> keys = new LinkedHashSet<>();

@@ -72,7 +72,8 @@ public final class WatchChecker {
                     Request.Change change = write.changes().get(i);
                     if (change.value() != null) {
                         byPut.put(change, operation);
-                        if (operation.outcome() instanceof Outcome.Written written) {
+                        if (operation.outcome() instanceof Outcome.Written written
+                                && written.revisions().get(i) != 0) {
                             acknowledged.put(written.revisions().get(i), change);
                         }
                     }
@@ -181,7 +182,8 @@ public final class WatchChecker {
     private Operation requestOf(WatchChange put) {
         Operation request = byPut.get(asked(put));
         assertThat(request).as("a request that may have had the effect %s", put).isNotNull();
-        if (!request.isUnknown()) {
+        // A put through the Consul API does not return its revision.
+        if (!request.isUnknown() && !request.outcome().equals(new Outcome.Written(List.of(0L)))) {
             assertThat(acknowledged.get(put.revision()))
                     .as("%s, of which its writer was told %s", put, request.outcome())
                     .isEqualTo(asked(put));

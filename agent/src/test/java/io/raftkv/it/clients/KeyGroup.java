@@ -68,7 +68,7 @@ final class KeyGroup {
     void learn(Request request, Outcome outcome) {
         if (outcome instanceof Outcome.Seen seen) {
             seen.versions().forEach((key, version) -> lastToldRevisions.put(key, version.revision()));
-        } else if (outcome instanceof Outcome.Refused refused) {
+        } else if (outcome instanceof Outcome.Refused refused && refused.revision() != Outcome.Refused.UNREPORTED) {
             lastToldRevisions.put(refused.key(), refused.revision());
         } else if (outcome instanceof Outcome.Written written && request instanceof Request.Write write) {
             for (int i = 0; i < written.revisions().size(); i++) {

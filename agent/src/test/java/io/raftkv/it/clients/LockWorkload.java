@@ -2,6 +2,7 @@ package io.raftkv.it.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.campaign.Campaign;
 import io.raftkv.it.cluster.Await;
 import io.raftkv.it.cluster.Http;
@@ -32,6 +33,7 @@ import java.util.function.Supplier;
 final class LockWorkload implements AutoCloseable {
     private static final int HOLDERS = 3;
     private static final String LOCK = "/keys/held/lock";
+    private static final String CONSUL_LOCK = "/v1/kv/held/lock";
     private static final Duration RESPONSE_TIMEOUT = Duration.ofMillis(1500);
     private static final long PAUSE_NANOS =
             Duration.ofMillis(Campaign.scaled(250, 100)).toNanos();
@@ -41,6 +43,7 @@ final class LockWorkload implements AutoCloseable {
     private final List<CompletableFuture<Void>> clients = new ArrayList<>();
     private final Queue<Tenure> tenures = new ConcurrentLinkedQueue<>();
     private final AtomicInteger seenToEnd = new AtomicInteger();
+    private final AtomicInteger consulTenures = new AtomicInteger();
     private volatile boolean finishing;
     private volatile boolean closed;
 
@@ -48,11 +51,12 @@ final class LockWorkload implements AutoCloseable {
     private record Tenure(long fence, long fromNanos, long untilNanos) {}
 
     /** @param servers the members at the time of asking */
-    LockWorkload(Supplier<List<? extends Server>> servers, long seed) {
+    LockWorkload(Supplier<List<? extends Server>> servers, long seed, boolean consulApi) {
         this.servers = servers;
         for (int i = 0; i <= HOLDERS; i++) {
             Client client = new Client(new Random(seed * 31 + i));
-            Consumer<Client> round = i == HOLDERS ? Client::letRunOut : Client::takeATurn;
+            Consumer<Client> round =
+                    i == HOLDERS ? Client::letRunOut : consulApi && i == 0 ? Client::takeConsulTurn : Client::takeATurn;
             clients.add(CompletableFuture.runAsync(
                     () -> {
                         while (!finishing) {
@@ -85,7 +89,8 @@ final class LockWorkload implements AutoCloseable {
                     .as("nanoseconds from %s to the next number's %s", earlier, inOrder.get(i))
                     .isPositive();
         }
-        return inOrder.size() + " holders, " + seenToEnd + " sessions seen to end";
+        return inOrder.size() + " holders (" + consulTenures + " through the Consul API), " + seenToEnd
+                + " sessions seen to end";
     }
 
     @Override
@@ -136,6 +141,36 @@ final class LockWorkload implements AutoCloseable {
                         .ifPresent(late -> assertThat(late.status())
                                 .as("a write with an old number")
                                 .isEqualTo(412));
+            }
+        }
+
+        /** Acquires the same lock through the Consul API, and relies on it for twice the TTL, as Patroni does. */
+        void takeConsulTurn() {
+            ttlNanos = Duration.ofSeconds(2).toNanos();
+            Optional<String> id = send(
+                            "PUT", "/v1/session/create", "{\"TTL\":\"1s\",\"Behavior\":\"delete\",\"LockDelay\":0}")
+                    .map(response -> response.json().path("ID").asText());
+            while (id.isPresent() && !finishing) {
+                safeUntil = System.nanoTime() + ttlNanos;
+                if (send("PUT", "/v1/session/renew/" + id.get(), null)
+                        .filter(LockWorkload::isDone)
+                        .isEmpty()) {
+                    return;
+                }
+                Optional<JsonNode> held = send("PUT", CONSUL_LOCK + "?acquire=" + id.get(), "")
+                        .flatMap(acquired -> send("GET", CONSUL_LOCK, null))
+                        .filter(LockWorkload::isDone)
+                        .map(response -> response.json().get(0));
+                if (held.isEmpty()) {
+                    continue;
+                }
+                long index = held.get().path("ModifyIndex").asLong();
+                if (held.get().path("Session").asText().equals(id.get())) {
+                    tenures.add(new Tenure(index, System.nanoTime(), safeUntil));
+                    consulTenures.incrementAndGet();
+                    return;
+                }
+                send("GET", CONSUL_LOCK + "?wait=400ms&index=" + index, null);
             }
         }
 
@@ -222,14 +257,15 @@ final class LockWorkload implements AutoCloseable {
             try {
                 byte[] bytes = body == null ? null : body.getBytes(StandardCharsets.UTF_8);
                 TestResponse response = Http.send(RESPONSE_TIMEOUT, method, url, bytes, headers);
+                boolean consul = target.startsWith("/v1/");
                 assertThat(response.status())
                         .as("%s %s: %s", method, url, response)
-                        .isNotIn(400, 500);
-                if (response.code().equals("SESSION_LOST")) {
+                        .isNotIn(400, consul ? 503 : 500);
+                String code = consul ? "" : response.code();
+                if (code.equals("SESSION_LOST")) {
                     requireOver(safeUntil, "session " + session);
                 }
-                if (response.status() < 500
-                        && !response.code().equals("UNKNOWN_PATH")) { // of a version without sessions
+                if (response.status() < 500 && !code.equals("UNKNOWN_PATH")) { // of a version without sessions
                     return Optional.of(response);
                 }
             } catch (IOException unanswered) {

@@ -28,18 +28,32 @@ public final class VerifiedClients implements AutoCloseable {
     private static final Duration OPERATIONS_WITHIN = Duration.ofMinutes(10);
 
     private final History history = new History();
-    private final KvClient client = new KvClient(history, false);
+    private final KvClient client;
     private final Workload workload;
+    private final boolean consulApi;
     private Optional<WatchWorkload> followers = Optional.empty();
     private Optional<LockWorkload> holders = Optional.empty();
 
-    private VerifiedClients(List<? extends Server> servers, int pauseMillisMax, long seed) {
+    private VerifiedClients(List<? extends Server> servers, int pauseMillisMax, long seed, boolean consulApi) {
+        this.consulApi = consulApi;
+        KvClient nativeClient = new KvClient(history, false);
+        client = consulApi ? nativeClient.withConsulApi() : nativeClient;
         workload = Workload.start(servers, client, pauseMillisMax, seed);
     }
 
     /** @param pauseMillisMax how long a client may wait between two requests: {@link #BUSY}, {@link #QUIET} */
     public static VerifiedClients start(List<? extends Server> servers, int pauseMillisMax, long seed) {
-        return new VerifiedClients(servers, pauseMillisMax, seed);
+        return new VerifiedClients(servers, pauseMillisMax, seed, false);
+    }
+
+    /** Enables the Consul API, and starts clients that use both APIs for the same keys and the same lock. */
+    public static VerifiedClients startOnBothApis(List<? extends Server> servers, int pauseMillisMax, long seed) {
+        ApiCall enable = new ApiCall("PUT", "/admin/consul", "{}");
+        Await.that(
+                "the Consul API is enabled",
+                Duration.ofMinutes(1),
+                () -> enable.sendTo(servers.get(0), Duration.ofSeconds(10)).status() == 200);
+        return new VerifiedClients(servers, pauseMillisMax, seed, true);
     }
 
     /** Adds clients that watch the keys, and are judged too. @param servers the members at the time of asking */
@@ -49,7 +63,7 @@ public final class VerifiedClients implements AutoCloseable {
 
     /** Adds clients with sessions, locks and keys that expire, which are judged too. */
     public void hold(Supplier<List<? extends Server>> servers, long seed) {
-        holders = Optional.of(new LockWorkload(servers, seed));
+        holders = Optional.of(new LockWorkload(servers, seed, consulApi));
     }
 
     /** Waits until that many operations are recorded. */

@@ -38,7 +38,10 @@ final class VerifiedClusterRun {
                 node.set("raft.election_timeout", node.id().equals(patient) ? PATIENT : ELECTION_TIMEOUT);
             });
             FaultCluster.start(cluster, network);
-            try (VerifiedClients clients = VerifiedClients.start(cluster.nodes(), pauseMillisMax, seed)) {
+            // Larger clusters cover the formats that are written without the Consul API.
+            try (VerifiedClients clients = nodes == 3
+                    ? VerifiedClients.startOnBothApis(cluster.nodes(), pauseMillisMax, seed)
+                    : VerifiedClients.start(cluster.nodes(), pauseMillisMax, seed)) {
                 clients.watch(cluster::nodes, seed);
                 clients.hold(cluster::nodes, seed);
                 String done = trouble.run(network);
