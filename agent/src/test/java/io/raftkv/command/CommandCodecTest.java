@@ -64,6 +64,29 @@ class CommandCodecTest {
     }
 
     @Test
+    void shouldWriteAndReadVersionThreeByteForByte() throws Exception {
+        Bytes key = Bytes.utf8("a");
+        Bytes value = Bytes.utf8("1");
+        Mutation flagged = new Mutation.Put(key, value, new ExpiryPolicy.Ttl(30_000), -1);
+        SessionOptions options = new SessionOptions(true, 1_000_000_000, Bytes.utf8("5s"), Bytes.utf8("n1"));
+        List<TransactionStep> steps = Arrays.stream(StepType.values())
+                .map(type -> new TransactionStep(type, key, value, 7, 12, 58))
+                .toList();
+        CommandGroup group = new CommandGroup(
+                1_700_000_000_000L,
+                new ClockReading(3, 60_000),
+                List.of(
+                        new Command.EnableConsul(Bytes.utf8("dc1")),
+                        new Command.Write(KeyNamespace.DATA, List.of(), List.of(flagged)),
+                        new Command.OpenSession(10_000, Bytes.utf8("web"), Bytes.utf8("op"), options),
+                        new Command.Transaction(steps),
+                        new Command.Prune(99, List.of(Bytes.utf8("gone/a")))));
+
+        assertThat(CommandCodec.encode(group)).isEqualTo(goldenBytes(3));
+        assertThat(CommandCodec.decode(goldenBytes(3))).isEqualTo(group);
+    }
+
+    @Test
     void shouldReadTimestampWithoutDecodingCommands() throws Exception {
         byte[] encoded = goldenBytes(1);
         Arrays.fill(encoded, CommandCodec.HEADER_BYTES, encoded.length, (byte) 0xee);
@@ -78,7 +101,7 @@ class CommandCodecTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2})
+    @ValueSource(ints = {1, 2, 3})
     void shouldRefuseEveryTruncation(int version) throws Exception {
         byte[] encoded = goldenBytes(version);
         for (int length = 0; length < encoded.length; length++) {
@@ -100,9 +123,9 @@ class CommandCodecTest {
     @Test
     void shouldRefuseOtherVersions() throws Exception {
         byte[] encoded = goldenBytes(1);
-        encoded[0] = 3;
-        assertThatThrownBy(() -> CommandCodec.decode(encoded)).hasMessageContaining("version 3");
-        assertThatThrownBy(() -> CommandCodec.stampMillis(encoded)).hasMessageContaining("version 3");
+        encoded[0] = 4;
+        assertThatThrownBy(() -> CommandCodec.decode(encoded)).hasMessageContaining("version 4");
+        assertThatThrownBy(() -> CommandCodec.stampMillis(encoded)).hasMessageContaining("version 4");
     }
 
     @Test
@@ -118,7 +141,7 @@ class CommandCodecTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2})
+    @ValueSource(ints = {1, 2, 3})
     void shouldAcceptOnlyCanonicalEncodings(int version) throws Exception {
         byte[] encoded = goldenBytes(version);
         for (int i = 0; i < encoded.length; i++) {

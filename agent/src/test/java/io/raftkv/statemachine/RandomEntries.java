@@ -10,12 +10,20 @@ import io.raftkv.command.ExpiryPolicy;
 import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.LogPosition;
 import io.raftkv.command.Mutation;
+import io.raftkv.command.SessionOptions;
+import io.raftkv.command.StepType;
+import io.raftkv.command.TransactionStep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 
-/** Logs at random, over so few keys that writes meet each other all the time. */
+/** Generates random logs over so few keys that writes conflict often. Most logs enable the Consul API along the way. */
 public final class RandomEntries {
+    /** Prefixes of all keys, half of the keys, one key and no key. */
+    public static final List<Bytes> PREFIXES =
+            Stream.of("", "0/", "1/", "1/2", "2/").map(Bytes::utf8).toList();
+
     private static final int KEYS = 6;
 
     private final Random random;
@@ -57,13 +65,55 @@ public final class RandomEntries {
     }
 
     private Command command() {
+        if (ConsulRecord.read(machine.keySpace()).isPresent() && random.nextBoolean()) {
+            return consulCommand();
+        }
         return switch (random.nextInt(25)) {
             case 0 -> new Command.OpenEpoch(1 + random.nextInt(3));
             case 1, 2 -> new Command.OpenSession(1000, value(), value());
             case 3 -> new Command.EndSession(session(), random.nextBoolean() ? 0 : term - random.nextInt(2));
             case 4, 5 -> expire();
+            case 6 -> random.nextInt(3) == 0 ? new Command.EnableConsul(value()) : write();
             default -> write();
         };
+    }
+
+    private Command consulCommand() {
+        return switch (random.nextInt(15)) {
+            case 0, 1 ->
+                new Command.OpenSession(
+                        0,
+                        value(),
+                        value(),
+                        new SessionOptions(random.nextInt(3) > 0, random.nextInt(100_000_000), value(), value()));
+            case 2 -> new Command.EndSession(session(), 0);
+            case 3 ->
+                new Command.Prune(
+                        machine.keySpace().header().revision() - random.nextInt(20),
+                        List.of(Tombstones.recordKey(key()), Tombstones.recordKey(key()), LockDelays.recordKey(key())));
+            case 4 ->
+                new Command.Write(
+                        KeyNamespace.DATA,
+                        List.of(),
+                        List.of(new Mutation.Put(key(), value(), lifetime(), random.nextLong())));
+            default ->
+                new Command.Transaction(
+                        Stream.generate(this::step).limit(1 + random.nextInt(3)).toList());
+        };
+    }
+
+    private TransactionStep step() {
+        StepType type =
+                random.nextInt(4) == 0 ? StepType.LOCK : StepType.values()[random.nextInt(StepType.values().length)];
+        Bytes key = type.coversPrefix() ? PREFIXES.get(random.nextInt(PREFIXES.size())) : key();
+        StoredValue present = machine.keySpace().get(KeyNamespace.DATA, key);
+        return new TransactionStep(
+                type,
+                key,
+                random.nextBoolean() ? value() : Bytes.EMPTY,
+                random.nextInt(2),
+                present == null ? 0 : present.revision(),
+                session());
     }
 
     private Command expire() {
@@ -109,7 +159,7 @@ public final class RandomEntries {
     }
 
     private Bytes key() {
-        return Bytes.utf8("key-" + random.nextInt(KEYS));
+        return Bytes.utf8(random.nextInt(2) + "/" + random.nextInt(KEYS / 2));
     }
 
     private Bytes value() {

@@ -120,6 +120,17 @@ class StateMachinePropertiesTest {
         }
     }
 
+    @RepeatedTest(20)
+    void shouldCountTombstonesExactly() {
+        MemoryKeySpace keySpace = replayed(new RandomEntries(seed).next(ENTRIES));
+        List<Bytes> tombstones = new ArrayList<>();
+        keySpace.scan(KeyNamespace.SYSTEM, Tombstones.ALL, false, (key, value) -> tombstones.add(key));
+
+        assertThat(ConsulRecord.read(keySpace).map(ConsulRecord::tombstones).orElse(0L))
+                .as("seed %s", seed)
+                .isEqualTo(tombstones.size());
+    }
+
     @Test
     void shouldHashDifferentStatesDifferently() {
         StateHasher hasher = new StateHasher();
