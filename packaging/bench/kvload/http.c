@@ -21,8 +21,8 @@ static char common_headers[REQUEST_BYTES / 4]; // of every request
 static void prepare_plain(struct template *template, bool is_put) {
     int length = snprintf(template->bytes, REQUEST_BYTES, "%s %s", is_put ? "PUT" : "GET", settings.path_prefix);
     template->key_offset = (size_t)length;
-    length += snprintf(template->bytes + length, (size_t)(REQUEST_BYTES - length), "........ HTTP/1.1\r\n%s",
-                       common_headers);
+    length += snprintf(template->bytes + length, (size_t)(REQUEST_BYTES - length), "........%s HTTP/1.1\r\n%s",
+                       is_put ? "" : settings.get_query, common_headers);
     if (is_put) {
         length += snprintf(template->bytes + length, (size_t)(REQUEST_BYTES - length),
                            "Content-Type: application/octet-stream\r\nContent-Length: %d\r\n", settings.value_bytes);

@@ -20,6 +20,7 @@ static const char *const OPERATIONS[] = {"put", "get", "mixed", "batch", "fill"}
 struct settings settings = {.target = TARGET_HTTP,
                             .operation = OPERATION_PUT,
                             .path_prefix = "/keys/",
+                            .get_query = "",
                             .clients = 1,
                             .keys = 100000,
                             .value_bytes = 256,
@@ -177,6 +178,7 @@ static void usage(void) {
     fprintf(stderr, "usage: kv-load --target http|etcd-json|etcd-grpc --port PORT --operation put|get|mixed|batch|fill\n"
                     "  --clients N (1)  --seconds S (5)  --warmup S (2)  --keys N (100000)  --value BYTES (256)\n"
                     "  --read-percent N (90, of mixed)  --prefix PATH (/keys/)  --pid PID (server to charge, repeatable)\n"
+                    "  --get-query TEXT (appended to the path of each get, such as ?consistent)\n"
                     "  --ca FILE (speak TLS, and trust this CA)  --token-file FILE (send this token with each request)\n"
                     "  --per-second (also print per_second: the successes in each whole second after the warm-up)\n"
                     "With several --port, clients are spread over them in groups of 16, and go to the next one after a failure.\n"
@@ -218,7 +220,7 @@ static void parse(int count, char **arguments) {
     static const struct option OPTIONS[] = {
         {"target", 1, 0, 't'},  {"port", 1, 0, 'p'},   {"operation", 1, 0, 'o'}, {"clients", 1, 0, 'c'},
         {"seconds", 1, 0, 's'}, {"warmup", 1, 0, 'w'}, {"keys", 1, 0, 'k'},      {"value", 1, 0, 'v'},
-        {"prefix", 1, 0, 'x'},  {"pid", 1, 0, 'i'},    {"read-percent", 1, 0, 'r'},
+        {"prefix", 1, 0, 'x'},  {"pid", 1, 0, 'i'},    {"read-percent", 1, 0, 'r'}, {"get-query", 1, 0, 'q'},
         {"ca", 1, 0, 'a'},      {"token-file", 1, 0, 'f'}, {"per-second", 0, 0, 'e'}, {0}};
     for (int option; (option = getopt_long(count, arguments, "", OPTIONS, NULL)) != -1;) {
         switch (option) {
@@ -231,6 +233,7 @@ static void parse(int count, char **arguments) {
             case 'k': settings.keys = (uint32_t)atoi(optarg); break;
             case 'v': settings.value_bytes = atoi(optarg); break;
             case 'x': settings.path_prefix = optarg; break;
+            case 'q': settings.get_query = optarg; break;
             case 'i': account_add_process(atoi(optarg)); break;
             case 'r': settings.read_percent = atoi(optarg); break;
             case 'a': settings.ca_file = optarg; break;

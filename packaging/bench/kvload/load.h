@@ -21,6 +21,7 @@ struct settings {
     const char *ca_file; // NULL without TLS
     char token[TOKEN_BYTES_MAX + 2]; // empty without one
     const char *path_prefix;
+    const char *get_query;
     int clients;
     int clients_per_connection;
     uint32_t keys;
