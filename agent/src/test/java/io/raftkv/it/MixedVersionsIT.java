@@ -8,6 +8,7 @@ import io.raftkv.it.cluster.Await;
 import io.raftkv.it.cluster.Http;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
+import io.raftkv.it.cluster.TestResponse;
 import io.raftkv.it.cluster.Writer;
 import io.raftkv.released.ReleasedAgent;
 import io.raftkv.snapshot.PublishedSnapshot;
@@ -49,7 +50,9 @@ class MixedVersionsIT {
             cluster.awaitVoters(4);
 
             assertThat(new3.put("a?ttl=1h", "v").code()).isEqualTo("NOT_SUPPORTED");
+            assertThat(enableConsul(new3).text()).contains("node1, node2, node4 is too old for the Consul API");
             lead(old4);
+            assertThat(enableConsul(new3).text()).contains("node1, node2, node4 is too old for the Consul API");
             assertThat(new3.post("/sessions", "").text()).contains("node1, node2, node4 is too old");
             assertThat(old1.put("a?ttl=1h", "v").status()).isEqualTo(400);
             writer.awaitMore(SOME);
@@ -67,7 +70,7 @@ class MixedVersionsIT {
     }
 
     @Test
-    void shouldPreventDowngradeOnlyAfterFirstTtlWrite() throws IOException {
+    void shouldPreventDowngradeOnlyAfterFirstTtlWriteOrEnablingConsulApi() throws IOException {
         TestNode node = cluster.newNode("node1").set("raft.bootstrap", "true").running(ReleasedAgent.V1_0_0.program());
         cluster.awaitReady(node.start());
         assertThat(node.put("permanent", "v").status()).isEqualTo(201);
@@ -82,8 +85,11 @@ class MixedVersionsIT {
                 .path("lease")
                 .asText();
         assertThat(node.put("a?ttl=1h", "v").code()).isEqualTo("NOT_SUPPORTED");
+        assertThat(enableConsul(node).code()).isEqualTo("LEASE_HELD");
         Http.send("DELETE", node.url("/admin/lease"), null, "X-Raftkv-Lease", lease);
         assertThat(node.put("a?session=7", "v").code()).isEqualTo("SESSION_LOST");
+        assertThat(Http.send("PUT", node.url("/v1/session/create"), null).status())
+                .isEqualTo(501);
         assertThat(writtenVersions(node)).containsOnly(1);
 
         String session =
@@ -100,6 +106,20 @@ class MixedVersionsIT {
         assertThat(node.get("/keys/permanent").text()).isEqualTo("v");
         Await.that(
                 "the earlier version is refused", SOON, () -> node.logText().contains("this cluster writes version 2"));
+
+        assertThat(enableConsul(node).status()).isEqualTo(200);
+        assertThat(writtenVersions(node)).containsOnly(3);
+        cluster.joining("node3", node)
+                .running(ReleasedAgent.V1_1_0_WITH_SESSIONS.program())
+                .launch();
+        Await.that(
+                "the last release is refused",
+                SOON,
+                () -> node.logText().contains("from version 1 to 2, but this cluster writes version 3"));
+    }
+
+    private static TestResponse enableConsul(TestNode node) throws IOException {
+        return Http.send("PUT", node.url("/admin/consul"), null);
     }
 
     /** What it says of commands and snapshots, and what its next snapshot has. */

@@ -19,7 +19,7 @@ public final class LegacyHealthParser {
      * The format versions that a cluster writes after the first use of a TTL or session. Legacy agents cannot read
      * them.
      */
-    public static final Map<String, Integer> TTL_FORMATS = Map.of("command", 2, "snapshot", 2);
+    private static final Map<String, Integer> TTL_FORMATS = Map.of("command", 2, "snapshot", 2);
 
     private static final Pattern REMEDY = Pattern.compile("(?s)(.*?)\\. (?:Remedy|To let it in again): (.*)");
     private static final Pattern DIFFER = Pattern.compile("replicas differ at index (\\d+): .*");
@@ -48,7 +48,7 @@ public final class LegacyHealthParser {
 
     private LegacyHealthParser() {}
 
-    /** Returns whether a TTL or session has ever been used in this agent's cluster. */
+    /** Returns whether a TTL or session has ever been used in this agent's cluster, or the Consul API is enabled. */
     public static boolean hasUsedTtl(VersionResponse agent) {
         return TTL_FORMATS.entrySet().stream()
                 .anyMatch(format -> agent.formats().getOrDefault(format.getKey(), 0) >= format.getValue());

@@ -159,7 +159,7 @@ public final class UpgradeCommand extends GroupCommand {
                         + " that the upgrade changed, as 'raftkvctl op abort' does. In that case, NODE arguments are"
                         + " rejected with exit code 6.",
                 "Exits with code 6 if the previous version cannot read the current data. Version 1.1"
-                        + " cannot read the data once a TTL or a session has been used."
+                        + " cannot read the data once a TTL or a session has been used, or the Consul API is enabled."
             },
             footer = {"raftkvctl upgrade rollback --dry-run", "raftkvctl upgrade rollback"})
     static final class UpgradeRollbackCommand extends CtlCommand {

@@ -35,10 +35,9 @@ public final class UpgradeOperation implements OperationKind {
     /** The time to wait for the package manager. An unattended update of the whole host can take minutes. */
     private static final Duration PACKAGE_LOCK_TIMEOUT = Duration.ofMinutes(5);
 
-    private static final String ROLLBACK_WARNING =
-            "rollback becomes impossible once a client uses a TTL or a session. Before that happens,"
-                    + " update the CLI on the hosts that create backups, because its version 1.1 cannot read the"
-                    + " later backups";
+    private static final String ROLLBACK_WARNING = "rollback becomes impossible once %s. Before that happens,"
+            + " update the CLI on the hosts that create backups, because its version 1.1 cannot read the"
+            + " later backups";
 
     private final Invocation invocation;
 
@@ -64,7 +63,11 @@ public final class UpgradeOperation implements OperationKind {
         }
 
         Optional<String> rollbackWarning() {
-            return onRequest.isEmpty() ? Optional.empty() : Optional.of(ROLLBACK_WARNING);
+            return DowngradeBarrier.triggers(this::previousCanRead).map(ROLLBACK_WARNING::formatted);
+        }
+
+        boolean previousCanRead(String format, int version) {
+            return version < onRequest.getOrDefault(format, Integer.MAX_VALUE);
         }
 
         RollingUpdatePlan rolling() {
@@ -149,11 +152,10 @@ public final class UpgradeOperation implements OperationKind {
         }
         for (NodeStatus node : invocation.clusterProbe().collect().nodes()) {
             if (node.isUp()) {
-                UpgradePreflight.requireTtlCompatible(
+                DowngradeBarrier.requireNone(
                         node.id(),
                         invocation.client().at(node.http()).version(),
-                        (format, version) ->
-                                !version.equals(parameters.onRequest().get(format)),
+                        parameters::previousCanRead,
                         "the previous version");
             }
         }

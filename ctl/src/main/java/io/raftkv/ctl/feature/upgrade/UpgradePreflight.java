@@ -4,7 +4,6 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.access.TokenApi;
 import io.raftkv.api.node.AgentBinaryInfo;
 import io.raftkv.api.node.VersionResponse;
-import io.raftkv.ctl.base.client.LegacyHealthParser;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.cluster.Parallel;
@@ -24,6 +23,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /**
  * Checks, before any node is stopped, that another agent version would start on every node with that node's
@@ -132,7 +132,8 @@ final class UpgradePreflight {
                 liveNode.map(each -> invocation.client().at(each.http()).version());
         running.ifPresent(current -> compareFormats(node, current, program, unreadable));
         if (!from.equals(to) && !program.onRequest().isEmpty()) {
-            onRequest.putAll(unreadableBy(agentInstallation, from, program.onRequest()));
+            firstUnreadable(program, readableBy(agentInstallation, from))
+                    .forEach((format, version) -> onRequest.merge(format, version, Math::min));
         }
         return new BinaryReplacement(
                 node,
@@ -143,47 +144,32 @@ final class UpgradePreflight {
                 program.revision());
     }
 
-    /**
-     * Returns the formats that a binary cannot read. Queries the binary itself, because a running agent reports only
-     * the formats that it writes.
-     */
-    private static Map<String, Integer> unreadableBy(
-            AgentInstaller agentInstallation, String mark, Map<String, Integer> formats) {
-        Map<String, Integer> unread = new TreeMap<>(formats);
+    /** Queries the binary itself, because a running agent reports only the formats that it writes. */
+    private static BiPredicate<String, Integer> readableBy(AgentInstaller agentInstallation, String mark) {
         try {
-            AgentBinaryInfo earlier = agentInstallation.inspect(mark).program();
-            unread.entrySet().removeIf(format -> earlier.canRead(format.getKey(), format.getValue()));
+            return agentInstallation.inspect(mark).program()::canRead;
         } catch (HostException broken) {
             // The upgrade may be the fix for a broken binary, so continue, but do not assume that rollback will work.
+            return (format, version) -> false;
         }
-        return unread;
     }
 
-    /**
-     * Rejects a version that cannot read the data that a node has written since clients began to use TTLs or sessions.
-     *
-     * @param canRead tests whether that version can read a given format and format version
-     * @param program the version's display name
-     */
-    static void requireTtlCompatible(
-            String node, VersionResponse current, BiPredicate<String, Integer> canRead, String program) {
-        LegacyHealthParser.TTL_FORMATS.forEach((format, timed) -> {
-            if (current.formats().getOrDefault(format, 0) >= timed && !canRead.test(format, timed)) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
-                        "a TTL or a session has been used in this cluster, so " + program + " cannot read the data on "
-                                + node + ", even if you delete those keys",
-                        "stay on this version, or create a new cluster with the earlier version and"
-                                + " load it with kv export and kv import, or from a backup taken before the"
-                                + " first TTL or session was used (runbook page upgrade)");
-            }
-        });
+    /** Returns, for each format, the first version that {@code next} writes on request and that is not readable. */
+    static Map<String, Integer> firstUnreadable(AgentBinaryInfo next, BiPredicate<String, Integer> canRead) {
+        Map<String, Integer> first = new TreeMap<>();
+        next.onRequest()
+                .forEach((format, newest) -> IntStream.rangeClosed(
+                                next.formats().getOrDefault(format, 0) + 1, newest)
+                        .filter(version -> !canRead.test(format, version))
+                        .findFirst()
+                        .ifPresent(version -> first.put(format, version)));
+        return first;
     }
 
     static void compareFormats(
             String node, VersionResponse current, AgentBinaryInfo next, Map<String, String> unreadable) {
         // Check this first, so that the operator does not revoke all tokens for a downgrade that is impossible anyway.
-        requireTtlCompatible(node, current, next::canRead, "raftkv-agent " + next.version());
+        DowngradeBarrier.requireNone(node, current, next::canRead, "raftkv-agent " + next.version());
         current.formats().forEach((format, written) -> {
             if (!next.canRead(format, written)) {
                 throw new CtlException(

@@ -9,8 +9,8 @@ import java.util.Optional;
  *
  * @param oneWay a description of the data that the installed versions could no longer read, or empty if rollback
  *     remains possible
- * @param onRequest the formats that the installed versions cannot read and that the new version writes once a client
- *     uses the corresponding feature
+ * @param onRequest for each format, the first version that an installed binary cannot read and that the new binary
+ *     writes once a client uses the corresponding feature
  * @param exceptions the exceptions to the hosts' policies, each with the affected nodes
  */
 record UpgradePreflightResult(

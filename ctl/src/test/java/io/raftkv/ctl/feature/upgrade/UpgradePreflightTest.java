@@ -7,6 +7,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.node.AgentBinaryInfo;
 import io.raftkv.api.node.VersionResponse;
 import io.raftkv.ctl.base.output.CtlException;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -16,6 +17,8 @@ final class UpgradePreflightTest {
     private static final Map<String, Integer> TIMED = Map.of("command", 2, "snapshot", 2);
     private static final AgentBinaryInfo EARLIER = new AgentBinaryInfo("1.1.0", "a", FIRST, FIRST, null);
     private static final AgentBinaryInfo LATER = new AgentBinaryInfo("1.2.0", "b", FIRST, FIRST, TIMED);
+    private static final Map<String, Integer> CONSUL = Map.of("command", 3, "snapshot", 3);
+    private static final AgentBinaryInfo LATEST = new AgentBinaryInfo("1.2.0", "c", FIRST, FIRST, CONSUL);
     private static final VersionResponse UNUSED =
             new VersionResponse("1.2.0", "b", "", "17", "node1", "", 1, FIRST, FIRST);
 
@@ -28,6 +31,32 @@ final class UpgradePreflightTest {
         UpgradePreflight.compareFormats("node1", UNUSED.withFormats(TIMED), LATER, unreadable);
 
         assertThat(unreadable).isEmpty();
+    }
+
+    @Test
+    void shouldNameConsulApiAsReasonBecauseNoTtlMayHaveBeenUsed() {
+        for (AgentBinaryInfo older : List.of(EARLIER, LATER)) {
+            assertThatExceptionOfType(CtlException.class)
+                    .isThrownBy(() ->
+                            UpgradePreflight.compareFormats("node1", UNUSED.withFormats(CONSUL), older, unreadable))
+                    .withMessageContaining("the Consul API has been enabled")
+                    .withMessageNotContaining("TTL");
+        }
+    }
+
+    @Test
+    void shouldRecordFirstFormatVersionThatPreviousBinaryCannotRead() {
+        assertThat(UpgradePreflight.firstUnreadable(LATEST, EARLIER::canRead)).isEqualTo(TIMED);
+        assertThat(UpgradePreflight.firstUnreadable(LATEST, LATER::canRead)).isEqualTo(CONSUL);
+        assertThat(UpgradePreflight.firstUnreadable(LATEST, LATEST::canRead)).isEmpty();
+    }
+
+    @Test
+    void shouldWarnOnlyAboutFeaturesThatPreviousBinaryLacks() {
+        assertThat(DowngradeBarrier.triggers(EARLIER::canRead))
+                .hasValue("a client uses a TTL or a session, or the Consul API is enabled");
+        assertThat(DowngradeBarrier.triggers(LATER::canRead)).hasValue("the Consul API is enabled");
+        assertThat(DowngradeBarrier.triggers(LATEST::canRead)).isEmpty();
     }
 
     /** Tokens are in the way too, but revoking them would not help. */
