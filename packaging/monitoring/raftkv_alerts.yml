@@ -56,7 +56,7 @@ groups:
       - alert: HighWriteLatency
         expr: |
           histogram_quantile(0.99, sum by (cluster, job, instance, le) (
-            rate(kvstore_storage_operation_duration_seconds_bucket{operation="put"}[5m])
+            rate(kvstore_storage_operation_duration_seconds_bucket{operation=~"put|cas"}[5m])
           )) > 0.1
         for: 5m
         labels:

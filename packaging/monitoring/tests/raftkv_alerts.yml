@@ -148,6 +148,20 @@ tests:
       - expr: count(ALERTS{alertname="HighWriteLatency",alertstate="firing"}) or vector(0)
         eval_time: 95m
         exp_samples: [{labels: '{}', value: 0}]
+  # Patroni and Vault send almost only conditional writes.
+  - name: HighWriteLatency with conditional writes
+    interval: 1m
+    input_series:
+      - series: 'kvstore_storage_operation_duration_seconds_bucket{cluster="prod",job="raftkv",instance="node1",operation="cas",le="0.1"}'
+        values: '0+98x19'
+      - series: 'kvstore_storage_operation_duration_seconds_bucket{cluster="prod",job="raftkv",instance="node1",operation="cas",le="1"}'
+        values: '0+100x19'
+      - series: 'kvstore_storage_operation_duration_seconds_bucket{cluster="prod",job="raftkv",instance="node1",operation="cas",le="+Inf"}'
+        values: '0+100x19'
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="HighWriteLatency",alertstate="firing"}) or vector(0)
+        eval_time: 19m
+        exp_samples: [{labels: '{}', value: 1}]
   # One read in ten is served from the cache, then nine.
   - name: LowCacheHitRate
     interval: 1m

@@ -51,7 +51,8 @@ public enum MetricsCatalog {
             "reason"),
 
     WATCH_STREAMS("raftkv_watch_streams", GAUGE, "Open streams of GET /watch."),
-    WAITING_REQUESTS("raftkv_waiting_requests", GAUGE, "Pending requests that use the wait parameter."),
+    WAITING_REQUESTS(
+            "raftkv_waiting_requests", GAUGE, "Pending requests that use the wait parameter, and blocking queries."),
     WATCH_CHANGES_SENT(
             "raftkv_watch_changes_sent_total",
             COUNTER,
@@ -88,6 +89,12 @@ public enum MetricsCatalog {
             "raftkv_expiry_backlog_seconds",
             GAUGE,
             "How long the oldest expired key has been waiting for deletion; 0 on a follower."),
+
+    CONSUL_ENABLED("raftkv_consul_enabled", GAUGE, "1 if the Consul API is enabled, otherwise 0."),
+    CONSUL_TOMBSTONES(
+            "raftkv_consul_tombstones",
+            GAUGE,
+            "Deletion records kept for the indexes of the Consul API. The leader prunes them above 100,000."),
 
     AUDIT_ENTRIES("raftkv_audit_entries_total", COUNTER, "Lines written to the audit log."),
     AUDIT_ERRORS("raftkv_audit_errors_total", COUNTER, "Lines that could not be written to the audit log or fsynced."),

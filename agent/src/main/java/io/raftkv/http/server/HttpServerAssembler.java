@@ -65,6 +65,7 @@ import io.raftkv.node.cluster.PeerConnectionPolicy;
 import io.raftkv.node.expiry.SessionService;
 import io.raftkv.node.member.ClusterService;
 import io.raftkv.node.watch.WatchHub;
+import io.raftkv.statemachine.ConsulRecord;
 import io.raftkv.util.DaemonThreads;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -297,6 +298,11 @@ final class HttpServerAssembler {
     private void registerGauges() {
         NodeGauges.register(metrics, node, cluster, !config.cache().ttl().isZero());
         metrics.gauge(MetricsCatalog.TOKEN_EXPIRY, tokens::earliestExpirySeconds);
+        metrics.gauge(
+                MetricsCatalog.CONSUL_ENABLED, () -> consul.settings().get().isPresent() ? 1 : 0);
+        metrics.gauge(
+                MetricsCatalog.CONSUL_TOMBSTONES,
+                () -> consul.settings().get().map(ConsulRecord::tombstones).orElse(0L));
         certificates.register(metrics);
     }
 

@@ -15,6 +15,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Checks one agent's metrics, using the same thresholds as the alerts. */
 final class AgentChecks {
@@ -56,7 +57,10 @@ final class AgentChecks {
     }
 
     private void checkPerformance(MetricsSample recent) {
-        recent.percentile99("kvstore_storage_operation_duration_seconds", WRITES_MIN, "operation=\"put\"")
+        Stream.of("operation=\"put\"", "operation=\"cas\"")
+                .flatMap(label ->
+                        recent.percentile99("kvstore_storage_operation_duration_seconds", WRITES_MIN, label).stream())
+                .max(Double::compare)
                 .filter(seconds -> seconds > SLOW_SECONDS
                         && node.host().flatMap(host -> host.overload("load")).isEmpty())
                 .ifPresent(seconds -> findings.add(DoctorFinding.warning(
