@@ -22,6 +22,7 @@ import io.raftkv.ctl.feature.backup.RepoCommand;
 import io.raftkv.ctl.feature.bench.BenchCommand;
 import io.raftkv.ctl.feature.config.ConfigApplyOperation;
 import io.raftkv.ctl.feature.config.ConfigCommand;
+import io.raftkv.ctl.feature.consul.ConsulCommand;
 import io.raftkv.ctl.feature.context.ContextCommand;
 import io.raftkv.ctl.feature.data.CompactCommand;
 import io.raftkv.ctl.feature.data.DataCommand;
@@ -113,7 +114,10 @@ final class CommandTree {
         return List.of(
                 new CommandCategory(
                         "Keys and locks",
-                        List.of(new CommandEntry("kv", KvCommand.class), new CommandEntry("lock", LockCommand.class))),
+                        List.of(
+                                new CommandEntry("kv", KvCommand.class),
+                                new CommandEntry("lock", LockCommand.class),
+                                new CommandEntry("consul", ConsulCommand.class))),
                 new CommandCategory(
                         "Health and diagnosis",
                         List.of(

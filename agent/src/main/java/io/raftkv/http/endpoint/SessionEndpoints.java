@@ -6,6 +6,7 @@ import io.raftkv.api.kv.SessionResponse;
 import io.raftkv.api.kv.SessionsResponse;
 import io.raftkv.auth.Caller;
 import io.raftkv.command.Bytes;
+import io.raftkv.command.SessionOptions;
 import io.raftkv.http.Exchange;
 import io.raftkv.http.PercentEncoding;
 import io.raftkv.http.QueryParameters;
@@ -103,7 +104,8 @@ public final class SessionEndpoints {
     }
 
     private static SessionResponse briefResponse(ActiveSession session) {
-        return new SessionResponse(Long.toString(session.id()), session.ttlMillis(), null, null, null, null, null);
+        return new SessionResponse(
+                Long.toString(session.id()), session.ttlMillis(), null, null, null, null, null, null, null);
     }
 
     private static SessionResponse withKeys(SessionWithKeys sessionWithKeys, Caller caller) {
@@ -117,13 +119,17 @@ public final class SessionEndpoints {
     }
 
     private static SessionResponse fullResponse(ActiveSession session, List<String> keys, Boolean hasMore) {
+        Optional<SessionOptions> options = Optional.ofNullable(session.options());
         return new SessionResponse(
                 Long.toString(session.id()),
                 session.ttlMillis(),
                 session.name(),
                 session.by().isEmpty() ? null : session.by(),
-                session.expiresInMillis(),
+                session.ttlMillis() == 0 ? null : session.expiresInMillis(),
                 keys,
-                hasMore);
+                hasMore,
+                options.map(each -> each.releasesKeys() ? SessionResponse.RELEASE : SessionResponse.DELETE)
+                        .orElse(null),
+                options.map(SessionOptions::effectiveLockDelayMillis).orElse(null));
     }
 }

@@ -81,7 +81,8 @@ public final class LockClient {
                 .map(reply -> new LockEntry(
                         new String(reply.body(), StandardCharsets.UTF_8),
                         revision(reply),
-                        reply.header(SessionApi.SESSION.toLowerCase(Locale.ROOT))));
+                        reply.header(SessionApi.SESSION.toLowerCase(Locale.ROOT))
+                                .or(() -> reply.header(SessionApi.HOLDER.toLowerCase(Locale.ROOT)))));
     }
 
     private OptionalLong put(String target, String value, WriteCondition condition, Duration limit) {

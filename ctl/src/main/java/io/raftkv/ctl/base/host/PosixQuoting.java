@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
  * Language, 2.2.2). This is needed because {@code ssh} joins its arguments with spaces and the remote shell splits
  * them.
  */
-final class PosixQuoting {
+public final class PosixQuoting {
     private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_@%+:,./-]+");
 
     private PosixQuoting() {}
@@ -19,7 +19,7 @@ final class PosixQuoting {
     }
 
     /** Quotes one argument. Inside single quotes, only the single quote is special. */
-    static String argument(String text) {
+    public static String argument(String text) {
         return PLAIN.matcher(text).matches() ? text : "'" + text.replace("'", "'\\''") + "'";
     }
 }

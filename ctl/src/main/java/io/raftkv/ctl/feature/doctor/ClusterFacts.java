@@ -20,18 +20,28 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The input to all checks, collected once from all nodes in parallel.
  *
  * @param work the lease of the operation that is changing the cluster
- * @param silences the reasons that hosts were not checked
+ * @param silences the reasons that checks were skipped
  */
 record ClusterFacts(ClusterStatus status, List<NodeFacts> nodes, Optional<LeaseResponse> work, List<String> silences) {
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
 
     Optional<NodeFacts> node(String id) {
         return nodes.stream().filter(node -> node.id().equals(id)).findFirst();
+    }
+
+    /** Returns a copy with further reasons for skipped checks. */
+    ClusterFacts withSilences(List<String> more) {
+        return new ClusterFacts(
+                status,
+                nodes,
+                work,
+                Stream.concat(silences.stream(), more.stream()).toList());
     }
 
     /** Returns observations that are not problems but help to explain the findings. */

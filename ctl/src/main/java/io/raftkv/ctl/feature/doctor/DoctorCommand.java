@@ -105,7 +105,12 @@ public final class DoctorCommand extends CtlCommand {
             }
             HistoryCheckResult history =
                     HistoryChecks.of(facts, NodeHistories.of(invocation, facts), findings, ZoneId.systemDefault());
-            findings = history.findings();
+            findings = new ArrayList<>(history.findings());
+            if (node == null && facts.status().hasLeader()) {
+                List<String> skipped = new ArrayList<>();
+                findings.addAll(SessionCheck.of(invocation.client(), skipped::add));
+                facts = facts.withSilences(skipped);
+            }
             remarks = Stream.concat(facts.remarks().stream(), history.remarks().stream())
                     .toList();
         }

@@ -31,6 +31,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "raftkvctl playground start",
             "raftkvctl playground start --name demo --nodes 5 --access secured",
+            "raftkvctl playground start --consul",
             "raftkvctl playground start node2"
         })
 final class PlaygroundStartCommand extends CtlCommand {
@@ -56,6 +57,9 @@ final class PlaygroundStartCommand extends CtlCommand {
                     + " (default: 'unsecured').")
     private InitialAccess access;
 
+    @Option(names = "--consul", description = "Enable the Consul API, and print the settings for a Consul client.")
+    private boolean consul;
+
     @Parameters(paramLabel = "NODE", arity = "0..*", description = "Start only these nodes of an existing playground.")
     private List<String> only = List.of();
 
@@ -72,7 +76,11 @@ final class PlaygroundStartCommand extends CtlCommand {
         } else {
             playground = location.require(environment);
         }
-        invocation.print(PlaygroundStatusFormatter.of(playground));
+        invocation.print(
+                consul
+                        ? PlaygroundStatusFormatter.of(
+                                playground, PlaygroundConsulAccess.enable(playground, invocation))
+                        : PlaygroundStatusFormatter.of(playground));
         return ExitCode.OK;
     }
 
@@ -89,6 +97,9 @@ final class PlaygroundStartCommand extends CtlCommand {
                 PlaygroundAgentInstaller.formatsOf(agent);
         if (access != null && access.isSecured()) {
             program.ifPresent(known -> InitialAccess.requireSecurable(known, "omit --access, or use a newer agent"));
+        }
+        if (consul) {
+            program.ifPresent(PlaygroundConsulAccess::requireSupport);
         }
         Playground playground = Playground.create(location.directory(environment), location.name(), agent, count);
         try (FailedStartCleanup guard = new FailedStartCleanup(playground, location, environment)) {

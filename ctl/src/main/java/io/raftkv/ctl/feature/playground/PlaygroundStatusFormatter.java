@@ -12,9 +12,18 @@ import java.util.List;
 final class PlaygroundStatusFormatter {
     private PlaygroundStatusFormatter() {}
 
-    private record Data(String name, String directory, List<PlaygroundNodeStatus> nodes) {}
+    private record Data(
+            String name, String directory, List<PlaygroundNodeStatus> nodes, PlaygroundConsulAccess consul) {}
 
     static CommandReport of(Playground playground) throws IOException {
+        return nodeTable(playground, null);
+    }
+
+    static CommandReport of(Playground playground, PlaygroundConsulAccess consul) throws IOException {
+        return consul.addTo(nodeTable(playground, consul));
+    }
+
+    private static CommandReport nodeTable(Playground playground, PlaygroundConsulAccess consul) throws IOException {
         List<PlaygroundNodeStatus> views = playground.nodeStatuses();
         Table table = Table.of(
                 Column.left("NODE"),
@@ -34,7 +43,7 @@ final class PlaygroundStatusFormatter {
         }
         return CommandReport.of(
                         "Playground",
-                        new Data(playground.name(), playground.directory().toString(), views))
+                        new Data(playground.name(), playground.directory().toString(), views, consul))
                 .table(table)
                 .names(views.stream().map(PlaygroundNodeStatus::id).toList());
     }

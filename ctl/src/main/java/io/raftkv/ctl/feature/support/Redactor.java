@@ -28,8 +28,9 @@ final class Redactor {
      * Matches a request URL. The agent never logs keys, but a library may quote a request. The end of a key cannot be
      * detected, so the rest of the line is masked.
      */
-    private static final Pattern REQUEST =
-            Pattern.compile("(?s)(/keys/(?!\\{key}(?:[\\s\"\\\\]|$))|/(?:keys|watch|batch|sessions[\\w/]{0,64})\\?).*");
+    private static final Pattern REQUEST = Pattern.compile(
+            "(?s)(/(?:keys|v1/kv)/(?!\\{key}(?:[\\s\"\\\\]|$))|/(?:keys|watch|batch|sessions[\\w/]{0,64})\\?"
+                    + "|[?&]token=).*");
 
     /** Matches the purpose of a lease or operation in log lines, logged audit entries and doctor output. */
     private static final Pattern PURPOSE = Pattern.compile(
@@ -72,6 +73,7 @@ final class Redactor {
             "bench",
             "cluster",
             "config",
+            "consul",
             "context",
             "data",
             "kv",

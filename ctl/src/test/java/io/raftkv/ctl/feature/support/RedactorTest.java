@@ -44,6 +44,9 @@ final class RedactorTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             WARN failed PUT http://node1:8080/keys/pay roll/eva HTTP/1.1 | WARN failed PUT http://node1:8080/keys/***
+            GET /v1/kv/pay?recurse&token=s3cret                          | GET /v1/kv/***
+            PUT /v1/session/create?dc=dc1&token=s3cret                   | PUT /v1/session/create?dc=dc1&token=***
+            requests{route="/v1/kv/{key}"} 1                             | requests{route="/v1/kv/{key}"} 1
             GET /watch?prefix=pay                                        | GET /watch?***
             GET /keys?prefix=pay&limit=1                                 | GET /keys?***
             GET /keys/{key}pay                                           | GET /keys/***

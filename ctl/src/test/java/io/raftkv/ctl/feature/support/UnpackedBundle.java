@@ -18,8 +18,8 @@ import java.util.Map;
  *
  * @param files by their paths below its one directory, in the order of the archive
  */
-record UnpackedBundle(Map<String, String> files) {
-    static UnpackedBundle of(Path archive) throws IOException, InterruptedException {
+public record UnpackedBundle(Map<String, String> files) {
+    public static UnpackedBundle of(Path archive) throws IOException, InterruptedException {
         Path directory = Files.createTempDirectory(archive.getParent(), "unpacked");
         Process tar = new ProcessBuilder("tar", "-xzvf", archive.toString(), "-C", directory.toString())
                 .redirectErrorStream(true)
@@ -33,13 +33,13 @@ record UnpackedBundle(Map<String, String> files) {
         return new UnpackedBundle(files);
     }
 
-    String text(String file) {
+    public String text(String file) {
         assertThat(files.keySet()).contains(file);
         return files.get(file);
     }
 
     /** Neither as it is, nor in hexadecimal, percent-encoded, or at any place in a longer text in Base64. */
-    void assertWithout(String planted) {
+    public void assertWithout(String planted) {
         byte[] bytes = planted.getBytes(StandardCharsets.UTF_8);
         List<String> forms = new ArrayList<>(List.of(
                 planted,
