@@ -62,9 +62,8 @@ public final class AccessControl {
             originCheck.check(exchange.method(), exchange.request().getHeaders());
         }
         exchange.caller(caller);
-        if (authenticator.enabled()
-                && !anonymousAdmin
-                && (route.effect() == RouteEffect.READS || exchange.isParked())) {
+        boolean mayOnlyRead = route.effect() == RouteEffect.READS || route.role() == Role.READ;
+        if (authenticator.enabled() && !anonymousAdmin && (mayOnlyRead || exchange.isParked())) {
             exchange.setAuthRecheck(new AuthRecheck(authorization, caller, changes));
         }
         boolean allowed = switch (route.audience()) {

@@ -1,6 +1,7 @@
 package io.raftkv.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
 import java.io.IOException;
@@ -30,25 +31,29 @@ public record ConsulError(int status, String message) {
                         501, "RaftKV offers only /v1/kv/, /v1/session/, /v1/txn, /v1/status/ and /v1/agent/self");
             case SESSION_LOST -> new ConsulError(500, "invalid session: " + message);
             case CONFLICT -> new ConsulError(500, message);
-            default -> new ConsulError(500, code + ": " + message);
+            default -> new ConsulError(500, code + ": " + message.replace("?consistency=stale", "?stale"));
         };
     }
 
-    /** Translates a native error body from this node or the leader. Returns empty for any other body. */
-    static Optional<ConsulError> translate(byte[] body, boolean hasToken) {
-        if (body.length == 0 || body[0] != '{') {
+    /** Returns an exception that reaches the client as 500 with exactly this message. */
+    public static ApiException verbatim(String message) {
+        return new ApiException(ErrorCode.CONFLICT, message);
+    }
+
+    /** Translates an error from this node or the leader. Returns empty if a Consul endpoint wrote the response. */
+    static Optional<ConsulError> translate(int status, byte[] body, boolean hasToken) {
+        String text = new String(body, StandardCharsets.UTF_8);
+        if ((status == 404 || status == 409) && !text.startsWith(ErrorBodyEncoder.BODY_START)) {
             return Optional.empty();
         }
         try {
-            JsonNode error = Json.mapper().readTree(body);
-            return error.has("code")
-                    ? Optional.of(of(
-                            ErrorCode.valueOf(error.get("code").asText()),
-                            error.path("error").asText(),
-                            hasToken))
-                    : Optional.empty();
-        } catch (IOException | IllegalArgumentException fromNewerLeader) {
-            return Optional.of(new ConsulError(500, new String(body, StandardCharsets.UTF_8)));
+            JsonNode error = Json.mapper().readTree(text);
+            return Optional.of(of(
+                    ErrorCode.valueOf(error.path("code").asText()),
+                    error.path("error").asText(),
+                    hasToken));
+        } catch (IOException | IllegalArgumentException fromProxyOrNewerLeader) {
+            return Optional.of(new ConsulError(500, text));
         }
     }
 

@@ -13,6 +13,8 @@ import org.eclipse.jetty.http.PreEncodedHttpField;
  * errors can occur at high rates.
  */
 final class ErrorBodyEncoder {
+    static final String BODY_START = "{\"error\":\"";
+
     private static final HttpField RETRY_SOON = new PreEncodedHttpField(HttpHeader.RETRY_AFTER, "1");
     private static final HttpField BEARER =
             new PreEncodedHttpField(HttpHeader.WWW_AUTHENTICATE, "Bearer realm=\"raftkv\"");
@@ -27,7 +29,7 @@ final class ErrorBodyEncoder {
     static byte[] of(ApiError error, String current) {
         StringBuilder text = new StringBuilder(192);
         JsonStringEncoder encoder = JsonStringEncoder.getInstance();
-        text.append("{\"error\":\"");
+        text.append(BODY_START);
         encoder.quoteAsString(error.error(), text);
         text.append("\",\"code\":\"");
         encoder.quoteAsString(error.code(), text);

@@ -70,6 +70,7 @@ public final class Exchange implements Callback {
     private volatile boolean bodyComplete;
     private volatile RequestBodyDrainer drain;
     private volatile boolean parked;
+    private volatile boolean readOnly;
     private volatile RetryableConditionalWrite waiting;
     private volatile long attemptNanos = startNanos;
     /** The connection's idle timeout before a wait or large response changed it, or 0 if unchanged. */
@@ -166,6 +167,15 @@ public final class Exchange implements Callback {
         route = matched;
     }
 
+    /** Treats this request as a read, although its route also accepts writes. */
+    public void markReadOnly() {
+        readOnly = true;
+    }
+
+    RouteEffect effect() {
+        return readOnly ? RouteEffect.READS : route.effect();
+    }
+
     public Caller caller() {
         return caller;
     }
@@ -242,7 +252,7 @@ public final class Exchange implements Callback {
 
     /** Rejects a read whose credentials are no longer valid. A write's result is returned regardless. */
     private boolean rejectIfRevoked() {
-        boolean revoked = !isStillAuthorized() && route.effect() == RouteEffect.READS;
+        boolean revoked = !isStillAuthorized() && effect() == RouteEffect.READS;
         if (revoked) {
             error(ErrorCode.UNAUTHENTICATED, AuthException.INVALID_TOKEN, null);
         }
@@ -380,7 +390,10 @@ public final class Exchange implements Callback {
         }
         int reservedBytes = isChargedToBudget(status) ? ResponseWriter.weight(content) : 0;
         if (!context.responseBudget().tryAcquire(reservedBytes)) {
-            error(ErrorCode.OVERLOADED, "too many large responses are waiting for slow clients", null);
+            error(
+                    effect() == RouteEffect.READS ? ErrorCode.OVERLOADED : ErrorCode.OUTCOME_UNKNOWN,
+                    "too many large responses are waiting for slow clients",
+                    null);
         } else if (requestProgress.claimResponse()) {
             send(status, contentType, content, extraHeader, reservedBytes);
         } else {
@@ -388,9 +401,9 @@ public final class Exchange implements Callback {
         }
     }
 
-    /** Returns true only for successful reads. A write's response must be sent regardless of its size. */
+    /** Returns true for responses that contain values. A native write's response is sent regardless of its size. */
     private boolean isChargedToBudget(int status) {
-        return status == 200 && route != null && route.effect() == RouteEffect.READS;
+        return status == 200 && route != null && (effect() == RouteEffect.READS || isConsul());
     }
 
     /**
@@ -440,7 +453,7 @@ public final class Exchange implements Callback {
     /** Writes the response on the connection's thread, so that threads that produce results never wait for sockets. */
     private void send(int status, HttpField contentType, byte[] content, HttpField extraHeader, int reservedBytes) {
         Runnable sending = () -> {
-            if (status >= 400 && sendAsConsulError(status, content)) {
+            if (status >= 400 && sendAsConsulError(status, content, extraHeader)) {
                 return;
             }
             setHeaders(contentType, extraHeader);
@@ -461,14 +474,14 @@ public final class Exchange implements Callback {
     }
 
     /** Only the node that the client contacted translates an error, because a forwarding node reads the native form. */
-    private boolean sendAsConsulError(int status, byte[] content) {
+    private boolean sendAsConsulError(int status, byte[] content, HttpField extraHeader) {
         if (!isConsul() || ForwardingAuthenticator.isPresentIn(request.getHeaders())) {
             return false;
         }
-        Optional<ConsulError> translated = ConsulError.translate(content, authorization != null);
+        Optional<ConsulError> translated = ConsulError.translate(status, content, authorization != null);
         translated.ifPresent(error -> {
             untranslatedStatus = status;
-            setHeaders(ConsulError.TEXT, null);
+            setHeaders(ConsulError.TEXT, error.status() == status ? extraHeader : null);
             responseWriter.send(error.status(), error.body(), 0, this);
         });
         return translated.isPresent();
@@ -503,6 +516,9 @@ public final class Exchange implements Callback {
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         if (cause instanceof NotLeaderException notLeader) {
             context.forwarder().forward(this, notLeader);
+        } else if (isConsul() && cause instanceof ApiException read && read.code() == ErrorCode.NO_LEADER) {
+            // A native client would try another node. A Consul client counts errors, and then gives up its lock.
+            context.forwarder().retryRead(this, read);
         } else if (cause instanceof ApiException apiException) {
             error(apiException.code(), apiException.getMessage(), null);
         } else if (isReadingBody()) {

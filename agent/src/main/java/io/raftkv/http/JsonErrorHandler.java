@@ -41,7 +41,8 @@ public final class JsonErrorHandler implements Request.Handler {
 
     private static ErrorCode code(int status) {
         return switch (status) {
-            case 404 -> ErrorCode.UNKNOWN_PATH;
+            // The dispatcher handles every path, and a Consul client would take 404 for a missing key.
+            case 404 -> ErrorCode.INTERNAL;
             case 405, 501 -> ErrorCode.METHOD_NOT_ALLOWED;
             case 413, 414, 431 -> ErrorCode.TOO_LARGE;
             default -> status >= 500 && status != 505 ? ErrorCode.INTERNAL : ErrorCode.BAD_REQUEST;

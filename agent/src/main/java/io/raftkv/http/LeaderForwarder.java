@@ -1,5 +1,6 @@
 package io.raftkv.http;
 
+import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.cluster.LeaderResponse;
 import io.raftkv.api.cluster.NodeView;
@@ -35,10 +36,13 @@ public final class LeaderForwarder {
     private final Executor pool;
     private final Executor timer;
     private final long waitNanosMax;
-    private final Queue<Exchange> waiting = new ConcurrentLinkedQueue<>();
+    private final Queue<Waiter> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicInteger waitingCount = new AtomicInteger();
     private final OnDemandPoller nextPoll;
     private final AtomicLong nextPreconnectNanos = new AtomicLong(System.nanoTime());
+
+    /** @param readFailure the error of a read that this node repeats itself, or {@code null} to use the leader */
+    private record Waiter(Exchange exchange, ApiException readFailure) {}
 
     public LeaderForwarder(
             ClusterService cluster,
@@ -69,6 +73,11 @@ public final class LeaderForwarder {
         } else {
             awaitNextLeader(exchange, LeaderForwarder::isLocal);
         }
+    }
+
+    /** Repeats a read on this node after the election. The client gets {@code failure} if the election takes too long. */
+    void retryRead(Exchange exchange, ApiException failure) {
+        await(new Waiter(exchange, failure));
     }
 
     /** Resumes waiting requests immediately after a leader change. */
@@ -108,7 +117,7 @@ public final class LeaderForwarder {
      * nothing else would wake the request.
      */
     private void awaitNextLeader(Exchange exchange, Predicate<LeaderResponse> hasRejected) {
-        await(exchange);
+        await(new Waiter(exchange, null));
         LeaderResponse leader = cluster.leader();
         if (isKnown(leader) && !hasRejected.test(leader)) {
             wakeWaiters();
@@ -124,16 +133,17 @@ public final class LeaderForwarder {
         return isLocal(leader) || !leader.leader().isEmpty() && http != null && !http.isEmpty();
     }
 
-    private void await(Exchange exchange) {
+    private void await(Waiter waiter) {
+        Exchange exchange = waiter.exchange();
         if (exchange.hasResponded()) {
             return;
         }
         if (waitedTooLong(exchange) || waitingCount.get() >= WAITING_MAX) {
-            reject(exchange);
+            reject(waiter);
             return;
         }
         waitingCount.incrementAndGet();
-        waiting.add(exchange);
+        waiting.add(waiter);
         nextPoll.schedule();
     }
 
@@ -146,17 +156,17 @@ public final class LeaderForwarder {
         LeaderResponse leader = cluster.leader();
         // Make a single pass. Requeued requests wait for the next poll.
         for (int left = waitingCount.get(); left > 0; left--) {
-            Exchange exchange = waiting.poll();
-            if (exchange == null) {
+            Waiter waiter = waiting.poll();
+            if (waiter == null) {
                 return;
             }
             waitingCount.decrementAndGet();
             if (!isKnown(leader)) {
-                await(exchange);
-            } else if (isLocal(leader)) {
-                serveLocally(exchange);
+                await(waiter);
+            } else if (isLocal(leader) || waiter.readFailure() != null) {
+                serveLocally(waiter.exchange());
             } else {
-                send(exchange, leader.leaderHttp());
+                send(waiter.exchange(), leader.leaderHttp());
             }
         }
     }
@@ -175,8 +185,14 @@ public final class LeaderForwarder {
         }
     }
 
-    private void reject(Exchange exchange) {
+    private void reject(Waiter waiter) {
+        Exchange exchange = waiter.exchange();
         LOG.debug("request rejected, no leader request_id={}", exchange.requestId());
-        exchange.error(ErrorCode.NO_LEADER, "no leader: nothing was written", null);
+        exchange.error(
+                ErrorCode.NO_LEADER,
+                waiter.readFailure() == null
+                        ? "no leader: nothing was written"
+                        : waiter.readFailure().getMessage(),
+                null);
     }
 }

@@ -61,6 +61,10 @@ public final class QueryParameters {
             name = PercentEncoding.decode(query, start, nameEnd, true).toUtf8();
             value = nameEnd == end ? Bytes.EMPTY : PercentEncoding.decode(query, nameEnd + 1, end, true);
         } catch (IllegalArgumentException e) {
+            if (!strict) {
+                // The name is not quoted, because it may be a mistyped token parameter.
+                throw badRequest("the query is not valid: " + e.getMessage());
+            }
             throw badRequest("query parameter " + quoted(query.substring(start, nameEnd)) + ": " + e.getMessage());
         }
         if (!allowed.contains(name)) {

@@ -95,6 +95,10 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking {
     }
 
     private Route route(Exchange exchange) {
+        if (exchange.isConsul() && exchange.target().path().contains("//")) {
+            ConsulProtocol.redirectToCleanPath(exchange);
+            return null;
+        }
         Map<String, Route> methods = table.routesFor(exchange.target().path());
         if (methods == null) {
             exchange.error(

@@ -65,7 +65,7 @@ public final class RequestRecorder {
     void onFinished(Exchange exchange) {
         inFlight.remove(exchange);
         Route route = exchange.route();
-        if (route != null && route.isData() && route.effect() == RouteEffect.WRITES) {
+        if (route != null && route.isData() && exchange.effect() == RouteEffect.WRITES) {
             writeFailureDetector.record(exchange.nativeStatus());
         }
         long nanos = System.nanoTime() - exchange.startNanos();

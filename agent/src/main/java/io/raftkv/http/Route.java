@@ -104,9 +104,7 @@ public record Route(
     /** Returns whether a request with this query may block for a change for as long as the client wants. */
     boolean mayWait(String query) {
         if (isConsul()) {
-            return template.equals(ConsulProtocol.KEY_ROUTE)
-                    && effect == RouteEffect.READS
-                    && ConsulProtocol.mayBlock(query);
+            return parameters.contains(ConsulProtocol.INDEX) && ConsulProtocol.mayBlock(query);
         }
         return template.equals(RoutePaths.WATCH)
                 || (query != null && parameters.contains(QueryParameters.WAIT) && QueryParameters.hasWait(query));

@@ -1,12 +1,11 @@
 package io.raftkv.http.consul;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.raftkv.api.ApiException;
-import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
 import io.raftkv.api.cluster.ConsulSettings;
 import io.raftkv.api.cluster.NodeView;
 import io.raftkv.command.Bytes;
+import io.raftkv.http.ConsulError;
 import io.raftkv.http.Exchange;
 import io.raftkv.http.QueryParameters;
 import io.raftkv.http.RouteHandler;
@@ -32,7 +31,7 @@ record ConsulClusterEndpoints(ConsulServices services, ClusterService cluster, N
                     .datacenter()
                     .toUtf8();
             if (!ConsulRequests.text(exchange, "dc").orElse(datacenter).equals(datacenter)) {
-                throw new ApiException(ErrorCode.CONFLICT, "No path to datacenter");
+                throw ConsulError.verbatim("No path to datacenter");
             }
             handler.serve(exchange);
         });

@@ -5,9 +5,9 @@ import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Role;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyNamespace;
+import io.raftkv.http.ConsulError;
 import io.raftkv.http.Exchange;
 import io.raftkv.http.QueryParameters;
-import io.raftkv.http.RawRequestTarget;
 import io.raftkv.http.endpoint.AuthorizingKvService;
 import io.raftkv.http.endpoint.BlockingRead;
 import io.raftkv.http.endpoint.KeySizeValidator;
@@ -26,7 +26,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.eclipse.jetty.http.HttpField;
-import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.PreEncodedHttpField;
 
 /** Serves {@code GET /v1/kv/{key}}, including lists and blocking queries. */
@@ -43,26 +42,15 @@ record ConsulKeyReader(
         Bytes key = exchange.pathVariable();
         KeySizeValidator.check(key, keySizeBytesMax);
         QueryParameters query = exchange.parameters();
-        if (exchange.target().path().contains("//")) {
-            redirectToCleanPath(exchange);
-        } else if (query.has("keys")) {
-            list(
-                    exchange,
-                    key,
-                    Optional.of(query.text("separator")
-                            .or(() -> query.text("seperator"))
-                            .orElse("")));
+        if (query.has("keys")) {
+            String separator =
+                    query.text("separator").or(() -> query.text("seperator")).orElse("");
+            list(exchange, key, Optional.of(separator));
         } else if (query.has("recurse")) {
             list(exchange, key, Optional.empty());
         } else {
             getOne(exchange, key);
         }
-    }
-
-    private static void redirectToCleanPath(Exchange exchange) {
-        RawRequestTarget target = exchange.target();
-        String location = target.path().replaceAll("/+", "/") + (target.query() == null ? "" : "?" + target.query());
-        exchange.respond(301, null, Exchange.EMPTY, new HttpField(HttpHeader.LOCATION, location));
     }
 
     private void list(Exchange exchange, Bytes prefix, Optional<String> separator) {
@@ -77,7 +65,7 @@ record ConsulKeyReader(
                 Exchange.JSON,
                 consistency -> views.scan(
                         consistency,
-                        view -> new PrefixListing(prefix, separator).read(view, parts, knownIndex, responses)));
+                        view -> new PrefixListing(prefix, separator, responses).read(view, parts, knownIndex)));
     }
 
     private void getOne(Exchange exchange, Bytes key) {
@@ -90,7 +78,7 @@ record ConsulKeyReader(
         long knownIndex = ConsulRequests.knownIndex(exchange);
         boolean raw = exchange.parameters().has("raw");
         Function<StoredValue, byte[]> encoder =
-                value -> raw ? value.value().unsafeArray() : responses.entries(List.of(value.toEntry(key)));
+                value -> raw ? value.value().unsafeArray() : responses.singleEntry(value.toEntry(key));
         serve(
                 exchange,
                 KeyRange.only(key),
@@ -122,19 +110,25 @@ record ConsulKeyReader(
             Function<ReadConsistency, CompletableFuture<IndexedRead>> reader) {
         ReadConsistency consistency = ConsulRequests.consistency(exchange);
         Duration wait = ConsulRequests.waitTime(exchange);
-        Consumer<IndexedRead> responder = read -> {
-            responses.addReadHeaders(exchange, read.index());
-            read.body()
-                    .ifPresentOrElse(
-                            body -> exchange.respond(200, contentType, body),
-                            () -> exchange.respond(404, null, Exchange.EMPTY));
-        };
+        Consumer<IndexedRead> responder = read -> responses.respondToRead(exchange, contentType, read);
         if (!exchange.isParked()) {
-            exchange.respondWhen(reader.apply(consistency), responder);
+            exchange.respondWhen(
+                    consistency == ReadConsistency.STALE ? readStale(reader) : reader.apply(consistency), responder);
             return;
         }
-        WatchHub hub =
-                watches.orElseThrow(() -> new ApiException(ErrorCode.CONFLICT, AuthorizingKvService.WATCHES_DISABLED));
+        WatchHub hub = watches.orElseThrow(() -> ConsulError.verbatim(AuthorizingKvService.WATCHES_DISABLED));
         new BlockingRead<>(exchange, hub, writeScheduler, range, reader, IndexedRead::unchanged, responder).begin(wait);
+    }
+
+    /**
+     * Reads locally, but confirms an absence with the leader. A node that is joining or replaying its log lacks keys that
+     * exist, and a program that gets 404 starts again with empty state.
+     */
+    private static CompletableFuture<IndexedRead> readStale(
+            Function<ReadConsistency, CompletableFuture<IndexedRead>> reader) {
+        return reader.apply(ReadConsistency.STALE)
+                .thenCompose(read -> read.body().isPresent()
+                        ? CompletableFuture.completedFuture(read)
+                        : reader.apply(ReadConsistency.LINEARIZABLE));
     }
 }

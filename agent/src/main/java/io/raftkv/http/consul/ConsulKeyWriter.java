@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Serves {@code PUT} and {@code DELETE /v1/kv/{key}}, each as a transaction of one step. */
-record ConsulKeyWriter(TransactionSubmitter submitter, SessionUuids uuids) {
+record ConsulKeyWriter(TransactionParser parser, TransactionSubmitter submitter, SessionUuids uuids) {
     void put(Exchange exchange) {
         write(
                 exchange,
@@ -47,10 +47,7 @@ record ConsulKeyWriter(TransactionSubmitter submitter, SessionUuids uuids) {
 
     private void write(Exchange exchange, StepType type, Bytes value) {
         Bytes key = exchange.pathVariable();
-        if (ConsulRequests.hasEmptySegment(key)) {
-            throw QueryParameters.badRequest("a key must not begin with / or contain //");
-        }
-        submitter.checkKey(type, key);
+        parser.checkKey(type, key);
         QueryParameters query = exchange.parameters();
         long session = query.text("acquire")
                 .or(() -> query.text("release"))

@@ -34,21 +34,32 @@ final class ConsulResponses {
         exchange.respond(200, Exchange.JSON, result ? TRUE : FALSE);
     }
 
-    void addReadHeaders(Exchange exchange, long index) {
+    /** Sends the index only together with the result, so that a client cannot skip a change after an error. */
+    void respondToRead(Exchange exchange, HttpField contentType, IndexedRead read) {
+        addLeaderHeaders(exchange);
+        HttpField index = indexHeader(read.index());
+        read.body()
+                .ifPresentOrElse(
+                        body -> exchange.respond(200, contentType, body, index),
+                        () -> exchange.respond(404, null, Exchange.EMPTY, index));
+    }
+
+    static HttpField indexHeader(long index) {
+        return new HttpField("X-Consul-Index", Long.toString(index));
+    }
+
+    void addLeaderHeaders(Exchange exchange) {
         boolean hasLeader = !exchange.parameters().has("stale")
                 || !cluster.leader().leader().isEmpty();
-        exchange.responseHeader(new HttpField("X-Consul-Index", Long.toString(index)));
         exchange.responseHeader(hasLeader ? KNOWN_LEADER : NO_LEADER);
         exchange.responseHeader(LAST_CONTACT);
     }
 
-    byte[] entries(List<KeyEntry> entries) {
+    byte[] singleEntry(KeyEntry entry) {
         ByteArrayBuilder body = new ByteArrayBuilder();
         try (JsonGenerator json = Json.mapper().getFactory().createGenerator(body)) {
             json.writeStartArray();
-            for (KeyEntry entry : entries) {
-                write(json, entry);
-            }
+            write(json, entry);
             json.writeEndArray();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -83,7 +94,7 @@ final class ConsulResponses {
         return Bytes.utf8(key.toUtf8()).equals(key);
     }
 
-    private void write(JsonGenerator json, KeyEntry entry) throws IOException {
+    void write(JsonGenerator json, KeyEntry entry) throws IOException {
         json.writeStartObject();
         json.writeNumberField("LockIndex", entry.lockCount());
         json.writeStringField("Key", entry.key().toUtf8());

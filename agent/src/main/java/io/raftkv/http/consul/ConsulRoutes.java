@@ -3,7 +3,6 @@ package io.raftkv.http.consul;
 import static io.raftkv.http.EndpointExecutionMode.IN_POOL;
 
 import io.raftkv.api.Role;
-import io.raftkv.http.ConsulProtocol;
 import io.raftkv.http.Route;
 import io.raftkv.http.RouteHandler;
 import io.raftkv.http.endpoint.InstrumentedKvService;
@@ -20,6 +19,8 @@ import java.util.stream.Stream;
 
 /** Defines the routes of the Consul API, which are documented in {@code agent/docs/consul-api.md}. */
 public final class ConsulRoutes {
+    private static final String KEY = "/v1/kv/{key}";
+
     /** A recursive deletion of many keys takes several log entries. */
     private static final Duration DELETE_TIMEOUT = Duration.ofMinutes(1);
 
@@ -41,28 +42,20 @@ public final class ConsulRoutes {
         SessionUuids uuids = new SessionUuids(() -> node.clusterTag());
         ConsulResponses responses = new ConsulResponses(cluster, uuids);
         TransactionService transactions = services.transactions();
-        TransactionSubmitter submitter =
-                new TransactionSubmitter(transactions, services.sessions(), keys, keySizeBytesMax);
+        TransactionSubmitter submitter = new TransactionSubmitter(transactions, services.sessions(), keys);
+        TransactionParser parser = new TransactionParser(uuids, keySizeBytesMax);
         agent = new ConsulClusterEndpoints(services, cluster, node);
         reader = new ConsulKeyReader(keys, transactions, watches, writeScheduler, responses, keySizeBytesMax);
-        writer = new ConsulKeyWriter(submitter, uuids);
-        transaction = new ConsulTransactionEndpoint(submitter, transactions, uuids, responses);
+        writer = new ConsulKeyWriter(parser, submitter, uuids);
+        transaction = new ConsulTransactionEndpoint(parser, submitter, transactions, responses);
         sessions = new ConsulSessionEndpoints(services.sessions(), transactions, cluster, uuids, responses);
     }
 
     public List<Route> list() {
         return List.of(
-                get(
-                        ConsulProtocol.KEY_ROUTE,
-                        Role.READ,
-                        reader::get,
-                        "raw",
-                        "recurse",
-                        "keys",
-                        "separator",
-                        "seperator"),
-                write("PUT", ConsulProtocol.KEY_ROUTE, Role.WRITE, writer::put, "flags", "cas", "acquire", "release"),
-                write("DELETE", ConsulProtocol.KEY_ROUTE, Role.WRITE, writer::delete, "cas", "recurse")
+                get(KEY, Role.READ, reader::get, "raw", "recurse", "keys", "separator", "seperator"),
+                write("PUT", KEY, Role.WRITE, writer::put, "flags", "cas", "acquire", "release"),
+                write("DELETE", KEY, Role.WRITE, writer::delete, "cas", "recurse")
                         .withMinTimeout(DELETE_TIMEOUT),
                 write("PUT", "/v1/txn", Role.READ, transaction::run, "stale", "consistent")
                         .withExecution(IN_POOL),
@@ -72,14 +65,18 @@ public final class ConsulRoutes {
                 get("/v1/session/info/{id}", Role.READ, sessions::info),
                 get("/v1/session/list", Role.READ, sessions::list),
                 get("/v1/session/node/{node}", Role.READ, sessions::listForNode),
-                get("/v1/status/leader", Role.PUBLIC, agent::leader),
-                get("/v1/status/peers", Role.PUBLIC, agent::peers).withExecution(IN_POOL),
-                get("/v1/agent/self", Role.MONITOR, agent::self).withExecution(IN_POOL),
+                status("/v1/status/leader", Role.PUBLIC, agent::leader),
+                status("/v1/status/peers", Role.PUBLIC, agent::peers).withExecution(IN_POOL),
+                status("/v1/agent/self", Role.MONITOR, agent::self).withExecution(IN_POOL),
                 Route.of("GET", "/admin/consul", Role.MONITOR, agent::show),
                 Route.of("PUT", "/admin/consul", Role.ADMIN, agent::enable)
                         .withBody()
                         .withExecution(IN_POOL)
                         .writing());
+    }
+
+    private Route status(String template, Role role, RouteHandler handler) {
+        return route("GET", template, role, handler, Stream.empty());
     }
 
     private Route get(String template, Role role, RouteHandler handler, String... parameters) {

@@ -22,7 +22,6 @@ import io.raftkv.statemachine.KeyRange;
 import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.SessionRecord;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,7 +43,7 @@ record ConsulSessionEndpoints(
 
     void create(Exchange exchange) {
         SessionCreateRequest request = SessionCreateRequest.parse(
-                ConsulRequests.body(exchange),
+                ConsulJson.parse(exchange.body()),
                 exchange.contactedNode(),
                 id -> cluster.nodes().nodes().stream()
                         .anyMatch(member -> member.id().equals(id)));
@@ -111,41 +110,43 @@ record ConsulSessionEndpoints(
                         && session.options().nodeLabel().equals(node));
     }
 
-    private record Listing(List<JsonNode> sessions, long revision) {}
-
     private void read(Exchange exchange, KeyRange records, Predicate<SessionRecord> filter) {
         ReadConsistency consistency = ConsulRequests.consistency(exchange);
         long knownIndex = ConsulRequests.knownIndex(exchange);
         long delayMillis =
                 Math.min(BLOCK_MILLIS_MAX, ConsulRequests.waitTime(exchange).toMillis());
-        Supplier<CompletableFuture<Listing>> reader =
-                () -> views.scan(consistency, view -> listing(view, records, filter, exchange.caller()));
+        Supplier<CompletableFuture<IndexedRead>> reader = () -> views.scan(consistency, view -> {
+            long index = view.header().revision();
+            return new IndexedRead(
+                    index, index <= knownIndex, Optional.of(encode(view, records, filter, exchange.caller())));
+        });
         exchange.respondWhen(
                 reader.get()
-                        .thenCompose(first -> first.revision() > knownIndex
-                                ? CompletableFuture.completedFuture(first)
-                                : new CompletableFuture<Boolean>()
-                                        .completeOnTimeout(true, delayMillis, TimeUnit.MILLISECONDS)
-                                        .thenCompose(waited -> reader.get())),
-                listing -> {
-                    responses.addReadHeaders(exchange, listing.revision());
-                    exchange.respondJson(200, listing.sessions());
-                });
+                        .thenCompose(first -> first.unchanged()
+                                ? delay(delayMillis).thenCompose(waited -> reader.get())
+                                : CompletableFuture.completedFuture(first)),
+                read -> responses.respondToRead(exchange, Exchange.JSON, read));
     }
 
-    private Listing listing(KeySpaceReader view, KeyRange records, Predicate<SessionRecord> filter, Caller caller) {
-        List<JsonNode> found = new ArrayList<>();
-        view.scan(KeyNamespace.SYSTEM, records, false, (key, stored) -> {
-            SessionRecord session = SessionRecord.decode(stored);
-            if (!session.hasEnded()
-                    && filter.test(session)
-                    && SessionService.canAccess(caller, Role.READ, session.by().toUtf8())) {
-                found.add(toJson(
-                        SessionRecord.idOf(key), session.name().toUtf8(), session.ttlMillis(), session.options()));
-            }
-            return true;
-        });
-        return new Listing(found, view.header().revision());
+    private static CompletableFuture<?> delay(long millis) {
+        return new CompletableFuture<>().completeOnTimeout(null, millis, TimeUnit.MILLISECONDS);
+    }
+
+    private byte[] encode(KeySpaceReader view, KeyRange records, Predicate<SessionRecord> filter, Caller caller) {
+        try (ListEncoder list = new ListEncoder()) {
+            view.scan(KeyNamespace.SYSTEM, records, false, (key, stored) -> {
+                SessionRecord session = SessionRecord.decode(stored);
+                if (!session.hasEnded()
+                        && filter.test(session)
+                        && SessionService.canAccess(
+                                caller, Role.READ, session.by().toUtf8())) {
+                    list.add(json -> json.writeTree(toJson(
+                            SessionRecord.idOf(key), session.name().toUtf8(), session.ttlMillis(), session.options())));
+                }
+                return true;
+            });
+            return list.finish();
+        }
     }
 
     /** @param options {@code null} for a native session, which is shown with the TTL that would last equally long */

@@ -13,8 +13,14 @@ final class GoDuration {
 
     private GoDuration() {}
 
-    /** @throws ApiException BAD_REQUEST if the text is not a duration, or is negative */
+    /** @throws ApiException BAD_REQUEST if the text is not a duration */
     static Duration parse(String name, String text) {
+        boolean negative = text.startsWith("-");
+        Duration magnitude = parseUnsigned(name, negative || text.startsWith("+") ? text.substring(1) : text);
+        return negative ? magnitude.negated() : magnitude;
+    }
+
+    private static Duration parseUnsigned(String name, String text) {
         if (text.equals("0")) {
             return Duration.ZERO;
         }

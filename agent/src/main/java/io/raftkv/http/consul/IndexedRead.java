@@ -5,7 +5,7 @@ import io.raftkv.statemachine.KeySpaceReader;
 import java.util.Optional;
 
 /**
- * The result of a key read, with the value of {@code X-Consul-Index}.
+ * The result of a read, with the value of {@code X-Consul-Index}.
  *
  * @param body the response body, which is empty if nothing was found
  * @param unchanged whether the client already has this result, so that a blocking query continues to wait

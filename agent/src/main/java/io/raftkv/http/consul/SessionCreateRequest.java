@@ -1,10 +1,9 @@
 package io.raftkv.http.consul;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.api.ApiException;
-import io.raftkv.api.ErrorCode;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.SessionOptions;
+import io.raftkv.http.ConsulError;
 import io.raftkv.http.QueryParameters;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -36,22 +35,25 @@ record SessionCreateRequest(Duration ttl, String name, SessionOptions options) {
             throw QueryParameters.badRequest("the body must be a JSON object");
         }
         requireNoChecks(body);
-        String node = ConsulRequests.string(body, "Node");
+        String node = ConsulJson.string(body, "Node");
         if (!node.isEmpty() && !isMember.test(node)) {
             throw QueryParameters.badRequest("Node must be the ID of a cluster member");
         }
-        boolean releases = switch (ConsulRequests.string(body, "Behavior")) {
+        boolean releases = switch (ConsulJson.string(body, "Behavior")) {
             case "", "release" -> true;
             case "delete" -> false;
             default -> throw QueryParameters.badRequest("Behavior must be release or delete");
         };
-        String ttl = ConsulRequests.string(body, "TTL");
-        Duration lockDelay = ConsulRequests.field(body, "LockDelay")
+        String ttl = ConsulJson.string(body, "TTL");
+        Duration lockDelay = ConsulJson.field(body, "LockDelay")
                 .map(SessionCreateRequest::lockDelay)
                 .orElse(LOCK_DELAY_DEFAULT);
+        if (lockDelay.isNegative()) {
+            throw QueryParameters.badRequest("LockDelay must not be negative");
+        }
         return new SessionCreateRequest(
                 requestedTtl(ttl).multipliedBy(2),
-                truncate(ConsulRequests.string(body, "Name")),
+                truncate(ConsulJson.string(body, "Name")),
                 new SessionOptions(
                         releases,
                         lockDelay.toNanos(),
@@ -62,8 +64,7 @@ record SessionCreateRequest(Duration ttl, String name, SessionOptions options) {
     private static Duration requestedTtl(String text) {
         Duration ttl = text.isEmpty() ? Duration.ZERO : GoDuration.parse("TTL", text);
         if (!ttl.isZero() && (ttl.compareTo(TTL_MIN) < 0 || ttl.compareTo(TTL_MAX) > 0)) {
-            throw new ApiException(
-                    ErrorCode.CONFLICT, "Invalid Session TTL '" + text + "', must be between 1s and 24h");
+            throw ConsulError.verbatim("Invalid Session TTL '" + text + "', must be between 1s and 24h");
         }
         return ttl;
     }
@@ -79,7 +80,7 @@ record SessionCreateRequest(Duration ttl, String name, SessionOptions options) {
 
     private static void requireNoChecks(JsonNode body) {
         for (String name : List.of("Checks", "NodeChecks", "ServiceChecks")) {
-            Optional<JsonNode> checks = ConsulRequests.field(body, name);
+            Optional<JsonNode> checks = ConsulJson.field(body, name);
             if (checks.isPresent()
                     && !(checks.get().isArray()
                             && checks.get()

@@ -2,15 +2,12 @@ package io.raftkv.http.consul;
 
 import io.raftkv.api.Role;
 import io.raftkv.auth.Caller;
-import io.raftkv.command.Bytes;
 import io.raftkv.command.CommandResult;
 import io.raftkv.command.StepType;
 import io.raftkv.command.TransactionStep;
 import io.raftkv.http.Exchange;
-import io.raftkv.http.QueryParameters;
 import io.raftkv.http.endpoint.AuthorizingKvService;
 import io.raftkv.http.endpoint.InstrumentedKvService;
-import io.raftkv.http.endpoint.KeySizeValidator;
 import io.raftkv.metrics.StorageOperation;
 import io.raftkv.node.TransactionService;
 import io.raftkv.node.expiry.SessionService;
@@ -19,19 +16,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
-/** Validates a client's transaction steps, proposes them, and records the operation metrics. */
-record TransactionSubmitter(
-        TransactionService transactions, SessionService sessions, InstrumentedKvService metrics, int keySizeBytesMax) {
-    /** @throws ApiException if the key is missing or too long, or a value would be stored where no GET can reach it */
-    void checkKey(StepType type, Bytes key) {
-        KeySizeValidator.check(key, keySizeBytesMax);
-        if (key.isEmpty() && !type.coversPrefix()) {
-            throw QueryParameters.badRequest("Missing key name");
-        }
-        if (type.setsValue() && ConsulRequests.hasEmptySegment(key)) {
-            throw QueryParameters.badRequest("a key must not begin with / or contain //");
-        }
-    }
+/** Authorizes a client's transaction steps, proposes them, and records the operation metrics. */
+record TransactionSubmitter(TransactionService transactions, SessionService sessions, InstrumentedKvService metrics) {
 
     static boolean permits(Caller caller, TransactionStep step) {
         return AuthorizingKvService.permits(caller, step.type().writes() ? Role.WRITE : Role.READ, step.key());

@@ -1,5 +1,6 @@
 package io.raftkv.http.endpoint;
 
+import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.http.Exchange;
 import io.raftkv.node.ReadConsistency;
@@ -119,6 +120,7 @@ public final class BlockingRead<T> implements WatchSink {
      */
     @Override
     public void send(EncodedWatchResponse delivery, WatchSubscription subscription) {
+        exchange.beginAttempt();
         subscription.close();
         writeScheduler.execute(exchange, () -> read(ReadConsistency.STALE));
     }
@@ -130,9 +132,10 @@ public final class BlockingRead<T> implements WatchSink {
             if (watchTermination.code() == ErrorCode.COMPACTED) {
                 read(ReadConsistency.STALE);
             } else if (watchTermination.code() == ErrorCode.DRAINING && survivesDrain()) {
+                // The node is stopping. An early response, unlike an error, does not count against a lock holder.
                 exchange.respondWhen(reader.apply(ReadConsistency.STALE), responder);
             } else {
-                exchange.error(watchTermination.code(), watchTermination.message(), null);
+                exchange.fail(new ApiException(watchTermination.code(), watchTermination.message()));
             }
         });
     }

@@ -134,7 +134,7 @@ public final class StartupServer implements AutoCloseable {
             HealthResponse current = health;
             RawTargetConnection connection =
                     (RawTargetConnection) request.getConnectionMetaData().getConnection();
-            String path = connection.target().replaceFirst("\\?.*", "");
+            String path = connection.target().replaceAll("^https?://[^/]*|\\?.*", "");
             String requestId = requestIdGenerator.resolve(request.getHeaders().get(Exchange.REQUEST_ID));
             Object body = "/health".equals(path) || "/ready".equals(path)
                     ? current
