@@ -1,0 +1,55 @@
+package io.raftkv.ctl.feature.consul;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.testing.CtlRun;
+import io.raftkv.ctl.testing.FakeCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class ConsulEnableCommandTest {
+    @TempDir
+    private Path home;
+
+    private FakeCluster cluster;
+
+    @BeforeEach
+    void start() throws IOException {
+        cluster = FakeCluster.of(2);
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void shouldWarnOfDowngradeAndChangeNothingUntilConfirmed() {
+        assertThat(run("consul", "enable", "--dry-run").out()).contains("prevents a downgrade", "datacenter dc1");
+        assertThat(run("consul", "enable").code()).isEqualTo(ExitCode.CONFIRMATION_NEEDED);
+        assertThat(cluster.node(1).requests()).doesNotContain("PUT /admin/consul");
+
+        assertThat(run("consul", "enable", "--yes").err()).contains("prevents a downgrade");
+        assertThat(cluster.node(1).requests()).containsOnlyOnce("PUT /admin/consul");
+    }
+
+    @Test
+    void shouldNameOlderMembersEvenInDryRun() {
+        cluster.withoutTtl();
+
+        CtlRun refused = run("consul", "enable", "--dry-run");
+
+        assertThat(refused.code()).isEqualTo(ExitCode.REFUSED);
+        assertThat(refused.err()).contains("node1, node2 is too old");
+        assertThat(run("consul", "status").out()).contains("is disabled");
+    }
+
+    private CtlRun run(String... line) {
+        return CtlRun.with(home).endpoints(cluster.endpoints()).run(line);
+    }
+}
