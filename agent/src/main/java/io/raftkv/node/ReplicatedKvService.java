@@ -171,7 +171,8 @@ final class ReplicatedKvService implements KvService, TransactionService {
                 hasMore[0] = true;
                 return false;
             }
-            items.add(new ListItem(key, value.revision(), query.values() ? value.value() : null, value.expiry()));
+            items.add(new ListItem(
+                    key, value.revision(), query.values() ? value.value() : null, value.expiry(), value.flags()));
             bytes[0] += key.length() + (query.values() ? value.value().length() : 0);
             return true;
         });

@@ -91,7 +91,7 @@ public final class BatchEndpoint {
                         message,
                         unmet.revision(),
                         stored.map(now -> ListEndpoint.item(
-                                        new ListItem(key, now.revision(), now.value(), now.expiry()), kv))
+                                        new ListItem(key, now.revision(), now.value(), now.expiry(), now.flags()), kv))
                                 .orElse(null)));
     }
 

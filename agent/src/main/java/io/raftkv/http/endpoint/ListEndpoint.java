@@ -2,6 +2,7 @@ package io.raftkv.http.endpoint;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.raftkv.api.Json;
+import io.raftkv.api.kv.KeyFlags;
 import io.raftkv.command.Bytes;
 import io.raftkv.http.Exchange;
 import io.raftkv.http.PercentEncoding;
@@ -155,6 +156,9 @@ public final class ListEndpoint {
         json.writeStringField("value", value.isPresent() ? value.get() : TextOrBase64Codec.base64(item.value()));
         json.writeStringField("encoding", value.isPresent() ? TextOrBase64Codec.UTF8 : TextOrBase64Codec.BASE64);
         json.writeNumberField("revision", item.revision());
+        if (item.flags() != 0) {
+            json.writeStringField(KeyFlags.NAME, KeyFlags.format(item.flags()));
+        }
         if (item.expiry() != null) {
             long number = item.expiry().number();
             switch (item.expiry().kind()) {

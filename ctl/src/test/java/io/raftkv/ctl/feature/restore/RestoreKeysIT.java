@@ -106,6 +106,55 @@ final class RestoreKeysIT {
                 .isEqualTo(ExitCode.NOT_COVERED);
         assertThat(program.ctl("restore", "keys", "--to-time", then, "--yes").code())
                 .isEqualTo(ExitCode.USAGE);
+        shouldPreserveFlagsAndHeldKeys();
+    }
+
+    /** The incremental backup has the Consul API's data only in its WAL. The lock's session has no TTL. */
+    private void shouldPreserveFlagsAndHeldKeys() throws Exception {
+        call("PUT", "/admin/consul");
+        String session = Json.mapper()
+                .readTree(call("PUT", "/v1/session/create"))
+                .path("ID")
+                .asText();
+        call("PUT", "/v1/kv/vault/lock?flags=3304740253564472344&acquire=" + session);
+        call("PUT", "/keys/vault/data?flags=18446744073709551615");
+        String original = call("GET", "/v1/kv/vault/?recurse");
+        assertThat(described("vault/lock").fieldNames())
+                .toIterable()
+                .contains("holder", "flags")
+                .doesNotContain("session", "expires_in_ms");
+        String export = home.resolve("vault.ndjson").toString();
+        program.succeed("kv", "export", "--prefix", "vault/", export);
+        program.succeed("backup", "create", "--repo", "main", "--incremental");
+
+        call("DELETE", "/v1/kv/vault/?recurse");
+        program.succeed("kv", "import", export);
+        assertFlagsWithoutHolder();
+
+        call("DELETE", "/v1/kv/vault/lock");
+        call("PUT", "/v1/kv/vault/data?flags=1");
+        program.succeed("restore", "keys", "--prefix", "vault/", "--backup", "latest", "--overwrite", "--yes");
+        assertFlagsWithoutHolder();
+
+        long lostIndex = prefixIndex();
+        assertThat(program.succeed("restore", "run", "latest", "--yes").out()).contains("restored lock  vault/lock");
+        assertThat(call("GET", "/v1/kv/vault/?recurse")).isEqualTo(original).contains(session);
+        assertThat(prefixIndex()).isGreaterThan(lostIndex);
+        call("PUT", "/v1/session/destroy/" + session);
+        assertFlagsWithoutHolder();
+    }
+
+    private void assertFlagsWithoutHolder() throws Exception {
+        JsonNode entries = Json.mapper().readTree(call("GET", "/v1/kv/vault/?recurse"));
+        assertThat(entries.findValuesAsText("Flags")).containsExactly("18446744073709551615", "3304740253564472344");
+        assertThat(entries.findValues("Session")).isEmpty();
+    }
+
+    private long prefixIndex() throws Exception {
+        return send("GET", "/v1/kv/vault/?recurse")
+                .headers()
+                .firstValueAsLong("X-Consul-Index")
+                .orElseThrow();
     }
 
     /** Whoever does not know when a key was deleted asks for its history, and pastes what that names at its end. */
@@ -176,13 +225,17 @@ final class RestoreKeysIT {
     }
 
     private String call(String method, String target) throws Exception {
+        return send(method, target).body();
+    }
+
+    private HttpResponse<String> send(String method, String target) throws Exception {
         HttpRequest request = HttpRequest.newBuilder(URI.create(program.agents().get("node1") + target))
                 .method(method, HttpRequest.BodyPublishers.noBody())
                 .timeout(KillableCtl.STEP_MAX)
                 .build();
         HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
         assertThat(response.statusCode()).as(response.body()).isBetween(200, 204);
-        return response.body();
+        return response;
     }
 
     private JsonNode described(String key) throws Exception {
