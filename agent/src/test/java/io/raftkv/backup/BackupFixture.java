@@ -51,11 +51,15 @@ final class BackupFixture {
 
     /** Small segments, so that there are several. */
     void writeLog(long first, long last) throws IOException {
+        writeLog(first, last, new byte[200]);
+    }
+
+    void writeLog(long first, long last, byte[] payload) throws IOException {
         WalOptions options = new WalOptions(4096, CLUSTER, 1);
         try (Wal wal =
                 WalRecovery.open(disk, dataDirectory, options, WalListener.NONE).wal()) {
             for (long index = Math.max(first, wal.lastIndex() + 1); index <= last; index++) {
-                wal.append(List.of(new WalEntry(TERM, index, WalEntryType.DATA, 1000 + index, new byte[200])));
+                wal.append(List.of(new WalEntry(TERM, index, WalEntryType.DATA, 1000 + index, payload)));
             }
         }
     }

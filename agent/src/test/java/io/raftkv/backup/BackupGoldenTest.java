@@ -2,6 +2,11 @@ package io.raftkv.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.command.Bytes;
+import io.raftkv.command.ClockReading;
+import io.raftkv.command.Command;
+import io.raftkv.command.CommandCodec;
+import io.raftkv.command.CommandGroup;
 import io.raftkv.command.LogPosition;
 import java.io.IOException;
 import java.io.InputStream;
@@ -92,6 +97,27 @@ class BackupGoldenTest {
         assertThat(manifestOf(continuation)).isEqualTo(manifestOf(CONTINUATION));
         assertThat(tarOf(alone)).isEqualTo(tarOf(ALONE));
         assertThat(tarOf(continuation)).isEqualTo(tarOf(CONTINUATION));
+    }
+
+    @Test
+    void shouldMatchAndReadFormatThreeGoldenFile() throws IOException {
+        Path golden = GOLDEN.resolve("backup-v3/continuation.tar.gz");
+        BackupFixture node = new BackupFixture(directory.resolve("consul"));
+        node.writeLog(1, 50);
+        List<Command> enable = List.of(new Command.EnableConsul(Bytes.utf8("dc1")));
+        node.writeLog(51, 51, CommandCodec.encode(new CommandGroup(1051, ClockReading.NONE, enable)));
+        VerifiedBackup parent = BackupFixture.verify(ALONE);
+        Path written = directory.resolve("consul.tar.gz");
+        node.writeContinuation(parent.manifest().orElseThrow(), 51, written);
+        if (Boolean.getBoolean("golden.write")) {
+            Files.createDirectories(golden.getParent());
+            Files.write(golden, Files.readAllBytes(written));
+        }
+
+        assertThat(tarOf(written)).isEqualTo(tarOf(golden));
+        assertThat(RestorePoint.endOf(List.of(parent, BackupFixture.verify(golden)))
+                        .state())
+                .contains(BackupFixture.stateAt(51));
     }
 
     private static String manifestOf(Path archive) throws IOException {

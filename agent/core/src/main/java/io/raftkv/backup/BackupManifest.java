@@ -43,6 +43,12 @@ public record BackupManifest(
         long createdMillis,
         String createdBy) {
     public static final int FORMAT_VERSION = 2;
+    /**
+     * The version of an archive whose WAL contains commands of format 3. The fields are those of version 2. Older binaries do
+     * not decode the WAL before a point-in-time restore replaces the data, so only this version makes them refuse in time.
+     */
+    public static final int FORMAT_VERSION_CONSUL = 3;
+
     public static final String FILE_NAME = "MANIFEST.json";
 
     public static final int FORMAT_VERSION_FIRST = 1;
@@ -51,11 +57,11 @@ public record BackupManifest(
 
     public BackupManifest {
         Check.argument(
-                formatVersion >= FORMAT_VERSION_FIRST && formatVersion <= FORMAT_VERSION,
+                formatVersion >= FORMAT_VERSION_FIRST && formatVersion <= FORMAT_VERSION_CONSUL,
                 "format version %s, supported versions are %s to %s",
                 formatVersion,
                 FORMAT_VERSION_FIRST,
-                FORMAT_VERSION);
+                FORMAT_VERSION_CONSUL);
         Check.argument(group == 0, "group %s, this version supports only group 0", group);
         Objects.requireNonNull(clusterId, "cluster ID");
         Check.argument(epoch >= 0, "negative epoch: %s", epoch);

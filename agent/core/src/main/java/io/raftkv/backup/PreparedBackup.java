@@ -1,10 +1,13 @@
 package io.raftkv.backup;
 
+import io.raftkv.command.FormatVersions;
 import io.raftkv.command.LogPosition;
 import io.raftkv.disk.Disk;
 import io.raftkv.util.Sha256;
 import io.raftkv.wal.ExportedLog;
 import io.raftkv.wal.SegmentSink;
+import io.raftkv.wal.WalEntry;
+import io.raftkv.wal.WalEntryType;
 import io.raftkv.wal.WalExporter;
 import java.io.BufferedOutputStream;
 import java.io.FilterOutputStream;
@@ -67,7 +70,7 @@ public final class PreparedBackup implements BackupContent {
         List<BackupFileEntry> files = new ArrayList<>(base.files());
         files.addAll(segments.entries);
         BackupManifest manifest = new BackupManifest(
-                BackupManifest.FORMAT_VERSION,
+                segments.hasConsulCommands ? BackupManifest.FORMAT_VERSION_CONSUL : BackupManifest.FORMAT_VERSION,
                 base.clusterId(),
                 Math.max(base.epoch(), log.epoch()),
                 0,
@@ -158,6 +161,15 @@ public final class PreparedBackup implements BackupContent {
         private String name;
         private Sha256 digest;
         private long sizeBytes;
+        private boolean hasConsulCommands;
+
+        @Override
+        public void onEntry(WalEntry entry) {
+            // A command group begins with its format version.
+            hasConsulCommands |= entry.type() == WalEntryType.DATA
+                    && entry.payload().length > 0
+                    && entry.payload()[0] == FormatVersions.CONSUL;
+        }
 
         @Override
         public void begin(String fileName) {

@@ -11,6 +11,9 @@ public interface SegmentSink {
     /** Appends bytes, which must be consumed before this method returns. */
     void write(ByteBuffer bytes) throws IOException;
 
+    /** Reports an entry after its bytes have been written. */
+    default void onEntry(WalEntry entry) {}
+
     /** Completes the current segment. */
     void end() throws IOException;
 }

@@ -143,6 +143,7 @@ public final class WalConcatenator {
         ByteBuffer copied = ByteBuffer.allocate((int) recordBytes);
         RecordHeader.encode(copied, header.seed(), offset, entry, 0);
         write(copied.flip());
+        target.onEntry(entry);
         lastIndex = entry.index();
         lastTerm = entry.term();
         lastStampMillis = Math.max(lastStampMillis, entry.stampMillis());
