@@ -188,7 +188,7 @@ final class DiffCommand extends OfflineSubcommand {
         private static List<String> row(KeyDifference difference) {
             return List.of(
                     difference.space(),
-                    (difference.encoding().equals("base64") ? "base64:" : "") + difference.key(),
+                    new PrintableBytes(difference.key(), difference.encoding()).text(),
                     difference.revisionA() == null ? "absent" : "revision " + difference.revisionA(),
                     difference.revisionB() == null ? "absent" : "revision " + difference.revisionB(),
                     difference.kind());

@@ -1,14 +1,11 @@
 package io.raftkv.offline;
 
-import io.raftkv.command.Bytes;
 import io.raftkv.command.Command;
 import io.raftkv.command.CommandCodec;
 import io.raftkv.command.CommandFormatException;
 import io.raftkv.command.Condition;
-import io.raftkv.command.ExpiryPolicy;
 import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.Mutation;
-import io.raftkv.offline.DumpedEntry.DumpedChange;
 import io.raftkv.raft.GroupConfiguration;
 import io.raftkv.wal.WalEntry;
 import io.raftkv.wal.WalEntryType;
@@ -90,7 +87,7 @@ record DumpedEntry(
 
             @Override
             public List<DumpedChange> openSession(Command.OpenSession open) {
-                return List.of(new DumpedChange("open_session", null, null, null, null, null, open.ttlMillis(), null));
+                return List.of(DumpedChange.of(open));
             }
 
             @Override
@@ -110,20 +107,25 @@ record DumpedEntry(
 
             @Override
             public List<DumpedChange> enableConsul(Command.EnableConsul enable) {
-                return List.of(DumpedChange.numbered("enable_consul", null));
+                return List.of(DumpedChange.of(enable));
             }
 
             @Override
             public List<DumpedChange> transaction(Command.Transaction transaction) {
-                return transaction.steps().stream()
-                        .map(step -> DumpedChange.ofKey(
-                                step.type().name().toLowerCase(Locale.ROOT), KeyNamespace.DATA, step.key(), null))
-                        .toList();
+                List<DumpedChange> changes = new ArrayList<>();
+                changes.add(DumpedChange.numbered(
+                        "transaction", (long) transaction.steps().size()));
+                transaction.steps().forEach(step -> changes.add(DumpedChange.of(step, values)));
+                return changes;
             }
 
             @Override
             public List<DumpedChange> prune(Command.Prune prune) {
-                return List.of(DumpedChange.numbered("prune", prune.floor()));
+                List<DumpedChange> changes = new ArrayList<>();
+                changes.add(DumpedChange.numbered("raise_floor", prune.floor()));
+                prune.records()
+                        .forEach(key -> changes.add(DumpedChange.ofKey("prune", KeyNamespace.SYSTEM, key, null)));
+                return changes;
             }
         });
     }
@@ -144,86 +146,5 @@ record DumpedEntry(
             textOutputBuilder.line("    cannot be decoded: " + problem);
         }
         return textOutputBuilder;
-    }
-
-    /**
-     * One part of a logged command.
-     *
-     * @param what {@code put}, {@code delete}, {@code if_revision}, {@code if_exists}, {@code open_epoch},
-     *     {@code open_session}, {@code close_session}, {@code expire_session}, {@code expire} or {@code tick}
-     * @param space {@code data}, or {@code system} for the cluster's own records
-     * @param sizeBytes the size of a put's value
-     * @param value the value, or {@code null} unless values were requested
-     * @param number the revision of a condition or expiring key, the epoch, or the ID of the ending session
-     * @param ttlMs the TTL of the written key or opened session
-     * @param session the session to which a put attaches its key
-     */
-    record DumpedChange(
-            String what,
-            String space,
-            PrintableBytes key,
-            Integer sizeBytes,
-            PrintableBytes value,
-            Long number,
-            Long ttlMs,
-            Long session) {
-
-        static DumpedChange of(KeyNamespace keyNamespace, Condition condition) {
-            return condition instanceof Condition.RevisionIs revision
-                    ? ofKey("if_revision", keyNamespace, condition.key(), revision.revision())
-                    : ofKey("if_exists", keyNamespace, condition.key(), null);
-        }
-
-        static DumpedChange of(KeyNamespace keyNamespace, Mutation mutation, boolean values) {
-            if (!(mutation instanceof Mutation.Put put)) {
-                return ofKey("delete", keyNamespace, mutation.key(), null);
-            }
-            return new DumpedChange(
-                    "put",
-                    PrintableBytes.spaceName(keyNamespace),
-                    PrintableBytes.of(put.key()),
-                    put.value().length(),
-                    // Cluster records may contain secrets, even if only as hashes.
-                    values && keyNamespace == KeyNamespace.DATA ? PrintableBytes.of(put.value()) : null,
-                    null,
-                    put.expiry() instanceof ExpiryPolicy.Ttl ttl ? ttl.millis() : null,
-                    put.expiry() instanceof ExpiryPolicy.Session bound ? bound.id() : null);
-        }
-
-        static DumpedChange ofKey(String what, KeyNamespace keyNamespace, Bytes key, Long revision) {
-            return new DumpedChange(
-                    what,
-                    PrintableBytes.spaceName(keyNamespace),
-                    PrintableBytes.of(key),
-                    null,
-                    null,
-                    revision,
-                    null,
-                    null);
-        }
-
-        static DumpedChange numbered(String what, Long number) {
-            return new DumpedChange(what, null, null, null, null, number, null, null);
-        }
-
-        String text() {
-            String place =
-                    (space == null || space.equals("data") ? "" : " " + space) + (key == null ? "" : " " + key.text());
-            return switch (what) {
-                case "put" ->
-                    "put" + place + "  " + sizeBytes + " bytes" + (ttlMs == null ? "" : "  ttl " + ttlMs + " ms")
-                            + (session == null ? "" : "  session " + session)
-                            + (value == null ? "" : "  " + value.text());
-                case "if_revision" -> "if" + place + " has revision " + number;
-                case "if_exists" -> "if" + place + " exists";
-                case "open_epoch" -> "opens epoch " + number;
-                case "open_session" -> "opens a session with a TTL of " + ttlMs + " ms";
-                case "close_session" -> "closes session " + number;
-                case "expire_session" -> "session " + number + " expires";
-                case "expire" -> "expire" + place + " if it has revision " + number;
-                case "tick" -> "records the service clock";
-                default -> what + place;
-            };
-        }
     }
 }

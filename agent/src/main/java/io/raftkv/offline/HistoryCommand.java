@@ -2,6 +2,7 @@ package io.raftkv.offline;
 
 import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.OfflineException;
+import io.raftkv.api.kv.KeyFlags;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.StateHeader;
 import io.raftkv.node.bootstrap.DataDirectoryReport;
@@ -206,6 +207,8 @@ final class HistoryCommand extends OfflineSubcommand {
      * @param sizeBytes the size of a put's value
      * @param value the value's first bytes, if requested
      * @param cause {@code expired} or {@code session} if the key was not deleted by a client
+     * @param flags a put's flags, unless they are 0
+     * @param holder the session that holds a Consul lock on the key after a put
      */
     private record PrintedChange(
             String change,
@@ -216,7 +219,9 @@ final class HistoryCommand extends OfflineSubcommand {
             boolean replaced,
             Integer sizeBytes,
             PrintableBytes value,
-            String cause) {
+            String cause,
+            String flags,
+            String holder) {
         static PrintedChange of(
                 Long index,
                 Long stampMillis,
@@ -235,7 +240,11 @@ final class HistoryCommand extends OfflineSubcommand {
                     before != null,
                     after == null ? null : after.value().length(),
                     after == null || valueBytes == 0 ? null : PrintableBytes.of(truncate(after.value(), valueBytes)),
-                    cause == null ? null : cause.name().toLowerCase(Locale.ROOT));
+                    cause == null ? null : cause.name().toLowerCase(Locale.ROOT),
+                    after == null ? null : KeyFlags.format(after.flags()),
+                    after == null || after.lockCount() == 0 || after.holder() == 0
+                            ? null
+                            : Long.toString(after.holder()));
         }
 
         /** Truncates at a UTF-8 character boundary, so that text remains valid. */
@@ -256,7 +265,8 @@ final class HistoryCommand extends OfflineSubcommand {
                     ? "at an unknown time"
                     : TextOutputBuilder.time(stampMillis) + "  index " + index;
             return when + (revision == null ? "" : "  revision " + revision) + "  " + change + "  " + key.text()
-                    + (sizeBytes == null ? "" : "  " + sizeBytes + " bytes")
+                    + (sizeBytes == null ? "" : "  " + sizeBytes + " bytes") + (flags == null ? "" : "  flags " + flags)
+                    + (holder == null ? "" : "  holder " + holder)
                     + (value == null ? "" : "  " + value.text())
                     + (cause == null ? "" : "  (" + cause + ")");
         }

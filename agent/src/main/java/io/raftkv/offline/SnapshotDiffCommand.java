@@ -138,8 +138,8 @@ final class SnapshotDiffCommand extends OfflineSubcommand {
                         Side.of(directoryB, manifestB),
                         diff.totals("only_b"),
                         diff.totals("only_a"),
-                        diff.totals("value"),
-                        diff.totals("revision"),
+                        diff.totals("value", "flags", "holder"),
+                        diff.totals("revision", "metadata"),
                         without(membersB, membersA),
                         without(membersA, membersB),
                         diff.firstDifferences());
@@ -210,6 +210,7 @@ final class SnapshotDiffCommand extends OfflineSubcommand {
                 case "only_a" -> "removed";
                 case "only_b" -> "added";
                 case "value" -> "changed";
+                case "flags", "holder" -> "changed " + kind;
                 default -> "rewritten";
             };
         }

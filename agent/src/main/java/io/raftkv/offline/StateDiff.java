@@ -40,9 +40,14 @@ final class StateDiff {
         void onDifference(Bytes key, StoredValue inA, StoredValue inB);
     }
 
-    /** @param kind one of the kinds listed in {@link KeyDifference} */
-    DiffTotals totals(String kind) {
-        return totalsByKind.getOrDefault(kind, DiffTotals.NONE);
+    /** Returns the sum for these kinds, which are listed in {@link KeyDifference}. */
+    DiffTotals totals(String... kinds) {
+        DiffTotals sum = DiffTotals.NONE;
+        for (String kind : kinds) {
+            DiffTotals totals = totalsByKind.getOrDefault(kind, DiffTotals.NONE);
+            sum = new DiffTotals(sum.keys() + totals.keys(), sum.bytes() + totals.bytes());
+        }
+        return sum;
     }
 
     List<KeyDifference> firstDifferences() {
@@ -103,7 +108,16 @@ final class StateDiff {
         if (a == null) {
             return "only_b";
         }
-        return a.value().equals(b.value()) ? "revision" : "value";
+        if (!a.value().equals(b.value())) {
+            return "value";
+        }
+        if (a.flags() != b.flags()) {
+            return "flags";
+        }
+        if (a.holder() != b.holder() && (a.lockCount() > 0 || b.lockCount() > 0)) {
+            return "holder";
+        }
+        return a.revision() == b.revision() ? "metadata" : "revision";
     }
 
     /** Iterates over a key range in order, reading one page at a time. */

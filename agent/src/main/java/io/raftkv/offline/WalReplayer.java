@@ -1,7 +1,9 @@
 package io.raftkv.offline;
 
+import io.raftkv.command.Command;
 import io.raftkv.command.CommandCodec;
 import io.raftkv.command.CommandFormatException;
+import io.raftkv.command.CommandGroup;
 import io.raftkv.command.LogPosition;
 import io.raftkv.command.StateHeader;
 import io.raftkv.disk.Disk;
@@ -17,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /** Applies WAL entries to a state in batches, as a running node does. */
 final class WalReplayer implements WalEntryVisitor {
@@ -24,13 +27,15 @@ final class WalReplayer implements WalEntryVisitor {
     private static final long MAX_BATCH_BYTES = 8L << 20;
 
     private final KvStateMachine machine;
+    private final UnaryOperator<Command> rewrite;
     private final long appliedBefore;
     private final List<CommittedEntry> run = new ArrayList<>();
     private long batchBytes;
     private LogPosition last;
 
-    private WalReplayer(KvStateMachine machine) {
+    private WalReplayer(KvStateMachine machine, UnaryOperator<Command> rewrite) {
         this.machine = machine;
+        this.rewrite = rewrite;
         this.last = machine.keySpace().header().applied();
         this.appliedBefore = last.index();
     }
@@ -41,7 +46,13 @@ final class WalReplayer implements WalEntryVisitor {
      * @param upTo the last entry to apply; the log must be contiguous from the applied index to this entry
      */
     static StateHeader run(Disk disk, Path directory, long upTo, KvStateMachine machine) throws IOException {
-        WalReplayer replay = new WalReplayer(machine);
+        return run(disk, directory, upTo, machine, UnaryOperator.identity());
+    }
+
+    /** @param rewrite transforms each command before it is applied */
+    static StateHeader run(Disk disk, Path directory, long upTo, KvStateMachine machine, UnaryOperator<Command> rewrite)
+            throws IOException {
+        WalReplayer replay = new WalReplayer(machine, rewrite);
         if (replay.last.index() < upTo) {
             new WalScanner(disk, directory).from(replay.last.index()).upTo(upTo).run(replay);
             replay.applyBatch();
@@ -61,12 +72,15 @@ final class WalReplayer implements WalEntryVisitor {
         if (entry.type() != WalEntryType.DATA) {
             return;
         }
+        CommandGroup group;
         try {
-            run.add(new CommittedEntry(last, CommandCodec.decode(entry.payload())));
+            group = CommandCodec.decode(entry.payload());
         } catch (CommandFormatException e) {
             throw new WalCorruptException(file, offset, "entry " + entry.index() + ": " + e.getMessage());
         }
-        batchBytes += length;
+        List<Command> commands = group.commands().stream().map(rewrite).toList();
+        run.add(new CommittedEntry(last, new CommandGroup(group.stampMillis(), group.clock(), commands)));
+        batchBytes += length + group.loadedBytesMax();
         if (run.size() >= MAX_BATCH_ENTRIES || batchBytes >= MAX_BATCH_BYTES) {
             applyBatch();
         }

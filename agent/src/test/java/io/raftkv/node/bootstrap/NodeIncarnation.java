@@ -1,6 +1,7 @@
 package io.raftkv.node.bootstrap;
 
 import io.raftkv.command.Bytes;
+import io.raftkv.command.ClockReading;
 import io.raftkv.command.Command;
 import io.raftkv.command.CommandCodec;
 import io.raftkv.command.CommandGroup;
@@ -66,7 +67,8 @@ public final class NodeIncarnation implements AutoCloseable {
 
     /** The same, of commands that arrived at the same time. */
     public NodeIncarnation commitTogether(List<Command> commands) throws IOException {
-        CommandGroup group = new CommandGroup(1_700_000_000_000L + next(), commands);
+        ClockReading clock = CommandGroup.needClock(commands) ? new ClockReading(term, next()) : null;
+        CommandGroup group = new CommandGroup(1_700_000_000_000L + next(), clock, commands);
         append(WalEntryType.DATA, group.stampMillis(), CommandCodec.encode(group));
         return this;
     }

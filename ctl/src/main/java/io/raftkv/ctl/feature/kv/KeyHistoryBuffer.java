@@ -112,7 +112,9 @@ final class KeyHistoryBuffer {
             Integer sizeBytes,
             String value,
             String encoding,
-            String cause)
+            String cause,
+            String flags,
+            String holder)
             implements KeyHistoryItem {
         private static final String UTF8 = "utf8";
 
@@ -142,7 +144,9 @@ final class KeyHistoryBuffer {
                     node.has("size_bytes") ? node.path("size_bytes").asInt() : null,
                     node.at("/value/data").textValue(),
                     node.at("/value/encoding").textValue(),
-                    node.path("cause").textValue());
+                    node.path("cause").textValue(),
+                    node.path("flags").textValue(),
+                    node.path("holder").textValue());
         }
 
         private static Long number(JsonNode node, String name) {

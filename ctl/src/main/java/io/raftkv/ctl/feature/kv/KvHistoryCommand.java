@@ -224,7 +224,10 @@ final class KvHistoryCommand extends CtlCommand {
         cells.add(event.isEarlier() ? "earlier" : event.time() == null ? "in between" : event.time());
         cells.add(event.index());
         cells.add(event.revision());
-        cells.add(event.change() + (event.cause() == null ? "" : " " + ExpiryFormat.ofCause(event.cause())));
+        cells.add(event.change()
+                + (event.cause() == null ? "" : " " + ExpiryFormat.ofCause(event.cause()))
+                + (event.flags() == null ? "" : " (flags " + event.flags() + ")")
+                + (event.holder() == null ? "" : " (held by session " + event.holder() + ")"));
         cells.add(event.sizeBytes() == null ? null : HumanSize.format(event.sizeBytes()));
         cells.add(event.isText() ? event.key() : "base64:" + event.key());
         if (values) {
