@@ -461,8 +461,17 @@
       <id>system</id>
       <properties>
         <raftkv.unit.skip>true</raftkv.unit.skip>
-        <raftkv.it.tags>!smoke</raftkv.it.tags>
+        <raftkv.it.tags>!(smoke | programs)</raftkv.it.tags>
         <raftkv.it.retries>1</raftkv.it.retries>
+      </properties>
+    </profile>
+    <!-- Runs real Consul clients, which "packaging/prerequisites programs" installs. -->
+    <profile>
+      <id>programs</id>
+      <properties>
+        <raftkv.unit.skip>true</raftkv.unit.skip>
+        <raftkv.it.tags>programs</raftkv.it.tags>
+        <raftkv.it.forks>2</raftkv.it.forks>
       </properties>
     </profile>
     <!-- -Dit.test=NAME runs only that integration test, whichever tier it belongs to. -->
@@ -484,7 +493,7 @@
       <id>torture</id>
       <properties>
         <raftkv.torture>true</raftkv.torture>
-        <raftkv.it.tags/>
+        <raftkv.it.tags>!programs</raftkv.it.tags>
         <raftkv.test.brief/>
         <raftkv.test.limit/>
       </properties>
@@ -493,7 +502,7 @@
     <profile>
       <id>lab</id>
       <properties>
-        <raftkv.it.tags/>
+        <raftkv.it.tags>!programs</raftkv.it.tags>
         <raftkv.lab>**/Lab*IT.java</raftkv.lab>
       </properties>
     </profile>

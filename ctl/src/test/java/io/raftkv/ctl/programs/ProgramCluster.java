@@ -1,0 +1,110 @@
+package io.raftkv.ctl.programs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.ctl.testing.KillableCtl;
+import io.raftkv.ctl.testing.RelabeledAgent;
+import io.raftkv.disk.LocalDisk;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+/** A secured three-node playground with the Consul API enabled, shared by the tests of one class. */
+final class ProgramCluster implements BeforeAllCallback, AfterAllCallback {
+    private final Map<Guide, String> tokens = new HashMap<>();
+    private Path home;
+    private KillableCtl ctl;
+    private Map<String, String> urls;
+
+    @Override
+    public void beforeAll(ExtensionContext context) throws IOException {
+        home = Files.createTempDirectory("raftkv-cluster");
+        ctl = new KillableCtl(home, new Random(0));
+        ctl(
+                "playground",
+                "start",
+                "--access",
+                "secured",
+                "--dir",
+                home.resolve("nodes").toString());
+        ctl("context", "use", "playground");
+        ctl("consul", "enable", "--yes");
+        urls = ctl.agents();
+    }
+
+    @Override
+    public void afterAll(ExtensionContext context) throws IOException {
+        ctl.ctl("playground", "stop");
+        new LocalDisk().deleteTree(home);
+    }
+
+    /** Runs {@code raftkvctl} as an administrator, requires success, and returns the output. */
+    synchronized String ctl(String... arguments) {
+        return ctl.succeed(arguments).out().strip();
+    }
+
+    /** Runs a guide's examples of a subcommand, replacing some arguments. */
+    void follow(Guide guide, String subcommand, Map<String, String> replacements) throws IOException {
+        List<List<String>> commands = guide.commands(subcommand);
+        assertThat(commands.stream().flatMap(List::stream).toList()).containsAll(replacements.keySet());
+        for (List<String> command : commands) {
+            ctl(command.stream()
+                    .map(word -> replacements.getOrDefault(word, word))
+                    .toArray(String[]::new));
+        }
+    }
+
+    /** Returns the secret of the token that a guide creates. */
+    synchronized String token(Guide guide) throws IOException {
+        if (!tokens.containsKey(guide)) {
+            List<String> command = guide.commands("token create").get(0);
+            String file = command.get(command.indexOf("--out") + 1);
+            follow(guide, "token create", Map.of(file, home.resolve(file).toString()));
+            tokens.put(guide, Files.readString(home.resolve(file)).strip());
+        }
+        return tokens.get(guide);
+    }
+
+    Set<String> nodes() {
+        return urls.keySet();
+    }
+
+    URI url(String node) {
+        return URI.create(urls.get(node));
+    }
+
+    Path directory(String node) {
+        return home.resolve("nodes").resolve(node);
+    }
+
+    String caFile() {
+        return home.resolve("config/raftkvctl/ca/playground/ca.pem").toString();
+    }
+
+    String leader() {
+        return ctl("leader", "show", "-o", "name");
+    }
+
+    /** Upgrades every node to a second build of the current agent. */
+    void upgrade() throws IOException {
+        Path next = RelabeledAgent.create(home.resolve("next"), "99.0.0");
+        ctl("upgrade", "run", "--package", next.toString(), "--no-backup", "--yes");
+    }
+
+    /** Kills every node and deletes its data. */
+    void loseAllNodes() throws IOException {
+        for (String node : nodes()) {
+            ctl("playground", "kill", node);
+            new LocalDisk().deleteTree(directory(node).resolve("data"));
+        }
+    }
+}
