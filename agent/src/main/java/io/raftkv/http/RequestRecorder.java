@@ -71,9 +71,9 @@ public final class RequestRecorder {
         long nanos = System.nanoTime() - exchange.startNanos();
         RouteMeter meter = exchange.route() == null ? metrics.unmatched() : meters.get(exchange.route());
         if (exchange.isParked()) {
-            meter.finished(exchange.status());
+            meter.finished(exchange.nativeStatus());
         } else {
-            meter.finished(exchange.status(), nanos, exchange.requestBytes(), exchange.responseBytes());
+            meter.finished(exchange.nativeStatus(), nanos, exchange.requestBytes(), exchange.responseBytes());
         }
         if (exchange.status() >= 400
                 && !ForwardingAuthenticator.isPresentIn(exchange.request().getHeaders())) {

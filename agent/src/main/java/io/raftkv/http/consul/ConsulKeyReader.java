@@ -10,9 +10,9 @@ import io.raftkv.http.Exchange;
 import io.raftkv.http.QueryParameters;
 import io.raftkv.http.endpoint.AuthorizingKvService;
 import io.raftkv.http.endpoint.BlockingRead;
+import io.raftkv.http.endpoint.InstrumentedKvService;
 import io.raftkv.http.endpoint.KeySizeValidator;
 import io.raftkv.http.endpoint.WatchWriteScheduler;
-import io.raftkv.node.KvService;
 import io.raftkv.node.ReadConsistency;
 import io.raftkv.node.TransactionService;
 import io.raftkv.node.watch.WatchHub;
@@ -30,7 +30,7 @@ import org.eclipse.jetty.http.PreEncodedHttpField;
 
 /** Serves {@code GET /v1/kv/{key}}, including lists and blocking queries. */
 record ConsulKeyReader(
-        KvService keys,
+        InstrumentedKvService keys,
         TransactionService views,
         Optional<WatchHub> watches,
         WatchWriteScheduler writeScheduler,
@@ -63,9 +63,9 @@ record ConsulKeyReader(
                 exchange,
                 KeyRange.prefix(prefix),
                 Exchange.JSON,
-                consistency -> views.scan(
+                consistency -> keys.recordList(() -> views.scan(
                         consistency,
-                        view -> new PrefixListing(prefix, separator, responses).read(view, parts, knownIndex)));
+                        view -> new PrefixListing(prefix, separator, responses).read(view, parts, knownIndex))));
     }
 
     private void getOne(Exchange exchange, Bytes key) {

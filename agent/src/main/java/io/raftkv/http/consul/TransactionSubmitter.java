@@ -47,15 +47,23 @@ record TransactionSubmitter(TransactionService transactions, SessionService sess
     }
 
     private CompletableFuture<CommandResult> propose(Exchange exchange, List<TransactionStep> steps) {
-        StorageOperation operation = steps.size() > 1
-                ? StorageOperation.BATCH
-                : switch (steps.get(0).type()) {
-                    case SET -> StorageOperation.PUT;
-                    case DELETE -> StorageOperation.DELETE;
-                    case DELETE_PREFIX, DELETE_PREFIX_PART -> StorageOperation.BATCH;
-                    default -> StorageOperation.CAS;
-                };
         return metrics.recordWrite(
-                operation, List.of(), exchange.trace(), () -> transactions.transact(steps, exchange.trace()));
+                operation(steps), List.of(), exchange.trace(), () -> transactions.transact(steps, exchange.trace()));
+    }
+
+    /** Classifies steps like native writes, so a check followed by a write of one key is a compare-and-swap. */
+    private static StorageOperation operation(List<TransactionStep> steps) {
+        StepType last = steps.get(steps.size() - 1).type();
+        if (steps.size() > 2 || last.coversPrefix()) {
+            return StorageOperation.BATCH;
+        }
+        if (steps.size() == 2) {
+            return steps.get(0).type().writes() ? StorageOperation.BATCH : StorageOperation.CAS;
+        }
+        return switch (last) {
+            case SET -> StorageOperation.PUT;
+            case DELETE -> StorageOperation.DELETE;
+            default -> StorageOperation.CAS;
+        };
     }
 }

@@ -108,8 +108,13 @@ public final class InstrumentedKvService implements KvService {
 
     @Override
     public CompletableFuture<ListPage> list(ListQuery query, ReadConsistency consistency) {
+        return recordList(() -> kv.list(query, consistency));
+    }
+
+    /** Runs a listing and records its metrics. */
+    public <T> CompletableFuture<T> recordList(Supplier<CompletableFuture<T>> listing) {
         long start = System.nanoTime();
-        return kv.list(query, consistency)
+        return listing.get()
                 .whenComplete((page, failure) -> recordOperation(
                         StorageOperation.LIST, failure == null ? StorageOutcome.SUCCESS : StorageOutcome.ERROR, start));
     }
