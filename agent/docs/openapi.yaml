@@ -27,6 +27,8 @@ tags:
     description: Storage, backups, configuration and draining.
   - name: security
     description: Tokens, certificates and the audit log.
+  - name: consul
+    description: The Consul-compatible API. See consul-api.md in the manual.
 
 paths:
   /keys/{key}:
@@ -50,6 +52,8 @@ paths:
             ETag: {$ref: '#/components/headers/ETag'}
             X-Raftkv-Expires-In: {$ref: '#/components/headers/ExpiresIn'}
             X-Raftkv-Session: {$ref: '#/components/headers/Session'}
+            X-Raftkv-Holder: {$ref: '#/components/headers/Holder'}
+            X-Raftkv-Flags: {$ref: '#/components/headers/Flags'}
             X-Request-ID: {$ref: '#/components/headers/RequestId'}
             X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
             Server-Timing: {$ref: '#/components/headers/Timing'}
@@ -81,6 +85,8 @@ paths:
             ETag: {$ref: '#/components/headers/ETag'}
             X-Raftkv-Expires-In: {$ref: '#/components/headers/ExpiresIn'}
             X-Raftkv-Session: {$ref: '#/components/headers/Session'}
+            X-Raftkv-Holder: {$ref: '#/components/headers/Holder'}
+            X-Raftkv-Flags: {$ref: '#/components/headers/Flags'}
             X-Request-ID: {$ref: '#/components/headers/RequestId'}
             X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
             Server-Timing: {$ref: '#/components/headers/Timing'}
@@ -103,6 +109,10 @@ paths:
           in: query
           description: Attach the key to this session.
           schema: {$ref: '#/components/schemas/SessionId'}
+        - name: flags
+          in: query
+          description: The flags to store with the value.
+          schema: {$ref: '#/components/schemas/Flags'}
         - name: wait
           in: query
           description: >-
@@ -1169,6 +1179,252 @@ paths:
         '404': {$ref: '#/components/responses/AuditDisabled'}
         default: {$ref: '#/components/responses/Error'}
 
+  /admin/consul:
+    get:
+      operationId: getConsulSettings
+      tags: [consul]
+      summary: Show whether the Consul API is enabled
+      security: [{bearer: [monitor]}]
+      parameters:
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200': {$ref: '#/components/responses/ConsulSettings'}
+        default: {$ref: '#/components/responses/Error'}
+    put:
+      operationId: enableConsul
+      tags: [consul]
+      summary: Enable the Consul API permanently
+      security: [{bearer: [admin]}]
+      parameters:
+        - $ref: '#/components/parameters/RequestId'
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/ConsulSettings'}
+      responses:
+        '200': {$ref: '#/components/responses/ConsulSettings'}
+        '409': {$ref: '#/components/responses/LeaseHeld'}
+        '501': {$ref: '#/components/responses/NotSupported'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/kv/{key}:
+    get:
+      operationId: consulGet
+      tags: [consul]
+      summary: Read a key or list a prefix
+      security: [{bearer: [read]}]
+      parameters:
+        - $ref: '#/components/parameters/ConsulKey'
+        - $ref: '#/components/parameters/ConsulRaw'
+        - $ref: '#/components/parameters/ConsulRecurse'
+        - $ref: '#/components/parameters/ConsulKeys'
+        - $ref: '#/components/parameters/ConsulSeparator'
+        - $ref: '#/components/parameters/ConsulSeperator'
+        - $ref: '#/components/parameters/ConsulIndex'
+        - $ref: '#/components/parameters/ConsulWait'
+        - $ref: '#/components/parameters/ConsulStale'
+        - $ref: '#/components/parameters/ConsulConsistent'
+        - $ref: '#/components/parameters/ConsulDc'
+      responses:
+        '200': {$ref: '#/components/responses/ConsulKeys'}
+        '301': {$ref: '#/components/responses/ConsulRedirect'}
+        '404': {$ref: '#/components/responses/ConsulNoKeys'}
+        '501': {$ref: '#/components/responses/ConsulError'}
+        default: {$ref: '#/components/responses/ConsulError'}
+    put:
+      operationId: consulPut
+      tags: [consul]
+      summary: Write, lock or unlock a key
+      security: [{bearer: [write]}]
+      parameters:
+        - $ref: '#/components/parameters/ConsulKey'
+        - $ref: '#/components/parameters/ConsulFlags'
+        - $ref: '#/components/parameters/ConsulCas'
+        - $ref: '#/components/parameters/ConsulAcquire'
+        - $ref: '#/components/parameters/ConsulRelease'
+        - $ref: '#/components/parameters/ConsulDc'
+      requestBody:
+        content:
+          application/octet-stream:
+            schema: {type: string, format: binary}
+      responses:
+        '200': {$ref: '#/components/responses/ConsulBoolean'}
+        '501': {$ref: '#/components/responses/ConsulError'}
+        default: {$ref: '#/components/responses/ConsulError'}
+    delete:
+      operationId: consulDelete
+      tags: [consul]
+      summary: Delete a key or prefix
+      security: [{bearer: [write]}]
+      parameters:
+        - $ref: '#/components/parameters/ConsulKey'
+        - $ref: '#/components/parameters/ConsulCas'
+        - $ref: '#/components/parameters/ConsulRecurse'
+        - $ref: '#/components/parameters/ConsulDc'
+      responses:
+        '200': {$ref: '#/components/responses/ConsulBoolean'}
+        '501': {$ref: '#/components/responses/ConsulError'}
+        default: {$ref: '#/components/responses/ConsulError'}
+
+  /v1/txn:
+    put:
+      operationId: consulTransact
+      tags: [consul]
+      summary: Run a transaction
+      security: [{bearer: [read]}]
+      parameters:
+        - $ref: '#/components/parameters/ConsulStale'
+        - $ref: '#/components/parameters/ConsulConsistent'
+        - $ref: '#/components/parameters/ConsulDc'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: array, items: {$ref: '#/components/schemas/ConsulStep'}}
+      responses:
+        '200': {$ref: '#/components/responses/ConsulTransaction'}
+        '409': {$ref: '#/components/responses/ConsulTransaction'}
+        '501': {$ref: '#/components/responses/ConsulError'}
+        default: {$ref: '#/components/responses/ConsulError'}
+
+  /v1/session/create:
+    put:
+      operationId: consulCreateSession
+      tags: [consul]
+      summary: Create a session
+      security: [{bearer: [write]}]
+      parameters:
+        - $ref: '#/components/parameters/ConsulDc'
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/ConsulSessionRequest'}
+      responses:
+        '200': {$ref: '#/components/responses/ConsulSessionId'}
+        '501': {$ref: '#/components/responses/ConsulError'}
+        default: {$ref: '#/components/responses/ConsulError'}
+
+  /v1/session/renew/{id}:
+    put:
+      operationId: consulRenewSession
+      tags: [consul]
+      summary: Renew a session
+      security: [{bearer: [write]}]
+      parameters:
+        - $ref: '#/components/parameters/ConsulId'
+        - $ref: '#/components/parameters/ConsulDc'
+      responses:
+        '200': {$ref: '#/components/responses/ConsulSessions'}
+        '404': {$ref: '#/components/responses/ConsulError'}
+        '501': {$ref: '#/components/responses/ConsulError'}
+        default: {$ref: '#/components/responses/ConsulError'}
+
+  /v1/session/destroy/{id}:
+    put:
+      operationId: consulDestroySession
+      tags: [consul]
+      summary: Destroy a session
+      security: [{bearer: [write]}]
+      parameters:
+        - $ref: '#/components/parameters/ConsulId'
+        - $ref: '#/components/parameters/ConsulDc'
+      responses:
+        '200': {$ref: '#/components/responses/ConsulBoolean'}
+        '501': {$ref: '#/components/responses/ConsulError'}
+        default: {$ref: '#/components/responses/ConsulError'}
+
+  /v1/session/info/{id}:
+    get:
+      operationId: consulGetSession
+      tags: [consul]
+      summary: Read a session
+      security: [{bearer: [read]}]
+      parameters:
+        - $ref: '#/components/parameters/ConsulId'
+        - $ref: '#/components/parameters/ConsulIndex'
+        - $ref: '#/components/parameters/ConsulWait'
+        - $ref: '#/components/parameters/ConsulStale'
+        - $ref: '#/components/parameters/ConsulConsistent'
+        - $ref: '#/components/parameters/ConsulDc'
+      responses:
+        '200': {$ref: '#/components/responses/ConsulSessions'}
+        '501': {$ref: '#/components/responses/ConsulError'}
+        default: {$ref: '#/components/responses/ConsulError'}
+
+  /v1/session/list:
+    get:
+      operationId: consulListSessions
+      tags: [consul]
+      summary: List sessions
+      security: [{bearer: [read]}]
+      parameters:
+        - $ref: '#/components/parameters/ConsulIndex'
+        - $ref: '#/components/parameters/ConsulWait'
+        - $ref: '#/components/parameters/ConsulStale'
+        - $ref: '#/components/parameters/ConsulConsistent'
+        - $ref: '#/components/parameters/ConsulDc'
+      responses:
+        '200': {$ref: '#/components/responses/ConsulSessions'}
+        '501': {$ref: '#/components/responses/ConsulError'}
+        default: {$ref: '#/components/responses/ConsulError'}
+
+  /v1/session/node/{node}:
+    get:
+      operationId: consulListNodeSessions
+      tags: [consul]
+      summary: List a node's sessions
+      security: [{bearer: [read]}]
+      parameters:
+        - $ref: '#/components/parameters/ConsulNode'
+        - $ref: '#/components/parameters/ConsulIndex'
+        - $ref: '#/components/parameters/ConsulWait'
+        - $ref: '#/components/parameters/ConsulStale'
+        - $ref: '#/components/parameters/ConsulConsistent'
+        - $ref: '#/components/parameters/ConsulDc'
+      responses:
+        '200': {$ref: '#/components/responses/ConsulSessions'}
+        '501': {$ref: '#/components/responses/ConsulError'}
+        default: {$ref: '#/components/responses/ConsulError'}
+
+  /v1/status/leader:
+    get:
+      operationId: consulGetLeader
+      tags: [consul]
+      summary: Show the leader
+      security: []
+      parameters:
+        - $ref: '#/components/parameters/ConsulDc'
+      responses:
+        '200': {$ref: '#/components/responses/ConsulLeader'}
+        '501': {$ref: '#/components/responses/ConsulError'}
+        default: {$ref: '#/components/responses/ConsulError'}
+
+  /v1/status/peers:
+    get:
+      operationId: consulListPeers
+      tags: [consul]
+      summary: List the voters
+      security: []
+      parameters:
+        - $ref: '#/components/parameters/ConsulDc'
+      responses:
+        '200': {$ref: '#/components/responses/ConsulPeers'}
+        '501': {$ref: '#/components/responses/ConsulError'}
+        default: {$ref: '#/components/responses/ConsulError'}
+
+  /v1/agent/self:
+    get:
+      operationId: consulGetAgent
+      tags: [consul]
+      summary: Describe this node
+      security: [{bearer: [monitor]}]
+      parameters:
+        - $ref: '#/components/parameters/ConsulDc'
+      responses:
+        '200': {$ref: '#/components/responses/ConsulAgent'}
+        '501': {$ref: '#/components/responses/ConsulError'}
+        default: {$ref: '#/components/responses/ConsulError'}
+
 components:
   securitySchemes:
     bearer:
@@ -1270,6 +1526,94 @@ components:
       in: header
       description: An ID that identifies the request in the response and in logs. Generated if absent.
       schema: {type: string, maxLength: 128}
+    ConsulKey:
+      name: key
+      in: path
+      required: true
+      description: The key or prefix.
+      schema: {type: string}
+    ConsulId:
+      name: id
+      in: path
+      required: true
+      description: The session's UUID.
+      schema: {type: string}
+    ConsulNode:
+      name: node
+      in: path
+      required: true
+      description: A member's ID.
+      schema: {type: string}
+    ConsulDc:
+      name: dc
+      in: query
+      description: The datacenter, which must be the cluster's.
+      schema: {type: string}
+    ConsulIndex:
+      name: index
+      in: query
+      description: Wait until `X-Consul-Index` exceeds this number.
+      schema: {type: integer, format: int64}
+    ConsulWait:
+      name: wait
+      in: query
+      description: The longest wait, such as `30s`. The default is `5m` and the maximum is `10m`.
+      schema: {type: string}
+    ConsulStale:
+      name: stale
+      in: query
+      description: If present, read this node's local state.
+      schema: {type: string}
+    ConsulConsistent:
+      name: consistent
+      in: query
+      description: If present, read linearizably, which is the default.
+      schema: {type: string}
+    ConsulRaw:
+      name: raw
+      in: query
+      description: If present, return only the value.
+      schema: {type: string}
+    ConsulRecurse:
+      name: recurse
+      in: query
+      description: If present, treat the key as a prefix.
+      schema: {type: string}
+    ConsulKeys:
+      name: keys
+      in: query
+      description: If present, list the key names below the prefix.
+      schema: {type: string}
+    ConsulSeparator:
+      name: separator
+      in: query
+      description: With `keys`, cut each name after the first separator that follows the prefix.
+      schema: {type: string}
+    ConsulSeperator:
+      name: seperator
+      in: query
+      description: An alias of `separator`.
+      schema: {type: string}
+    ConsulFlags:
+      name: flags
+      in: query
+      description: An unsigned 64-bit number to store with the value.
+      schema: {type: string}
+    ConsulCas:
+      name: cas
+      in: query
+      description: The required `ModifyIndex`, or 0 for a key that does not exist.
+      schema: {type: integer, format: int64}
+    ConsulAcquire:
+      name: acquire
+      in: query
+      description: Lock the key for this session.
+      schema: {type: string}
+    ConsulRelease:
+      name: release
+      in: query
+      description: Release this session's lock.
+      schema: {type: string}
 
   headers:
     RequestId:
@@ -1289,6 +1633,27 @@ components:
       schema: {type: integer, format: int64}
     Session:
       description: The session that the key is attached to, if any.
+      schema: {type: string}
+    Holder:
+      description: The session that has locked the key, if the key outlives that session.
+      schema: {type: string}
+    Flags:
+      description: The key's flags as an unsigned 64-bit number, unless they are 0.
+      schema: {type: string}
+    ConsulIndex:
+      description: The `index` for the next blocking query.
+      schema: {type: integer, format: int64, minimum: 1}
+    ConsulKnownLeader:
+      description: Whether the node knows a leader.
+      schema: {type: boolean}
+    ConsulLastContact:
+      description: Always 0.
+      schema: {type: integer, format: int32}
+    ConsulFiltered:
+      description: Present if the token does not cover the whole prefix.
+      schema: {type: boolean}
+    Location:
+      description: The path without consecutive slashes, and the query.
       schema: {type: string}
     RetryAfter:
       description: The number of seconds to wait before retrying.
@@ -1453,7 +1818,7 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/ApiError'}
     NotSupported:
-      description: '`NOT_SUPPORTED`: the cluster cannot use TTLs and sessions yet. See upgrading.md.'
+      description: '`NOT_SUPPORTED`: the cluster has an outdated member, or has not enabled the Consul API.'
       headers:
         X-Request-ID: {$ref: '#/components/headers/RequestId'}
         X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
@@ -1476,6 +1841,8 @@ components:
         ETag: {$ref: '#/components/headers/ETag'}
         X-Raftkv-Expires-In: {$ref: '#/components/headers/ExpiresIn'}
         X-Raftkv-Session: {$ref: '#/components/headers/Session'}
+        X-Raftkv-Holder: {$ref: '#/components/headers/Holder'}
+        X-Raftkv-Flags: {$ref: '#/components/headers/Flags'}
         X-Request-ID: {$ref: '#/components/headers/RequestId'}
         X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
         Server-Timing: {$ref: '#/components/headers/Timing'}
@@ -1506,6 +1873,129 @@ components:
       content:
         application/json:
           schema: {$ref: '#/components/schemas/TokenChange'}
+    ConsulSettings:
+      description: The current settings.
+      headers:
+        X-Request-ID: {$ref: '#/components/headers/RequestId'}
+        X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+        Server-Timing: {$ref: '#/components/headers/Timing'}
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/ConsulSettings'}
+    ConsulError:
+      description: An error in plain text. The body is JSON only if the request line or headers were rejected.
+      headers:
+        X-Consul-Results-Filtered-By-ACLs: {$ref: '#/components/headers/ConsulFiltered'}
+        Retry-After: {$ref: '#/components/headers/RetryAfter'}
+        X-Request-ID: {$ref: '#/components/headers/RequestId'}
+        X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+        Server-Timing: {$ref: '#/components/headers/Timing'}
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/ApiError'}
+        text/plain:
+          schema: {type: string}
+    ConsulKeys:
+      description: The entries, the names with `keys`, or the value with `raw`.
+      headers:
+        X-Consul-Index: {$ref: '#/components/headers/ConsulIndex'}
+        X-Consul-KnownLeader: {$ref: '#/components/headers/ConsulKnownLeader'}
+        X-Consul-LastContact: {$ref: '#/components/headers/ConsulLastContact'}
+        X-Consul-Results-Filtered-By-ACLs: {$ref: '#/components/headers/ConsulFiltered'}
+        X-Request-ID: {$ref: '#/components/headers/RequestId'}
+        X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+        Server-Timing: {$ref: '#/components/headers/Timing'}
+      content:
+        application/json:
+          schema: {type: array, items: {$ref: '#/components/schemas/ConsulListedKey'}}
+        application/octet-stream:
+          schema: {type: string, format: binary}
+    ConsulNoKeys:
+      description: No such key exists.
+      headers:
+        X-Consul-Index: {$ref: '#/components/headers/ConsulIndex'}
+        X-Consul-KnownLeader: {$ref: '#/components/headers/ConsulKnownLeader'}
+        X-Consul-LastContact: {$ref: '#/components/headers/ConsulLastContact'}
+        X-Consul-Results-Filtered-By-ACLs: {$ref: '#/components/headers/ConsulFiltered'}
+        X-Request-ID: {$ref: '#/components/headers/RequestId'}
+        X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+        Server-Timing: {$ref: '#/components/headers/Timing'}
+    ConsulRedirect:
+      description: The path contains consecutive slashes.
+      headers:
+        Location: {$ref: '#/components/headers/Location'}
+        X-Request-ID: {$ref: '#/components/headers/RequestId'}
+        X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+        Server-Timing: {$ref: '#/components/headers/Timing'}
+    ConsulBoolean:
+      description: Whether the request succeeded.
+      headers:
+        X-Request-ID: {$ref: '#/components/headers/RequestId'}
+        X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+        Server-Timing: {$ref: '#/components/headers/Timing'}
+      content:
+        application/json:
+          schema: {type: boolean}
+    ConsulTransaction:
+      description: The results with 200, or the failed steps with 409.
+      headers:
+        X-Consul-Index: {$ref: '#/components/headers/ConsulIndex'}
+        X-Consul-KnownLeader: {$ref: '#/components/headers/ConsulKnownLeader'}
+        X-Consul-LastContact: {$ref: '#/components/headers/ConsulLastContact'}
+        X-Request-ID: {$ref: '#/components/headers/RequestId'}
+        X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+        Server-Timing: {$ref: '#/components/headers/Timing'}
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/ConsulTransactionResponse'}
+    ConsulSessionId:
+      description: The new session.
+      headers:
+        X-Request-ID: {$ref: '#/components/headers/RequestId'}
+        X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+        Server-Timing: {$ref: '#/components/headers/Timing'}
+      content:
+        application/json:
+          schema: {type: object, required: [ID], properties: {ID: {type: string}}}
+    ConsulSessions:
+      description: The matching sessions.
+      headers:
+        X-Consul-Index: {$ref: '#/components/headers/ConsulIndex'}
+        X-Consul-KnownLeader: {$ref: '#/components/headers/ConsulKnownLeader'}
+        X-Consul-LastContact: {$ref: '#/components/headers/ConsulLastContact'}
+        X-Request-ID: {$ref: '#/components/headers/RequestId'}
+        X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+        Server-Timing: {$ref: '#/components/headers/Timing'}
+      content:
+        application/json:
+          schema: {type: array, items: {$ref: '#/components/schemas/ConsulSession'}}
+    ConsulLeader:
+      description: The leader's Raft address, or an empty string.
+      headers:
+        X-Request-ID: {$ref: '#/components/headers/RequestId'}
+        X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+        Server-Timing: {$ref: '#/components/headers/Timing'}
+      content:
+        application/json:
+          schema: {type: string}
+    ConsulPeers:
+      description: The voters' Raft addresses.
+      headers:
+        X-Request-ID: {$ref: '#/components/headers/RequestId'}
+        X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+        Server-Timing: {$ref: '#/components/headers/Timing'}
+      content:
+        application/json:
+          schema: {type: array, items: {type: string}}
+    ConsulAgent:
+      description: The node's name, address and datacenter.
+      headers:
+        X-Request-ID: {$ref: '#/components/headers/RequestId'}
+        X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+        Server-Timing: {$ref: '#/components/headers/Timing'}
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/ConsulAgent'}
 
   schemas:
     ErrorCode:
@@ -1557,6 +2047,11 @@ components:
       description: A session ID. It is a string so that JSON parsers do not round it.
       type: string
       pattern: ^[1-9][0-9]{0,17}$
+
+    Flags:
+      description: An unsigned 64-bit number that Consul clients store with a value. Absent means 0.
+      type: string
+      pattern: ^[0-9]{1,20}$
 
     Suffrage:
       type: string
@@ -1610,6 +2105,8 @@ components:
           format: int64
           description: The remaining TTL, if the key has one.
         session: {$ref: '#/components/schemas/SessionId'}
+        holder: {$ref: '#/components/schemas/SessionId'}
+        flags: {$ref: '#/components/schemas/Flags'}
 
     KeyPage:
       type: object
@@ -1690,7 +2187,7 @@ components:
           description: Include the key whose condition failed in the 412 response, as `current`.
 
     BatchOperation:
-      description: A put requires `value` and may have either `ttl` or `session`. A delete has none of these.
+      description: A put requires `value` and may have `flags` and either `ttl` or `session`. A delete has none of these.
       type: object
       additionalProperties: false
       required: [op, key]
@@ -1704,6 +2201,7 @@ components:
           type: string
           description: A duration from `1s` to `366d`.
         session: {$ref: '#/components/schemas/SessionId'}
+        flags: {$ref: '#/components/schemas/Flags'}
 
     BatchCondition:
       description: Set exactly one of `revision`, `exists` and `value`.
@@ -1756,7 +2254,15 @@ components:
         by:
           type: string
           description: The session's owner. Absent if the session was created without credentials.
-        expires_in_ms: {type: integer, format: int64}
+        expires_in_ms:
+          type: integer
+          format: int64
+          description: Absent for a session without a TTL, whose `ttl_ms` is 0.
+        behavior:
+          type: string
+          enum: [release, delete]
+          description: Present only if the session was created through the Consul API, like `lock_delay_ms`.
+        lock_delay_ms: {type: integer, format: int64}
         keys:
           type: array
           items: {type: string}
@@ -2455,3 +2961,103 @@ components:
           format: int32
           description: The number of data requests that are still running.
         duration_ms: {type: integer, format: int64}
+
+    ConsulSettings:
+      type: object
+      properties:
+        enabled: {type: boolean, description: Ignored in a request.}
+        datacenter: {type: string, pattern: '^[a-z0-9_-]{1,64}$'}
+
+    ConsulEntry:
+      type: object
+      required: [Key, Value, Flags, LockIndex, CreateIndex, ModifyIndex]
+      properties:
+        Key: {type: string}
+        Value: {type: [string, 'null'], description: The value in Base64.}
+        Flags: {type: integer, format: uint64, minimum: 0}
+        Session: {type: string}
+        LockIndex: {type: integer, format: int64}
+        CreateIndex: {type: integer, format: int64}
+        ModifyIndex: {type: integer, format: int64}
+
+    ConsulListedKey:
+      oneOf:
+        - type: string
+        - $ref: '#/components/schemas/ConsulEntry'
+
+    ConsulStep:
+      type: object
+      required: [KV]
+      properties:
+        KV:
+          type: object
+          required: [Verb]
+          properties:
+            Verb:
+              type: string
+              enum: [set, cas, lock, unlock, delete, delete-cas, delete-tree, get, get-or-empty, get-tree, check-index,
+                check-session, check-not-exists]
+            Key: {type: string}
+            Value: {type: string, description: The value in Base64.}
+            Flags: {type: integer, format: uint64, minimum: 0}
+            Index: {type: integer, format: int64}
+            Session: {type: string}
+
+    ConsulTransactionResponse:
+      type: object
+      required: [Results, Errors]
+      properties:
+        Results:
+          type: [array, 'null']
+          items:
+            type: object
+            properties:
+              KV: {$ref: '#/components/schemas/ConsulEntry'}
+        Errors:
+          type: [array, 'null']
+          items:
+            type: object
+            properties:
+              OpIndex: {type: integer, format: int32}
+              What: {type: string}
+
+    ConsulSessionRequest:
+      type: object
+      properties:
+        Name: {type: string}
+        Node: {type: string}
+        TTL: {type: string, description: From `1s` to `24h`. The session expires after twice this time.}
+        LockDelay: {type: string, default: 15s}
+        Behavior: {type: string, enum: [release, delete], default: release}
+
+    ConsulSession:
+      type: object
+      required: [ID, Name, Node, LockDelay, Behavior, TTL, CreateIndex, ModifyIndex]
+      properties:
+        ID: {type: string}
+        Name: {type: string}
+        Node: {type: string}
+        LockDelay: {type: integer, format: int64, description: The delay in nanoseconds.}
+        Behavior: {type: string, enum: [release, delete]}
+        TTL: {type: string}
+        NodeChecks: {type: array, items: {type: string}}
+        ServiceChecks: {type: [array, 'null'], items: {type: string}}
+        CreateIndex: {type: integer, format: int64}
+        ModifyIndex: {type: integer, format: int64}
+
+    ConsulAgent:
+      type: object
+      required: [Config, Member]
+      properties:
+        Config:
+          type: object
+          properties:
+            Datacenter: {type: string}
+            NodeName: {type: string}
+            Server: {type: boolean}
+            Version: {type: string}
+        Member:
+          type: object
+          properties:
+            Name: {type: string}
+            Addr: {type: string}

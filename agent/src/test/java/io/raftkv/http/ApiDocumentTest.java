@@ -14,11 +14,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** {@code agent/docs/api.md} against the route table, both ways. */
 final class ApiDocumentTest {
     private static final Path DOCUMENT = Path.of("docs/api.md");
+    private static final Path CONSUL_DOCUMENT = Path.of("docs/consul-api.md");
 
     @Test
     void shouldListExactlyTheExistingRoutes() throws IOException {
@@ -32,7 +34,8 @@ final class ApiDocumentTest {
                                 + (route.audience() == Route.Audience.MEMBERS_TOO ? ", member" : ""),
                         route.parameters().isEmpty() ? "-" : String.join(", ", route.parameters())))
                 .toList();
-        assertThat(rows("## Routes")).containsExactlyInAnyOrderElementsOf(wanted);
+        assertThat(Stream.concat(rows(DOCUMENT, "## Routes").stream(), rows(CONSUL_DOCUMENT, "## Routes").stream()))
+                .containsExactlyInAnyOrderElementsOf(wanted);
     }
 
     @Test
@@ -43,13 +46,14 @@ final class ApiDocumentTest {
                 .toList();
         assertThat(described)
                 .containsExactlyInAnyOrderElementsOf(AllRoutes.list().stream()
+                        .filter(route -> !route.isConsul())
                         .map(route -> route.method() + " " + route.template())
                         .toList());
     }
 
     @Test
     void shouldListExactlyTheExistingErrorCodes() throws IOException {
-        List<String> listed = rows("## Errors").stream()
+        List<String> listed = rows(DOCUMENT, "## Errors").stream()
                 .map(row -> row.substring(0, row.lastIndexOf(" | ")))
                 .toList();
         assertThat(listed)
@@ -80,8 +84,8 @@ final class ApiDocumentTest {
     }
 
     /** The rows of the first table below a heading, cells joined by bars. */
-    private static List<String> rows(String heading) throws IOException {
-        List<String> lines = lines();
+    private static List<String> rows(Path document, String heading) throws IOException {
+        List<String> lines = Files.readAllLines(document);
         return lines.subList(lines.indexOf(heading), lines.size()).stream()
                 .dropWhile(line -> !line.startsWith("|---"))
                 .skip(1)

@@ -23,7 +23,7 @@ import org.yaml.snakeyaml.Yaml;
  * Validates requests and responses against {@code docs/openapi.yaml}. The published schemas allow unknown response
  * fields, so that generated clients work with later versions. This class forbids them, to detect undocumented fields.
  */
-final class OpenApiDocument {
+public final class OpenApiDocument {
     /** The statuses that the {@code default} response covers. An operation must list any other status. */
     private static final Set<Integer> GENERAL_ERRORS = Set.of(400, 401, 403, 413, 429, 500, 503, 504);
 
@@ -40,7 +40,7 @@ final class OpenApiDocument {
     private final Map<String, JsonNode> operations = new TreeMap<>();
     private final JsonNode root;
 
-    OpenApiDocument() {
+    public OpenApiDocument() {
         try {
             Object yaml = new Yaml().load(Files.readString(Path.of("docs/openapi.yaml")));
             JsonNode published = Json.mapper().valueToTree(yaml);
@@ -89,6 +89,21 @@ final class OpenApiDocument {
                 .isEqualTo(!body.isEmpty());
         if (!schema.isMissingNode()) {
             validate(route + " request", schema, Json.mapper().readTree(body));
+        }
+    }
+
+    /** Checks a response if its request, given as method and target, belongs to a documented operation. */
+    public void checkIfDocumented(String request, RawClient.Answer response) {
+        String path = request.split("\\?", 2)[0];
+        try {
+            for (String route : operations.keySet()) {
+                int variable = route.indexOf('{');
+                if (variable < 0 ? path.equals(route) : path.startsWith(route.substring(0, variable))) {
+                    checkResponse(route, response);
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

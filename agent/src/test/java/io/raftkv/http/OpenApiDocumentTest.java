@@ -16,6 +16,7 @@ import io.raftkv.api.access.RotateTokenRequest;
 import io.raftkv.api.access.TokenChangeResponse;
 import io.raftkv.api.access.TokensResponse;
 import io.raftkv.api.access.WhoAmIResponse;
+import io.raftkv.api.cluster.ConsulSettings;
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.api.cluster.JoinResponse;
 import io.raftkv.api.cluster.LeaderResponse;
@@ -87,6 +88,7 @@ final class OpenApiDocumentTest {
             entry("CreateTokenRequest", CreateTokenRequest.class),
             entry("RotateTokenRequest", RotateTokenRequest.class),
             entry("TokenChange", TokenChangeResponse.class),
+            entry("ConsulSettings", ConsulSettings.class),
             entry("LeaseRequest", LeaseRequest.class),
             entry("Lease", LeaseResponse.class));
 
@@ -116,7 +118,8 @@ final class OpenApiDocumentTest {
                     .containsExactlyInAnyOrderElementsOf(route.parameters());
             assertThat(parameters(route, "path"))
                     .as(name(route))
-                    .isEqualTo(route.hasPathVariable() ? List.of("key") : List.of());
+                    .isEqualTo(
+                            route.hasPathVariable() ? List.of(route.template().replaceAll(".*\\{|}", "")) : List.of());
         }
     }
 

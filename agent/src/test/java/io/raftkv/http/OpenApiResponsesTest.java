@@ -35,6 +35,11 @@ import org.junit.jupiter.api.io.TempDir;
 /** Validates the HTTP server's responses against {@code docs/openapi.yaml}. */
 final class OpenApiResponsesTest {
     private static final OpenApiDocument DOCUMENT = new OpenApiDocument();
+    /** {@code ConsulApiIT} validates the other operations, which need a real node. */
+    private static final List<String> ROUTES = DOCUMENT.operations().keySet().stream()
+            .filter(route -> !route.contains(" /v1/") && !route.equals("PUT /admin/consul"))
+            .toList();
+
     private static final HttpClient CLIENT =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private static final String NODE = "{'node_id':'node2'}";
@@ -63,14 +68,13 @@ final class OpenApiResponsesTest {
         changeCluster();
         changeTokens();
         maintainNode();
-        for (String route : DOCUMENT.operations().keySet()) {
+        for (String route : ROUTES) {
             if (route.startsWith("GET ") && !checkedRoutes.contains(route)) {
                 call(200, route);
             }
         }
 
-        assertThat(checkedRoutes)
-                .containsExactlyElementsOf(DOCUMENT.operations().keySet());
+        assertThat(checkedRoutes).containsExactlyElementsOf(ROUTES);
     }
 
     private void useKeys() throws Exception {
@@ -144,7 +148,7 @@ final class OpenApiResponsesTest {
 
     @Test
     void shouldDescribeAnErrorOfEveryOperation() throws Exception {
-        for (String route : DOCUMENT.operations().keySet()) {
+        for (String route : ROUTES) {
             if (Set.of("GET /health", "GET /ready", "GET /metrics").contains(route)) {
                 // Probes ignore query parameters, but reject oversized headers.
                 call(413, route, "", "X-Padding: " + "x".repeat(100_000));

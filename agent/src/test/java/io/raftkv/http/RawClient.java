@@ -19,6 +19,7 @@ import java.util.TreeMap;
 public final class RawClient implements AutoCloseable {
     private final Socket socket;
     private final InputStream in;
+    private boolean readsChunks;
 
     private RawClient(Socket socket) throws IOException {
         this.socket = socket;
@@ -114,8 +115,28 @@ public final class RawClient implements AutoCloseable {
         if (status == 100) {
             return answer(head);
         }
+        if (!head && readsChunks && "chunked".equals(headers.get("transfer-encoding"))) {
+            return new Answer(status, headers, chunks());
+        }
         int length = Integer.parseInt(headers.getOrDefault("content-length", "0"));
         return new Answer(status, headers, head ? new byte[0] : in.readNBytes(length));
+    }
+
+    /** Includes chunked bodies in responses. By default, the caller reads them as a stream. */
+    public RawClient readingChunks() {
+        readsChunks = true;
+        return this;
+    }
+
+    private byte[] chunks() throws IOException {
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        int size;
+        do {
+            size = Integer.parseInt(line(), 16);
+            body.write(in.readNBytes(size));
+            line();
+        } while (size > 0);
+        return body.toByteArray();
     }
 
     String line() throws IOException {

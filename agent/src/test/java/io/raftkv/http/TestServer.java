@@ -40,6 +40,7 @@ import java.util.Optional;
 public final class TestServer implements AutoCloseable {
     public final FakeKv kv = new FakeKv();
     final SteppedExpiry sessions = new SteppedExpiry();
+    final FakeTransactions transactions = new FakeTransactions(kv);
     final FakeCluster cluster = new FakeCluster();
     final FakeLeases leases = new FakeLeases();
     public final FakeTokens tokens = new FakeTokens();
@@ -79,7 +80,7 @@ public final class TestServer implements AutoCloseable {
                 new EndpointServices(
                         kv,
                         sessions.service,
-                        new ConsulServices(Optional::empty, null, kv, null, sessions.service),
+                        new ConsulServices(transactions::settings, null, kv, transactions, sessions.service),
                         cluster,
                         leases,
                         tokens,

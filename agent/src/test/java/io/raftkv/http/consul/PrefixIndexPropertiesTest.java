@@ -56,8 +56,8 @@ final class PrefixIndexPropertiesTest {
     }
 
     private static long index(KeySpaceReader state, Bytes prefix) {
-        return new PrefixListing(prefix, Optional.of(""))
-                .read(state, List.of(prefix), 0, null)
+        return new PrefixListing(prefix, Optional.of(""), null)
+                .read(state, List.of(prefix), 0)
                 .index();
     }
 }

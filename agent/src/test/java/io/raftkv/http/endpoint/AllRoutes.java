@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.api.Role;
 import io.raftkv.http.Route;
 import io.raftkv.http.TestServer;
+import io.raftkv.http.consul.ConsulRoutes;
+import io.raftkv.node.ConsulServices;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** The route table without working endpoints, for comparison with the documentation. */
 public final class AllRoutes {
@@ -20,6 +23,9 @@ public final class AllRoutes {
                 new BatchEndpoint(null, 0),
                 new WatchEndpoint(null, null, null, 0)));
         routes.addAll(Routes.sessions(new SessionEndpoints(null)));
+        routes.addAll(new ConsulRoutes(
+                        new ConsulServices(null, null, null, null, null), null, null, null, Optional.empty(), null, 0)
+                .list());
         routes.addAll(Routes.cluster(new ClusterEndpoints(null)));
         routes.addAll(Routes.lease(new LeaseEndpoints(null)));
         routes.addAll(Routes.tokens(new TokenEndpoints(null)));

@@ -49,6 +49,9 @@ final class StartupServerTest {
                 RawClient.Answer response = client.put("/keys/a", "x");
                 assertThat(response.status()).isEqualTo(503);
                 assertThat(response.text()).contains("\"code\":\"NOT_READY\"", "this node is joining");
+                for (String target : List.of("/v1/kv/a?stale", "http://localhost/v1/kv/a")) {
+                    assertThat(client.get(target).status()).isEqualTo(500);
+                }
             }
         }
         try (ServerSocket free = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {

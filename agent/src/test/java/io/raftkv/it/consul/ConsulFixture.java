@@ -1,0 +1,22 @@
+package io.raftkv.it.consul;
+
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** The server that a contract runs against. Tests share it, so each uses its own keys. */
+interface ConsulFixture {
+    AtomicInteger NEXT_KEY = new AtomicInteger(1000);
+
+    /** Returns a client with all permissions. */
+    ConsulClient client();
+
+    /** Returns a client whose new token may write below the prefix. */
+    ConsulClient clientFor(String prefix);
+
+    /** Selects this server's side of a difference that {@code docs/consul-api.md} lists. */
+    <T> T differs(T raftkv, T consul);
+
+    /** Returns an unused key that is not a prefix of any other test's keys. */
+    default String newKey() {
+        return "key" + NEXT_KEY.incrementAndGet();
+    }
+}
