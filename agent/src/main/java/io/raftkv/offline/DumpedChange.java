@@ -17,7 +17,7 @@ import java.util.Locale;
  *
  * @param what {@code put}, {@code delete}, {@code if_revision}, {@code if_exists}, {@code open_epoch},
  *     {@code open_session}, {@code close_session}, {@code expire_session}, {@code expire}, {@code tick},
- *     {@code enable_consul}, {@code raise_floor}, {@code prune}, or {@code transaction}, which is followed by its steps.
+ *     {@code enable_consul}, {@code raise_floor}, {@code prune}, or {@code transaction}, which precedes its steps.
  *     A step is named after its {@link StepType}
  * @param space {@code data}, or {@code system} for the cluster's own records
  * @param sizeBytes the size of a put's value

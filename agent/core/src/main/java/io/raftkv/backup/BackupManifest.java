@@ -44,8 +44,8 @@ public record BackupManifest(
         String createdBy) {
     public static final int FORMAT_VERSION = 2;
     /**
-     * The version of an archive whose WAL contains commands of format 3. The fields are those of version 2. Older binaries do
-     * not decode the WAL before a point-in-time restore replaces the data, so only this version makes them refuse in time.
+     * The version of an archive whose WAL contains commands of format 3. The fields are those of version 2. Older
+     * binaries do not decode the WAL before a point-in-time restore replaces the data, but they reject this version.
      */
     public static final int FORMAT_VERSION_CONSUL = 3;
 

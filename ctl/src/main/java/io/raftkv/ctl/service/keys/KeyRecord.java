@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  * A key and its value in the JSON form {@code {"key","value","encoding","revision"}}, used by {@code GET /keys} with
  * values and by each line of an export. {@code key_encoding} appears only if the key is not UTF-8. The remaining TTL is
  * {@code expires_in_ms} in a listing and {@code ttl_ms} in an export. A key that is attached to a session has
- * {@code session}. A held key has {@code holder} in a listing, but not in an export. {@code flags} appears unless it is 0.
+ * {@code session}. A held key has {@code holder} in a listing, but not in an export. Flags of 0 are omitted.
  */
 public record KeyRecord(byte[] key, byte[] value, long revision, KeyTtl life, long flags) {
     public static final String TTL = "ttl_ms";
