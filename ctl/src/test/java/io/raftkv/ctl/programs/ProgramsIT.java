@@ -98,6 +98,9 @@ final class ProgramsIT {
         assertThat(terraform.start("workspace", "list").succeed()).contains("default", "* large");
         terraform.start("workspace", "select", "default").succeed();
         terraform.assertApplied("unlocked");
+
+        terraform.connectLike(ConsulCli.direct(host, CLUSTER, "node2"));
+        terraform.assertApplied("unlocked");
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,6 +21,8 @@ final class ProgramsMaintenanceIT {
 
     @BeforeEach
     void deleteEarlierData() throws Exception {
+        new ConsulCli(host, host.endpoint(Patroni.GUIDE).environment())
+                .run("kv", "delete", "-recurse", "service/orders/");
         new ConsulCli(host, host.endpoint(Vault.GUIDE).environment()).run("kv", "delete", "-recurse", "vault/");
     }
 
@@ -88,11 +91,40 @@ final class ProgramsMaintenanceIT {
         restored.process().terminate();
     }
 
+    @Test
+    void shouldKeepPatronisNewPrimaryWhenTheBackupNamesTheOldPrimary() throws Exception {
+        ConsulEndpoint endpoint = host.endpoint(Patroni.GUIDE);
+        try (Patroni first = new Patroni(host, "pg1");
+                Patroni second = new Patroni(host, "pg2")) {
+            Patroni.startPair(first, second, endpoint);
+            String backup = host.path("backup.tar.gz").toString();
+            CLUSTER.ctl("backup", "create", backup);
+            first.switchOverTo(second);
+            first.awaitSynchronousStandby();
+            String startTime = second.startTime();
+
+            second.patronictl("pause", "--wait");
+            first.process().terminate();
+            second.process().terminate();
+            CLUSTER.ctl("restore", "run", backup, "--yes");
+            CLUSTER.follow(Patroni.GUIDE, "kv delete", Map.of());
+            for (Patroni member : List.of(second, first)) {
+                member.start(endpoint);
+                member.process().awaitOutput("PAUSE: no action");
+            }
+            second.patronictl("resume", "--wait");
+
+            first.awaitSynchronousStandby();
+            second.sql("insert into orders values (1)");
+            assertThat(second.startTime()).isEqualTo(startTime);
+        }
+    }
+
     private void failLeader(String failure, String recovery, List<HeldLock> locks) throws Exception {
         String leader = CLUSTER.leader();
         CLUSTER.ctl("playground", failure, leader);
         try {
-            // The second renewals come after HAProxy has marked the node as down.
+            // Two renewal intervals give a program time to give up its lock.
             host.haproxy()
                     .awaitRequests(2, locks.stream().map(HeldLock::renewalPath).toList());
         } finally {

@@ -3,6 +3,8 @@ package io.raftkv.ctl.programs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.util.HashMap;
 import java.util.Map;
 
 /** Runs Terraform or OpenTofu on one built-in resource, so that no provider is downloaded. */
@@ -17,7 +19,8 @@ final class Terraform {
 
     private final ProgramHost host;
     private final String binary;
-    private ConsulEndpoint endpoint;
+    private final Map<String, String> environment =
+            new HashMap<>(Map.of("TF_CLI_ARGS", "-no-color", "AWS_EC2_METADATA_DISABLED", "true"));
 
     Terraform(ProgramHost host, String binary, ConsulEndpoint endpoint) throws Exception {
         this.host = host;
@@ -26,13 +29,20 @@ final class Terraform {
     }
 
     void configure(ConsulEndpoint backend) throws Exception {
-        endpoint = backend;
+        environment.put("CONSUL_HTTP_TOKEN", backend.token());
         host.write(
                 "main.tf",
                 GUIDE.block(
                                 "hcl",
                                 Map.of(ConsulEndpoint.EXAMPLE_ADDRESS, backend.address(), "terraform/app", statePath()))
                         + RESOURCE);
+        start("init", "-reconfigure").succeed();
+    }
+
+    /** Removes the backend's address, and connects like the {@code consul} command, but with Terraform's token. */
+    void connectLike(ConsulCli consul) throws Exception {
+        consul.environment().forEach(environment::putIfAbsent);
+        host.write("main.tf", Files.readString(host.path("main.tf")).replaceFirst("address = .*", ""));
         start("init", "-reconfigure").succeed();
     }
 
@@ -59,15 +69,6 @@ final class Terraform {
     }
 
     RunningProgram start(String... arguments) throws IOException {
-        return host.start(
-                Map.of(
-                        "CONSUL_HTTP_TOKEN",
-                        endpoint.token(),
-                        "TF_CLI_ARGS",
-                        "-no-color",
-                        "AWS_EC2_METADATA_DISABLED",
-                        "true"),
-                InstalledPrograms.command(binary),
-                arguments);
+        return host.start(environment, InstalledPrograms.command(binary), arguments);
     }
 }
