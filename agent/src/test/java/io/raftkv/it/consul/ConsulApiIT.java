@@ -234,7 +234,7 @@ final class ConsulApiIT {
         }
     }
 
-    /** One scenario that runs last, because it leaves the cluster without a quorum. */
+    /** One scenario that runs last, because it leaves only one node. */
     @Nested
     @Order(Integer.MAX_VALUE)
     final class DuringFailures extends OnNode {
@@ -254,6 +254,7 @@ final class ConsulApiIT {
             removedNodeRejectsReads(joiner);
             stoppingNodeRespondsToWaitingQuery();
             lastNodeServesOnlyStaleValues(oldLeader);
+            newEpochKeepsKeysAndRaisesIndexes(oldLeader);
         }
 
         private void blockingQuerySurvivesLossOf(TestNode leader) {
@@ -320,10 +321,20 @@ final class ConsulApiIT {
                     .allSatisfy(response -> assertThat(response.join().text()).startsWith("NO_LEADER"));
         }
 
+        private void newEpochKeepsKeysAndRaisesIndexes(TestNode last) {
+            ConsulClient client = clientOf(last);
+            long index = client.index(key + "?keys&stale");
+            String clusterId =
+                    client.expect(200, "GET /version").json().get("cluster_id").asText();
+            TestNode.Offline recovery = last.kill9().offline("recover", "--accept-data-loss=" + clusterId);
+            assertThat(recovery.exitCode()).as(recovery.text()).isZero();
+            keyIsNeverMissingWhileStarting(last);
+            assertThat(client.index(key + "?keys&index=" + index)).isGreaterThan(index);
+        }
+
         private void awaitSuccess(ConsulClient client, String request) {
             Await.that(request, SOON, () -> {
                 Answer response = client.send(request, "");
-
                 assertThat(response.status()).as(response.text()).isIn(200, 500);
                 return response.status() == 200;
             });
