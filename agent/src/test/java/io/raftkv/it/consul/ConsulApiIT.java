@@ -173,7 +173,7 @@ final class ConsulApiIT {
             assertThat(node.data().resolve("audit/audit.log")).content().contains("PUT /v1/kv/{key}");
             for (TestNode each : CLUSTER.nodes()) {
                 assertThat(each.logText().contains(token)).isFalse();
-                assertThat(each.get("/admin/audit?limit=1000", BEARER.split(": "))
+                assertThat(each.get("/admin/audit?limit=1000", BEARER.split(": ", 2))
                                 .text())
                         .doesNotContain(token);
             }
