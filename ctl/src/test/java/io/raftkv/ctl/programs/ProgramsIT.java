@@ -123,8 +123,13 @@ final class ProgramsIT {
                             "http://127.0.0.1:" + shop.getAddress().getPort()));
             traefik.awaitStatus("/shop", 204);
 
+            // With a newer route present, only tombstones can change the prefix's index when the first is deleted.
+            CLUSTER.ctl("kv", "put", "traefik/http/routers/cart/service", "shop");
+            CLUSTER.ctl("kv", "put", "traefik/http/routers/cart/rule", "PathPrefix(`/cart`)");
+            traefik.awaitStatus("/cart", 204);
             CLUSTER.follow(Traefik.GUIDE, "kv delete", Map.of());
             traefik.awaitStatus("/shop", 404);
+            traefik.awaitStatus("/cart", 204);
         } finally {
             shop.stop(0);
         }
