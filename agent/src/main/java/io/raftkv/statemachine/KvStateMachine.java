@@ -9,6 +9,7 @@ import io.raftkv.command.StateHeader;
 import io.raftkv.util.Check;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Applies committed entries to a key space, in order, on one thread. */
@@ -19,7 +20,8 @@ public final class KvStateMachine {
     private final StateHasher hasher = new StateHasher();
     private final ValueMetadataCache recent =
             new ValueMetadataCache(Runtime.getRuntime().maxMemory());
-    /** Hash of the state that {@link #recent} reflects, or {@code null} during an apply. */
+    private Optional<ConsulRecord> consul = Optional.empty();
+    /** Hash of the state that {@link #recent} and {@link #consul} reflect, or {@code null} during an apply. */
     private StateHash cachedStateHash;
 
     public KvStateMachine(KeySpace keySpace) {
@@ -52,10 +54,12 @@ public final class KvStateMachine {
     public ApplyResult apply(List<CommittedEntry> entries) {
         StateHeader before = keySpace.header();
         if (!before.hash().equals(cachedStateHash)) {
-            recent.clear(); // a snapshot replaced the state
+            // This is the first batch, or a snapshot replaced the state.
+            recent.clear();
+            consul = ConsulRecord.read(keySpace);
         }
         cachedStateHash = null;
-        PendingState pending = new PendingState(keySpace, before, recent, hasher, listener);
+        PendingState pending = new PendingState(keySpace, before, consul, recent, hasher, listener);
         BatchApplier applier = new BatchApplier(pending);
         List<List<CommandResult>> results = new ArrayList<>(entries.size());
         for (CommittedEntry entry : entries) {
@@ -65,6 +69,7 @@ public final class KvStateMachine {
         if (!after.applied().equals(before.applied())) {
             keySpace.commit(pending.changes(), after);
         }
+        consul = pending.consul();
         cachedStateHash = after.hash();
         return new ApplyResult(results, pending.changes(), pending.appliedChanges(), after);
     }

@@ -55,6 +55,7 @@ final class PendingState {
     PendingState(
             KeySpaceReader before,
             StateHeader header,
+            Optional<ConsulRecord> consul,
             ValueMetadataCache recent,
             StateHasher hasher,
             Consumer<KeyChange> listener) {
@@ -70,7 +71,7 @@ final class PendingState {
         this.keyCount = header.keyCount();
         this.dataBytes = header.dataBytes();
         this.hash = header.hash();
-        this.consul = ConsulRecord.read(before);
+        this.consul = consul;
     }
 
     void beginEntry(CommittedEntry entry) {
