@@ -79,7 +79,7 @@ class SnapshotManifestCodecTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "\"format_version\" : 1 | \"format_version\" : 3 | format version 3, supported versions are 1 to 2",
+                "\"format_version\" : 1 | \"format_version\" : 4 | format version 4, supported versions are 1 to 3",
                 "\"index\" : 12345,     |                        | is corrupt",
                 "\"000008.sst\"         | \"../000008.sst\"      | not the name of a snapshot's file: ../000008.sst",
                 "\"000008.sst\"         | \"/etc/passwd\"        | not the name of a snapshot's file",
