@@ -46,12 +46,13 @@ final class StartupServerTest {
                     assertThat(response.text())
                             .contains("\"status\":\"joining\"", "\"node_id\":\"node4\"", "node1 answered 503");
                 }
-                RawClient.Answer response = client.put("/keys/a", "x");
-                assertThat(response.status()).isEqualTo(503);
-                assertThat(response.text()).contains("\"code\":\"NOT_READY\"", "this node is joining");
                 for (String target : List.of("/v1/kv/a?stale", "http://localhost/v1/kv/a")) {
                     assertThat(client.get(target).status()).isEqualTo(500);
                 }
+                // The put comes last, because the server may close a connection whose request body it did not read.
+                RawClient.Answer response = client.put("/keys/a", "x");
+                assertThat(response.status()).isEqualTo(503);
+                assertThat(response.text()).contains("\"code\":\"NOT_READY\"", "this node is joining");
             }
         }
         try (ServerSocket free = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
