@@ -35,7 +35,7 @@ public final class MembershipReconciler {
     private final PromoteProcedure promotion;
     private final RemoveProcedure removal;
     private final BooleanSupplier isLeader;
-    private final Map<String, PeerHello> queueHello = new ConcurrentHashMap<>();
+    private final Map<String, QueuedHello> queuedHellos = new ConcurrentHashMap<>();
 
     public MembershipReconciler(
             NodeIdentity self,
@@ -64,17 +64,17 @@ public final class MembershipReconciler {
 
     /** Queues a member's hello. If this node is the leader, the next pass updates the member's record. */
     void queueHello(PeerHello hello) {
-        queueHello.put(hello.nodeId(), hello);
+        queuedHellos.put(hello.nodeId(), QueuedHello.of(hello, directory.contents()));
     }
 
     public void reconcile() {
         if (!isLeader.getAsBoolean()) {
-            queueHello.clear();
+            queuedHellos.clear();
             return;
         }
         epoch.openIfNeeded();
         updateOwnRecord();
-        queueHello.keySet().forEach(nodeId -> updateFromHello(queueHello.remove(nodeId)));
+        queuedHellos.keySet().forEach(nodeId -> updateFromHello(queuedHellos.remove(nodeId)));
         ApiException failed = null;
         for (VersionedRecord<MemberRecord> record :
                 directory.contents().members().values()) {
@@ -131,16 +131,14 @@ public final class MembershipReconciler {
                 MemberRecordCache.put(desired));
     }
 
-    private void updateFromHello(PeerHello hello) {
-        VersionedRecord<MemberRecord> existing =
-                hello == null ? null : directory.contents().members().get(hello.nodeId());
+    private void updateFromHello(QueuedHello queued) {
+        PeerHello hello = queued.hello();
+        VersionedRecord<MemberRecord> existing = directory.contents().members().get(hello.nodeId());
         if (existing == null || existing.value().intent() == MemberIntent.LEAVING) {
             return;
         }
         MemberRecord member = existing.value();
-        boolean sameInstance =
-                member.instanceId() == null || member.instanceId().equals(hello.instanceId());
-        if (!sameInstance || !member.address().equals(hello.address()) || hello.bootId() < member.bootId()) {
+        if (!queued.isFrom(existing) || !member.address().equals(hello.address()) || hello.bootId() < member.bootId()) {
             return;
         }
         MemberRecord desired = member.updatedFrom(hello);
