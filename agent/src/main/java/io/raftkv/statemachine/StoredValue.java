@@ -10,7 +10,7 @@ import java.util.Arrays;
  * A value as stored in the key space, with the revision of its last put.
  *
  * @param expiry the key's deadline or session, or {@code null} if it has neither
- * @param createRevision the revision of the put that created the key. A native put always creates the key anew
+ * @param createRevision the revision of the put that created the key. A native put resets it
  * @param flags an unsigned number that belongs to the client
  * @param lockCount the number of times that a transaction has locked the key
  */
