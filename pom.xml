@@ -67,6 +67,8 @@
     <raftkv.lab>**/LabPackagesIT.java</raftkv.lab>
     <!-- Tests mock agents with the JDK's HTTP server, which delays responses by 40 ms unless nodelay is set. -->
     <raftkv.test.jvm>-Xmx1g -Djava.awt.headless=true -Dsun.net.httpserver.nodelay=true</raftkv.test.jvm>
+    <!-- Each of up to four test processes has its own port ranges; see FreePorts and FreePortFinder. -->
+    <raftkv.test.ports>-Draftkv.fork=${surefire.forkNumber} -Draftkv.ports.first=6${surefire.forkNumber}000 -Draftkv.ports.count=1000</raftkv.test.ports>
     <!-- Disables the optimizing compiler, which costs more than it saves in tests that run most code only a few
          times. -->
     <raftkv.test.brief>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</raftkv.test.brief>
@@ -380,7 +382,7 @@
           <configuration>
             <!-- Error Prone's exports in .mvn/jvm.config apply only to Maven. Tests run without them, as in
                  production. -->
-            <argLine>${raftkv.test.jvm} ${raftkv.test.limit} ${raftkv.test.brief} -Draftkv.fork=${surefire.forkNumber}</argLine>
+            <argLine>${raftkv.test.jvm} ${raftkv.test.limit} ${raftkv.test.brief} ${raftkv.test.ports}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <!-- The disk corruption and cluster simulation tests are CPU-bound, and each uses one core. -->
             <forkCount>2</forkCount>
@@ -401,7 +403,7 @@
             </excludes>
             <groups>${raftkv.it.tags}</groups>
             <rerunFailingTestsCount>${raftkv.it.retries}</rerunFailingTestsCount>
-            <argLine>${raftkv.test.jvm} ${raftkv.test.limit} ${raftkv.test.brief} -Draftkv.fork=${surefire.forkNumber}</argLine>
+            <argLine>${raftkv.test.jvm} ${raftkv.test.limit} ${raftkv.test.brief} ${raftkv.test.ports}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <!-- Tests run in parallel, because clusters mostly wait for disks and timeouts. Each fork has its own
                  ports and names. -->

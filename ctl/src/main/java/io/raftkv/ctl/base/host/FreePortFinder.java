@@ -11,27 +11,30 @@ import java.util.random.RandomGenerator;
 /**
  * Finds unused loopback ports.
  *
- * <p>The ports are below Linux's ephemeral range (32768 and up), so that an outgoing connection cannot take an agent's
+ * <p>The ports are outside Linux's ephemeral range (32768 to 60999), so that an outgoing connection cannot take an agent's
  * port while the agent is down.
  */
 public final class FreePortFinder {
-    private static final int RANGE_START = 20_000;
-    private static final int RANGE_END = 32_000;
-    private static final int ATTEMPTS_MAX = 10_000;
+    // A port looks free while its agent is down, so test processes that run in parallel each set their own range.
+    private static final int FIRST_PORT = Integer.getInteger("raftkv.ports.first", 20_000);
+    private static final int PORT_COUNT = Integer.getInteger("raftkv.ports.count", 12_000);
+
+    /** Ports are tried in order from a random offset, so a process uses its whole range before it repeats a port. */
+    private static int offset = RandomGenerator.getDefault().nextInt(PORT_COUNT);
 
     private FreePortFinder() {}
 
     /** @throws IOException if there are not enough free ports */
-    public static List<Integer> choose(int count) throws IOException {
-        RandomGenerator random = RandomGenerator.getDefault();
+    public static synchronized List<Integer> choose(int count) throws IOException {
         List<ServerSocket> held = new ArrayList<>();
         try {
             for (int attempt = 0; held.size() < count; attempt++) {
-                if (attempt == ATTEMPTS_MAX) {
-                    throw new IOException("cannot find " + count + " free loopback ports between " + RANGE_START
-                            + " and " + RANGE_END);
+                if (attempt == PORT_COUNT) {
+                    throw new IOException("cannot find " + count + " free loopback ports between " + FIRST_PORT
+                            + " and " + (FIRST_PORT + PORT_COUNT - 1));
                 }
-                tryBind(random.nextInt(RANGE_START, RANGE_END), held);
+                offset = (offset + 1) % PORT_COUNT;
+tryBind(FIRST_PORT + offset, held);
             }
             return held.stream().map(ServerSocket::getLocalPort).toList();
         } finally {
