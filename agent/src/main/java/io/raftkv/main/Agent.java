@@ -158,6 +158,7 @@ final class Agent {
                         node.consul(),
                         node.cluster(),
                         node.leases(),
+                        node.records(),
                         node.tokens(),
                         node.status(),
                         node.watches(),

@@ -13,6 +13,7 @@ import io.raftkv.node.bootstrap.AgentFormats;
 import io.raftkv.node.bootstrap.PeerClient;
 import io.raftkv.node.bootstrap.StartRefusedException;
 import io.raftkv.node.cluster.BootIdCodec;
+import io.raftkv.node.cluster.ClusterRecordCache;
 import io.raftkv.node.cluster.ConsulFeatureGate;
 import io.raftkv.node.cluster.LeaderExecutor;
 import io.raftkv.node.cluster.LeaderTracker;
@@ -23,6 +24,8 @@ import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.node.cluster.NotServingReason;
 import io.raftkv.node.cluster.OperationLeaseCache;
 import io.raftkv.node.cluster.OperationLeaseService;
+import io.raftkv.node.cluster.RaftRecordService;
+import io.raftkv.node.cluster.RecordService;
 import io.raftkv.node.cluster.ServingGate;
 import io.raftkv.node.cluster.TtlFeatureGate;
 import io.raftkv.node.expiry.ExpiryScheduler;
@@ -101,6 +104,8 @@ public final class RunningNode implements AutoCloseable {
     private final RaftTokenService tokens;
     private final PeerUrlSupplier peerUrls;
     private final OperationLeaseCache leaseRecord = new OperationLeaseCache();
+    private final ClusterRecordCache recordCache = new ClusterRecordCache();
+    private final RecordService records;
     private final MatchIndexCache matchIndexStore = new MatchIndexCache();
     private final PeerHelloCache peers = new PeerHelloCache(System::nanoTime);
     private final DiskReserveGuard reserve;
@@ -190,6 +195,7 @@ public final class RunningNode implements AutoCloseable {
         peerUrls = new PeerUrlSupplier(
                 self, directory, matchIndexStore, config.raft().joinAddr());
         leaseRecord.load(parts.state());
+        recordCache.load(parts.state());
         matchIndexStore.load(parts.state());
         expiryState = new ExpiryTracker(parts.state(), System::nanoTime);
         expiryState.load(parts.state());
@@ -221,7 +227,7 @@ public final class RunningNode implements AutoCloseable {
         events = new EngineEventDispatcher(
                 parts.state(),
                 cache,
-                List.of(directory, access, leaseRecord, matchIndexStore, expiryState),
+                List.of(directory, access, leaseRecord, recordCache, matchIndexStore, expiryState),
                 watches,
                 listener,
                 dataDirMonitor.engineFailureHandler(onFatalError, fence::stopParticipating));
@@ -270,6 +276,7 @@ public final class RunningNode implements AutoCloseable {
         leases = new OperationLeaseService(
                 leaseRecord, changes, leaderExecutor, gate, System::nanoTime, System::currentTimeMillis);
         leaderExecutor.addPeriodicTask(leases::observeRenewal);
+        records = new RaftRecordService(recordCache, changes, leaderExecutor, gate);
         tokens = new RaftTokenService(
                 self, access, directory, changes, leaderExecutor, gate, events::revision, Clock.systemUTC());
         MatchIndexRecorder matchIndexRecorder = new MatchIndexRecorder(
@@ -443,6 +450,10 @@ public final class RunningNode implements AutoCloseable {
 
     public LeaseService leases() {
         return leases;
+    }
+
+    public RecordService records() {
+        return records;
     }
 
     public TokenService tokens() {

@@ -43,6 +43,7 @@ public final class TestServer implements AutoCloseable {
     final FakeTransactions transactions = new FakeTransactions(kv);
     final FakeCluster cluster = new FakeCluster();
     final FakeLeases leases = new FakeLeases();
+    final FakeRecords records = new FakeRecords();
     public final FakeTokens tokens = new FakeTokens();
     public final FakeNode node = new FakeNode();
     final Metrics metrics = Metrics.create();
@@ -83,6 +84,7 @@ public final class TestServer implements AutoCloseable {
                         new ConsulServices(transactions::settings, null, kv, transactions, sessions.service),
                         cluster,
                         leases,
+                        records,
                         tokens,
                         node,
                         kv.watches,

@@ -121,6 +121,22 @@ public final class Routes {
                         .writing());
     }
 
+    public static List<Route> records(RecordEndpoints records) {
+        return List.of(
+                Route.of("GET", "/admin/records", Role.ADMIN, records::list)
+                        .withParameters("prefix")
+                        .withExecution(IN_POOL),
+                Route.of("PUT", "/admin/records", Role.ADMIN, records::put)
+                        .withParameters("name")
+                        .withBody()
+                        .withExecution(IN_POOL)
+                        .writing(),
+                Route.of("DELETE", "/admin/records", Role.ADMIN, records::delete)
+                        .withParameters("name")
+                        .withExecution(IN_POOL)
+                        .writing());
+    }
+
     public static List<Route> tokens(TokenEndpoints tokens) {
         return List.of(
                 Route.of("GET", "/whoami", Role.MONITOR, tokens::whoAmI).perKey(),

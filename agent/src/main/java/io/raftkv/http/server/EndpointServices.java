@@ -5,6 +5,7 @@ import io.raftkv.node.ConsulServices;
 import io.raftkv.node.KvService;
 import io.raftkv.node.NodeService;
 import io.raftkv.node.cluster.LeaseService;
+import io.raftkv.node.cluster.RecordService;
 import io.raftkv.node.expiry.SessionService;
 import io.raftkv.node.member.ClusterService;
 import io.raftkv.node.token.TokenService;
@@ -22,6 +23,7 @@ public record EndpointServices(
         ConsulServices consul,
         ClusterService cluster,
         LeaseService leases,
+        RecordService records,
         TokenService tokens,
         NodeService node,
         Optional<WatchHub> watches,

@@ -34,7 +34,7 @@ public final class FreePortFinder {
                             + " and " + (FIRST_PORT + PORT_COUNT - 1));
                 }
                 offset = (offset + 1) % PORT_COUNT;
-tryBind(FIRST_PORT + offset, held);
+                tryBind(FIRST_PORT + offset, held);
             }
             return held.stream().map(ServerSocket::getLocalPort).toList();
         } finally {

@@ -1,11 +1,11 @@
 package io.raftkv.ctl.base.host;
 
-import java.util.ArrayList;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class FreePortFinderTest {
@@ -19,10 +19,13 @@ final class FreePortFinderTest {
         }
     }
 
-@Test void shouldNotChooseAPortAgainWhileItsAgentMayStillBeStarting() throws Exception {
-List<Integer> ports = new ArrayList<>();
-for (int playground = 0; playground < 100; playground++) { ports.addAll(FreePortFinder.choose(6)); }
+    @Test
+    void shouldNotChooseAPortAgainWhileItsAgentMayStillBeStarting() throws Exception {
+        List<Integer> ports = new ArrayList<>();
+        for (int playground = 0; playground < 100; playground++) {
+            ports.addAll(FreePortFinder.choose(6));
+        }
 
-assertThat(ports).doesNotHaveDuplicates();
-}
+        assertThat(ports).doesNotHaveDuplicates();
+    }
 }
