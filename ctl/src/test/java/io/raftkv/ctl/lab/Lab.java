@@ -49,7 +49,16 @@ final class Lab implements AutoCloseable {
 
     /** Machines on which nothing is installed. */
     static Lab upBare(int machines) throws Exception {
-        Lab lab = down(Map.of());
+        return upBare(machines, Map.of());
+    }
+
+    /** Starts Debian 13 hosts on which nothing is installed. */
+    static Lab upBareDebian13(int machines) throws Exception {
+        return upBare(machines, Map.of("LAB_SUITE", "trixie"));
+    }
+
+    private static Lab upBare(int machines, Map<String, String> more) throws Exception {
+        Lab lab = down(more);
         lab.require("up", Integer.toString(machines));
         return lab;
     }

@@ -16,13 +16,23 @@ import java.util.List;
  *
  * @param directory of these files
  * @param sshConfiguration says as whom, and with which key
+ * @param account the user name that journals, audit logs and personal tokens record
  */
-record LabOperator(Lab lab, Path directory, Path sshConfiguration) {
+record LabOperator(Lab lab, Path directory, Path sshConfiguration, String account) {
     static final List<String> NODES = List.of("node1", "node2", "node3");
     /** A machine with much else to do; as an argument for {@code --timeout}. */
     static final String TIMEOUT = "5m";
 
     private static final Duration SAYS_MAX = Duration.ofMinutes(5);
+
+    LabOperator(Lab lab, Path directory, Path sshConfiguration) {
+        this(lab, directory, sshConfiguration, System.getProperty("user.name"));
+    }
+
+    /** Returns an administrator without a context, whose files are in {@code parent/account}. */
+    static LabOperator account(Lab lab, Path parent, String account) throws Exception {
+        return new LabOperator(lab, Files.createDirectories(parent.resolve(account)), lab.sshConfiguration(), account);
+    }
 
     /** With the rights of the user {@code deploy}, once the cluster is healthy. */
     static LabOperator of(Lab lab, Path directory) throws Exception {
@@ -42,7 +52,7 @@ record LabOperator(Lab lab, Path directory, Path sshConfiguration) {
     }
 
     LabOperator through(Path otherSshConfiguration) {
-        return new LabOperator(lab, directory, otherSshConfiguration);
+        return new LabOperator(lab, directory, otherSshConfiguration, account);
     }
 
     void awaitHealthy() throws Exception {
@@ -96,6 +106,7 @@ record LabOperator(Lab lab, Path directory, Path sshConfiguration) {
 
     private String[] line(String... arguments) {
         List<String> command = new ArrayList<>(List.of("exec", "lan", "env"));
+        command.add("JAVA_OPTS=-Duser.name=" + account);
         command.add("RAFTKVCTL_CONFIG=" + directory.resolve("contexts.yaml"));
         command.add("RAFTKVCTL_SSH_CONFIG=" + sshConfiguration);
         command.add("XDG_STATE_HOME=" + directory.resolve("state"));
