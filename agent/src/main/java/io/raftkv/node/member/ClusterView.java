@@ -6,6 +6,7 @@ import io.raftkv.api.cluster.NodeView;
 import io.raftkv.api.cluster.NodesResponse;
 import io.raftkv.api.cluster.PeerHello;
 import io.raftkv.api.cluster.PeerStorageStatus;
+import io.raftkv.api.cluster.RemovedNode;
 import io.raftkv.node.cluster.MemberIntent;
 import io.raftkv.node.cluster.MemberRecord;
 import io.raftkv.node.cluster.MemberRecordCache;
@@ -74,7 +75,12 @@ public final class ClusterView {
             }
         }
         nodes.sort(Comparator.comparing(NodeView::id));
-        return new NodesResponse(nodes, nodes.size());
+        List<RemovedNode> removed = directory.contents().tombstones().values().stream()
+                .map(VersionedRecord::value)
+                .filter(tombstone -> nodes.stream().noneMatch(node -> node.id().equals(tombstone.nodeId())))
+                .map(tombstone -> new RemovedNode(tombstone.nodeId(), tombstone.http(), tombstone.removedMillis()))
+                .toList();
+        return new NodesResponse(nodes, nodes.size(), removed);
     }
 
     public LeaderResponse leader() {

@@ -74,6 +74,7 @@ public final class ConfirmationPrompt {
      */
     public boolean confirm(Plan plan, String requiredName) throws IOException {
         Output output = invocation.output();
+        invocation.warnIfContextOutdated();
         if (options.dryRun()) {
             output.print(plan.report());
             output.info("DRY RUN: nothing changed");

@@ -268,7 +268,7 @@ public final class GlobalOptions {
             Context named = store.require(nameInEnvironment);
             return urls.map(named::withEndpoints).orElse(named);
         }
-        return urls.map(list -> Context.of("endpoints", list)).orElseGet(store::current);
+        return urls.map(list -> Context.of(Context.AD_HOC_NAME, list)).orElseGet(store::current);
     }
 
     private Optional<List<String>> urls(Map<String, String> environment) {

@@ -6,7 +6,9 @@ import io.raftkv.ctl.base.client.ClusterTag;
 import io.raftkv.ctl.base.cluster.Cluster;
 import io.raftkv.ctl.base.cluster.ClusterProbe;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.ContextDrift;
 import io.raftkv.ctl.base.cluster.HeldLease;
+import io.raftkv.ctl.base.cluster.HostRecorder;
 import io.raftkv.ctl.base.cluster.NodeAddressSelector;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.context.Context;
@@ -24,6 +26,7 @@ import io.raftkv.ctl.service.audit.CommandAuditRecorder;
 import io.raftkv.ctl.service.audit.CommandAuditScope;
 import io.raftkv.ctl.service.audit.UserAuditLog;
 import io.raftkv.ctl.service.credentials.ContextTlsUpdater;
+import io.raftkv.ctl.service.credentials.ExpiringCertificateRenewer;
 import io.raftkv.ctl.service.credentials.LoginService;
 import io.raftkv.ctl.service.credentials.NodeCertificateProvisioner;
 import io.raftkv.ctl.service.credentials.SelectedContext;
@@ -54,6 +57,8 @@ public final class Invocation implements Closeable {
     private boolean anyCluster;
     private HostConnector hosts;
     private Duration timeoutOverride;
+    private volatile ClusterStatus lastStatus;
+    private boolean driftReported;
 
     public Invocation(
             ExtensionRegistry registry, GlobalOptions options, Map<String, String> environment, Output output) {
@@ -309,7 +314,32 @@ public final class Invocation implements Closeable {
     }
 
     public ClusterProbe clusterProbe() {
-        return new ClusterProbe(client(), context(), timeout(), addresses);
+        return new ClusterProbe(client(), context(), timeout(), addresses, status -> lastStatus = status);
+    }
+
+    /** Warns once if the latest probe found that the context is out of date. */
+    public void warnIfContextOutdated() {
+        ClusterStatus status = lastStatus;
+        if (status != null && !driftReported) {
+            status.drift().describe(status.name()).ifPresent(text -> {
+                driftReported = true;
+                warn(text + ". To update the context: " + ContextDrift.remedy(status.name()));
+            });
+        }
+    }
+
+    /** Finds the members' certificates that are due for renewal. */
+    public ExpiringCertificateRenewer expiringCertificates() {
+        boolean renews = certificates().hasAuthority() && !context().nodes().isEmpty();
+        return ExpiringCertificateRenewer.of(
+                this::contextStore,
+                hosts(),
+                output,
+                context().withNodes(renews ? NodeArgument.members(this) : List.of()));
+    }
+
+    public HostRecorder hostRecords() {
+        return new HostRecorder(cluster(), this::agentOf, OperatorIdentity.of(environment), output);
     }
 
     /** Returns the connections to the nodes' hosts and services. */

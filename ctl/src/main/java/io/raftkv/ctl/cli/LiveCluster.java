@@ -12,6 +12,7 @@ import io.raftkv.ctl.base.client.ClusterTag;
 import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.cluster.Cluster;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.ContextDrift;
 import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.cluster.NodeProgress;
 import io.raftkv.ctl.base.cluster.NodeStatus;
@@ -82,6 +83,7 @@ final class LiveCluster implements Cluster {
     @Override
     public void remove(String id) {
         membershipClient().remove(new RemoveRequest(id, null));
+        invocation.hostRecords().recordRemoved(id);
     }
 
     @Override
@@ -127,7 +129,7 @@ final class LiveCluster implements Cluster {
                     ExitCode.REFUSED,
                     id + " is not in the inventory of context "
                             + invocation.context().name() + ", so its host cannot be reached",
-                    "raftkvctl context add --help"));
+                    ContextDrift.remedy(invocation.context().name())));
         }
 
         @Override

@@ -1,6 +1,7 @@
 package io.raftkv.ctl.cli;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.cluster.ContextDrift;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.output.CtlException;
@@ -31,10 +32,8 @@ public final class NodeArgument {
             return new CtlException(
                     ExitCode.NOT_FOUND,
                     "there is no node '" + id + "' in the inventory of context " + context.name(),
-                    known.isEmpty()
-                            ? "raftkvctl context add " + context.name() + " --replace --node id=" + id
-                                    + ",http=http://HOST:8080,ssh=HOST"
-                            : "known nodes: " + String.join(", ", known));
+                    (known.isEmpty() ? "" : "known nodes: " + String.join(", ", known) + "; ") + "if " + id
+                            + " is a member: " + ContextDrift.remedy(context.name()));
         });
     }
 
@@ -48,8 +47,21 @@ public final class NodeArgument {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "context " + context.name() + " has no inventory, so its nodes' hosts are unknown",
-                    "raftkvctl context add " + context.name() + " --replace --node id=ID,http=URL,ssh=HOST,sudo=true");
+                    ContextDrift.remedy(context.name()));
         }
         return context.nodes();
+    }
+
+    /**
+     * Returns the inventory without the nodes that the cluster has removed, and warns if the context is out of date.
+     * Returns the whole inventory if there is no leader to report the membership.
+     *
+     * @throws CtlException if the inventory is empty
+     */
+    public static List<NodeEntry> members(Invocation invocation) {
+        List<NodeEntry> inventory = all(invocation.context());
+        ContextDrift drift = invocation.clusterProbe().collect().drift();
+        invocation.warnIfContextOutdated();
+        return inventory.stream().filter(node -> !drift.isRemoved(node.id())).toList();
     }
 }

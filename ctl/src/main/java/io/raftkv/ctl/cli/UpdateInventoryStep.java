@@ -1,18 +1,16 @@
 package io.raftkv.ctl.cli;
 
-import io.raftkv.ctl.base.client.Endpoint;
+import io.raftkv.ctl.base.cluster.InventoryEditor;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.journal.UndoResult;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Updates a context's inventory and endpoints after a membership change. A context that still listed removed nodes
- * would always be reported as degraded.
+ * Updates a context's inventory and endpoints after a membership change.
  *
  * @param context the context's name
  * @param come the nodes that joined
@@ -48,34 +46,11 @@ public record UpdateInventoryStep(
     }
 
     private void update(List<NodeEntry> added, List<String> removed) {
-        Context current = stored().orElseThrow();
-        List<NodeEntry> nodes = new ArrayList<>(current.nodes());
-        List<String> endpoints = new ArrayList<>(current.endpoints());
-        for (NodeEntry node : current.nodes()) {
-            if (removed.contains(node.id())) {
-                nodes.remove(node);
-                endpoints.removeIf(url -> isSameEndpoint(url, node.http()));
-            }
-        }
-        for (NodeEntry node : added) {
-            nodes.removeIf(each -> each.id().equals(node.id()));
-            nodes.add(node);
-            if (endpoints.stream().noneMatch(url -> isSameEndpoint(url, node.http()))) {
-                endpoints.add(node.http());
-            }
-        }
-        if (endpoints.isEmpty()) {
-            nodes.forEach(node -> endpoints.add(node.http()));
-        }
         invocation
                 .contextStore()
                 .writable()
-                .with(current.withEndpoints(endpoints).withNodes(nodes))
+                .with(InventoryEditor.apply(stored().orElseThrow(), added, removed))
                 .save();
-    }
-
-    private static boolean isSameEndpoint(String url, String other) {
-        return Endpoint.parse(url).equals(Endpoint.parse(other));
     }
 
     @Override
@@ -85,7 +60,6 @@ public record UpdateInventoryStep(
         }
         return gone.isEmpty()
                 ? UndoResult.UNDONE
-                : UndoResult.impossible(
-                        "add " + String.join(", ", gone) + " again with raftkvctl context add --replace");
+                : UndoResult.impossible("add " + String.join(", ", gone) + " again with raftkvctl context set --node");
     }
 }

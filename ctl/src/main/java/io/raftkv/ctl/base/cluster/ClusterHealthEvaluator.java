@@ -35,7 +35,8 @@ final class ClusterHealthEvaluator {
                 status.voters(),
                 status.tolerates(),
                 status.nodes(),
-                clusterHealthEvaluator.findings);
+                clusterHealthEvaluator.findings,
+                status.drift());
     }
 
     private ClusterVerdict verdict(boolean anyResponded) {
@@ -191,13 +192,19 @@ final class ClusterHealthEvaluator {
                         ? RejoinAdvice.of(node.id())
                         : "raftkvctl join " + node.id() + " "
                                 + Endpoint.parse(node.http()).host())
-                + ", or remove the node from the context";
+                + ", or remove the node from the context: raftkvctl context sync";
     }
 
     private static String remedy(NodeStatus node, boolean anyResponded) {
         boolean running = node.refusal() != null && RequestSender.isCertificateRejected(node.refusal());
         if (anyResponded && !running) {
             boolean named = node.suffrage() != null;
+            if (node.hasTimedOut() && !node.isHung()) {
+                return node.answersLeader()
+                        ? "other members still reach the node; check its host's load and the network path from this machine"
+                        : "check the node's host and the network"
+                                + (named ? "; if the agent is not running: raftkvctl node start " + node.id() : "");
+            }
             return (node.isHung() ? "restart the hung node" : "start the node")
                     + (named ? ": raftkvctl node " + (node.isHung() ? "restart " : "start ") + node.id() : "");
         }

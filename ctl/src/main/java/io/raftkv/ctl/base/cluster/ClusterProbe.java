@@ -10,12 +10,15 @@ import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.util.DaemonThreads;
+import java.math.BigDecimal;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
@@ -24,6 +27,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Queries all nodes of a cluster in parallel and collects the cluster's status. */
 public final class ClusterProbe {
@@ -39,20 +44,36 @@ public final class ClusterProbe {
     private final Duration perNode;
     private final Duration atMost;
     private final NodeAddressSelector addresses;
+    private final Consumer<ClusterStatus> observer;
 
     /** @param timeout the command's timeout */
     public ClusterProbe(AgentClient client, Context context, Duration timeout) {
-        this(client, context, timeout, new NodeAddressSelector());
+        this(client, context, timeout, new NodeAddressSelector(), status -> {});
     }
 
-    /** @param addresses records where each node responded */
-    public ClusterProbe(AgentClient client, Context context, Duration timeout, NodeAddressSelector addresses) {
-        this(client, context, atMost(timeout, PER_NODE_TIMEOUT), atMost(timeout, HANG_TIMEOUT), addresses);
+    /**
+     * @param timeout the command's timeout
+     * @param addresses records where each node responded
+     * @param observer receives each collected status
+     */
+    public ClusterProbe(
+            AgentClient client,
+            Context context,
+            Duration timeout,
+            NodeAddressSelector addresses,
+            Consumer<ClusterStatus> observer) {
+        this(client, context, atMost(timeout, PER_NODE_TIMEOUT), atMost(timeout, HANG_TIMEOUT), addresses, observer);
     }
 
     private ClusterProbe(
-            AgentClient client, Context context, Duration perNode, Duration atMost, NodeAddressSelector addresses) {
+            AgentClient client,
+            Context context,
+            Duration perNode,
+            Duration atMost,
+            NodeAddressSelector addresses,
+            Consumer<ClusterStatus> observer) {
         this.addresses = addresses;
+        this.observer = observer;
         this.client = client;
         this.context = context;
         this.perNode = perNode;
@@ -65,16 +86,16 @@ public final class ClusterProbe {
 
     /** Returns a copy with the given per-node timeout, for nodes that may be busy. */
     public ClusterProbe withTimeout(Duration perNodeTimeout) {
-        return new ClusterProbe(client, context, perNodeTimeout, perNodeTimeout, addresses);
+        return new ClusterProbe(client, context, perNodeTimeout, perNodeTimeout, addresses, observer);
     }
 
     /**
-     * Collects the status, and retries with a longer timeout if a node accepted the request but did not respond. A late
+     * Collects the status, and retries with a longer timeout if a node that appears to be running timed out. A late
      * response from a busy machine is not a failure.
      */
     public ClusterStatus collectWithRetry() {
         ClusterStatus first = collect();
-        return first.nodes().stream().anyMatch(NodeStatus::isHung)
+        return first.nodes().stream().anyMatch(node -> node.isHung() || (node.hasTimedOut() && node.answersLeader()))
                 ? withTimeout(atMost).collect()
                 : first;
     }
@@ -87,7 +108,10 @@ public final class ClusterProbe {
             probeAll(threads, knownEndpoints(), probes);
             probeAll(threads, endpointsOfOtherMembers(probes), probes);
             probes.forEach((endpoint, probe) -> probe.nodeId().ifPresent(id -> addresses.responded(id, endpoint)));
-            return new ClusterStatusAssembler(context, List.copyOf(probes.values())).collect();
+            ClusterStatus status = new ClusterStatusAssembler(context, List.copyOf(probes.values()))
+                    .collect(client.withTimeout(perNode));
+            observer.accept(status);
+            return status;
         } finally {
             threads.shutdownNow();
         }
@@ -136,7 +160,7 @@ public final class ClusterProbe {
         try {
             return response.get(2 * perNode.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            return NodeProbeResult.failed(endpoint, "no response within " + perNode.toMillis() + "ms", null);
+            return timedOut(endpoint, null);
         } catch (ExecutionException e) {
             return NodeProbeResult.failed(endpoint, String.valueOf(e.getCause().getMessage()), null);
         } catch (InterruptedException e) {
@@ -150,7 +174,7 @@ public final class ClusterProbe {
         try {
             return withStats(endpoint, agent, agent.health(), agent.nodes());
         } catch (CtlException e) {
-            return NodeProbeResult.failed(endpoint, e.getMessage(), e);
+            return isTimeout(e) ? timedOut(endpoint, e) : NodeProbeResult.failed(endpoint, e.getMessage(), e);
         }
     }
 
@@ -169,5 +193,17 @@ public final class ClusterProbe {
         }
         return new NodeProbeResult(
                 endpoint, Optional.of(nodes), stats, Optional.of(health), agent.cluster(), Optional.empty(), refusal);
+    }
+
+    /** Returns whether the connection, the TLS handshake or the response timed out. */
+    private static boolean isTimeout(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .anyMatch(SocketTimeoutException.class::isInstance);
+    }
+
+    private NodeProbeResult timedOut(String endpoint, CtlException cause) {
+        String seconds =
+                BigDecimal.valueOf(perNode.toMillis(), 3).stripTrailingZeros().toPlainString();
+        return NodeProbeResult.failed(endpoint, NodeStatus.TIMED_OUT + seconds + " s", cause);
     }
 }

@@ -7,6 +7,7 @@ import io.raftkv.ctl.base.output.CtlException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * A point-in-time view of a cluster, as reported by its nodes.
@@ -17,6 +18,7 @@ import java.util.function.Predicate;
  * @param voters the number of configured voters
  * @param tolerates how many more {@link NodeStatus#isAble working} voters can fail before writes stop; negative if too
  *     many have already failed
+ * @param nodes the members, and any other nodes in the context that the cluster has not removed
  */
 public record ClusterStatus(
         String name,
@@ -28,18 +30,38 @@ public record ClusterStatus(
         int voters,
         int tolerates,
         List<NodeStatus> nodes,
-        List<ClusterFinding> findings) {
+        List<ClusterFinding> findings,
+        @JsonIgnore ContextDrift drift) {
     public ClusterStatus {
         nodes = List.copyOf(nodes);
         findings = List.copyOf(findings);
     }
 
-    public ClusterStatus withFindings(List<ClusterFinding> others) {
-        return new ClusterStatus(name, clusterId, epoch, verdict, leader, term, voters, tolerates, nodes, others);
+    /** Creates the status of a cluster whose context is up to date. */
+    public ClusterStatus(
+            String name,
+            String clusterId,
+            Long epoch,
+            ClusterVerdict verdict,
+            String leader,
+            Long term,
+            int voters,
+            int tolerates,
+            List<NodeStatus> nodes,
+            List<ClusterFinding> findings) {
+        this(name, clusterId, epoch, verdict, leader, term, voters, tolerates, nodes, findings, ContextDrift.NONE);
     }
 
+    public ClusterStatus withFindings(List<ClusterFinding> others) {
+        return new ClusterStatus(
+                name, clusterId, epoch, verdict, leader, term, voters, tolerates, nodes, others, drift);
+    }
+
+    /** Returns a node by ID. Includes removed nodes, because an operator may still stop or inspect them. */
     public Optional<NodeStatus> node(String id) {
-        return nodes.stream().filter(node -> node.id().equals(id)).findFirst();
+        return Stream.concat(nodes.stream(), drift.removed().stream().map(FormerMember::node))
+                .filter(node -> node.id().equals(id))
+                .findFirst();
     }
 
     /** Returns the members, excluding agents that respond but are not listed by the cluster. */

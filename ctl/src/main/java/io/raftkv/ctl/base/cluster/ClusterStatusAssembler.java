@@ -7,6 +7,7 @@ import io.raftkv.api.cluster.NodesResponse;
 import io.raftkv.api.node.DiskStats;
 import io.raftkv.api.node.HealthResponse;
 import io.raftkv.api.node.StatsResponse;
+import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.ClusterTag;
 import io.raftkv.ctl.base.client.LegacyHealthParser;
 import io.raftkv.ctl.base.context.Context;
@@ -36,7 +37,8 @@ final class ClusterStatusAssembler {
         authoritativeProbe = authoritativeProbe();
     }
 
-    ClusterStatus collect() {
+    /** @param client reads the removal records if the context lists nonmembers */
+    ClusterStatus collect(AgentClient client) {
         Optional<StatsResponse> leaderStats = authoritativeProbe.flatMap(NodeProbeResult::stats);
         String leader = leaderStats
                 .map(stats -> stats.raft().leader())
@@ -45,7 +47,13 @@ final class ClusterStatusAssembler {
         Optional<Long> leaderApplied = Optional.ofNullable(byNode.get(leader))
                 .flatMap(NodeProbeResult::stats)
                 .map(stats -> stats.raft().appliedIndex());
-        List<NodeStatus> nodes = nodes(leaderApplied);
+        List<NodeStatus> probed = nodes(leaderApplied);
+        ContextDrift drift = authoritativeProbe
+                .filter(ClusterStatusAssembler::isLeader)
+                .map(probe -> new ContextDriftDetector(context, probe, probed).detect(client))
+                .orElse(ContextDrift.NONE);
+        List<NodeStatus> nodes =
+                probed.stream().filter(node -> !drift.explains(node)).toList();
         Optional<ClusterTag> tag = authoritativeProbe.flatMap(NodeProbeResult::tag);
         int voters = (int) nodes.stream().filter(NodeStatus::isVoter).count();
         ClusterStatus undiagnosed = new ClusterStatus(
@@ -58,7 +66,8 @@ final class ClusterStatusAssembler {
                 voters,
                 faultTolerance(new Quorum(voters), leader, nodes),
                 nodes,
-                List.of());
+                List.of(),
+                drift);
         return ClusterHealthEvaluator.of(undiagnosed, authoritativeProbe.isPresent());
     }
 

@@ -56,6 +56,8 @@ public record NodeStatus(
     /** Disk usage at or above this percentage is reported as a finding. */
     public static final int DISK_WARNING_PERCENT = 85;
 
+    static final String TIMED_OUT = "did not respond within ";
+
     public NodeStatus {
         problems = List.copyOf(problems);
     }
@@ -78,6 +80,19 @@ public record NodeStatus(
 
     public boolean isUp() {
         return !state.equals("down");
+    }
+
+    /** Describes a node that is not up, as the predicate of a sentence. A node that timed out may still be running. */
+    public String describeOutage() {
+        return problems.stream()
+                .map(HealthProblem::message)
+                .filter(message -> message.startsWith(TIMED_OUT))
+                .findFirst()
+                .orElse("is down");
+    }
+
+    public boolean hasTimedOut() {
+        return describeOutage().startsWith(TIMED_OUT);
     }
 
     /** Returns whether the node accepts connections but does not respond. */

@@ -137,7 +137,9 @@ public record SourceNode(NodeStatus node, String why) {
     public static SourceNode named(ClusterStatus status, String id) {
         NodeStatus node = status.require(id);
         if (!node.isUp()) {
-            throw new CtlException(ExitCode.REFUSED, id + " is down: " + String.join("; ", node.reasons()));
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    id + (node.hasTimedOut() ? " " : " is down: ") + String.join("; ", node.reasons()));
         }
         return new SourceNode(node, "as requested, " + node.role());
     }

@@ -28,6 +28,9 @@ public record Context(
         ClientTlsFiles tls,
         List<NodeEntry> nodes,
         Optional<PrometheusEndpoint> prometheus) {
+    /** The name of the unstored context that consists only of the specified endpoints. */
+    public static final String AD_HOC_NAME = "endpoints";
+
     /** The default context, which points to an agent on this machine. */
     public static final Context LOCAL = of("local", List.of("http://localhost:8080"));
 

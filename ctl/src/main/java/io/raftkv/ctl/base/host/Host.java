@@ -167,7 +167,7 @@ public final class Host {
             return new HostException(
                     HostProblem.HOST_ACCESS_DENIED,
                     node + ": this user may not read " + path + " on the host",
-                    sudo ? null : "set sudo=true for the node in the inventory: raftkvctl context add --help");
+                    sudo ? null : "set sudo=true for the node in the inventory: raftkvctl context set --help");
         }
         return failed(command, outcome);
     }

@@ -81,7 +81,7 @@ public final class HostConnector implements AutoCloseable {
                     HostProblem.HOST_UNREACHABLE,
                     node.id() + ": the context has no SSH host for this node, and " + node.http()
                             + " is not a local address",
-                    "raftkvctl context add NAME --replace, with ssh=HOST for each node (runbook page hosts)");
+                    "raftkvctl context set --node id=" + node.id() + ",ssh=HOST (runbook page hosts)");
         };
     }
 

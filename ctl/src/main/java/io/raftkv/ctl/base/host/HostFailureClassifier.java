@@ -64,7 +64,7 @@ final class HostFailureClassifier {
             return problem(
                     HostProblem.HOST_ACCESS_DENIED,
                     node + ": this user may not control services: " + lastLine(errors),
-                    "set sudo=true for the node in the inventory: raftkvctl context add --help");
+                    "set sudo=true for the node in the inventory: raftkvctl context set --help");
         }
         return Optional.empty();
     }

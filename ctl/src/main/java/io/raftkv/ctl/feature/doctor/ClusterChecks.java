@@ -4,6 +4,7 @@ import io.raftkv.api.Json;
 import io.raftkv.ctl.base.cluster.ClusterFinding;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ClusterVerdict;
+import io.raftkv.ctl.base.cluster.HostRecordClient;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.output.CtlException;
@@ -83,6 +84,7 @@ final class ClusterChecks {
                 .filter(doctorFinding -> isInScope(doctorFinding.node(), facts))
                 .forEach(findings::add);
         findings.addAll(checkElections(facts.nodes()));
+        checkRedundancy(invocation, facts.status()).ifPresent(findings::add);
         findings.addAll(settings(facts.nodes()));
         checkPartlySecured(facts.nodes()).ifPresent(findings::add);
         findings.addAll(HostChecks.checkClocks(facts.nodes()));
@@ -217,7 +219,36 @@ final class ClusterChecks {
                         "FrequentLeaderChanges"));
     }
 
-    private static List<DoctorFinding> settings(List<NodeFacts> nodes) {
+    /** Reports a single voter that remains from a larger cluster. Two voters are reported as {@code EVEN_VOTERS}. */
+    private static Optional<DoctorFinding> checkRedundancy(Invocation invocation, ClusterStatus status) {
+        if (status.voters() != 1 || !status.hasLeader() || status.epoch() == null) {
+            return Optional.empty();
+        }
+        List<String> lost = new HostRecordClient(invocation.agentOf(status.require(status.leader())))
+                .removals().entrySet().stream()
+                        .filter(removal ->
+                                status.epoch().equals(removal.getValue().value().lostInEpoch()))
+                        .map(Map.Entry::getKey)
+                        .toList();
+        return lost.isEmpty()
+                ? Optional.empty()
+                : Optional.of(DoctorFinding.warning(
+                        "NO_REDUNDANCY",
+                        null,
+                        status.leader() + " is the only voter after the loss of " + String.join(", ", lost),
+                        "if this node fails, the cluster is unavailable and writes since the last backup may be lost",
+                        "raftkvctl join ID HOST --install   # repeat until there are three voters",
+                        "join"));
+    }
+
+    /** Returns whether all nodes have a CA file, and only its location differs. */
+    private static boolean isCaLocation(SettingDifference difference) {
+        return difference.key().endsWith("tls.ca")
+                && difference.values().values().stream()
+                        .noneMatch(value -> text(value).isEmpty());
+    }
+
+    static List<DoctorFinding> settings(List<NodeFacts> nodes) {
         List<DoctorFinding> findings = new ArrayList<>();
         ConfigComparison table = new ConfigComparison();
         List<String> compactionDisabled = new ArrayList<>();
@@ -241,6 +272,7 @@ final class ClusterChecks {
         }
         List<SettingDifference> differences = table.differences().stream()
                 .filter(difference -> !difference.perNode() && !MAY_DIFFER.contains(difference.key()))
+                .filter(difference -> !isCaLocation(difference))
                 .filter(difference -> !difference.values().containsValue(null)) // an older agent does not know the key
                 .toList();
         if (!differences.isEmpty()) {

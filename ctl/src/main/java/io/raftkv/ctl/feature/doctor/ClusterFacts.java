@@ -70,7 +70,14 @@ record ClusterFacts(ClusterStatus status, List<NodeFacts> nodes, Optional<LeaseR
                 .filter(node -> only.isEmpty() || only.get().equals(node.id()))
                 .toList();
         List<String> silences = new ArrayList<>();
-        List<NodeFacts> facts = Parallel.map(nodes, node -> inspect(invocation, node, interval, hosts, silences));
+        List<NodeFacts> facts = Parallel.map(
+                nodes,
+                node -> inspect(
+                        invocation,
+                        node,
+                        interval,
+                        hosts && !clusterStatus.drift().hasMoved(node.id()),
+                        silences));
         Optional<LeaseResponse> work = tryGet(invocation.client()::lease).filter(LeaseResponse::held);
         return new ClusterFacts(clusterStatus, facts, work, List.copyOf(silences));
     }

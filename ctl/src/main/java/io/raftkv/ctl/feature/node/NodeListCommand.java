@@ -1,6 +1,7 @@
 package io.raftkv.ctl.feature.node;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
@@ -36,7 +37,9 @@ final class NodeListCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) {
         Context context = invocation.context();
-        List<Row> rows = invocation.clusterProbe().collect().nodes().stream()
+        ClusterStatus status = invocation.clusterProbe().collect();
+        invocation.warnIfContextOutdated();
+        List<Row> rows = status.nodes().stream()
                 .map(node -> row(node, context.node(node.id())))
                 .toList();
         Table table = Table.of(

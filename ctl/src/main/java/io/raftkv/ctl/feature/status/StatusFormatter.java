@@ -60,6 +60,7 @@ final class StatusFormatter {
                         "  leader " + (status.leader().isEmpty() ? "none" : status.leader()))
                 .name(status.verdict().name());
         addFindings(report, status.findings());
+        ClusterNote.outdatedContext(status).ifPresent(note -> note.addTo(report));
         return report;
     }
 

@@ -259,7 +259,6 @@ public final class UpgradeCommand extends GroupCommand {
     }
 
     private static ExpiringCertificateRenewer dueCertificates(Invocation invocation) {
-        return ExpiringCertificateRenewer.of(
-                invocation::contextStore, invocation.hosts(), invocation.output(), invocation.context());
+        return invocation.expiringCertificates();
     }
 }

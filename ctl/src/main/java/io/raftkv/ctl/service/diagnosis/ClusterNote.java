@@ -4,6 +4,7 @@ import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.cluster.AgentClientProvider;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.ContextDrift;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.output.Cell;
@@ -11,6 +12,8 @@ import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.TextStyle;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * An informational note about a cluster condition that may be intentional. Notes affect neither the health verdict nor
@@ -19,12 +22,25 @@ import java.util.List;
 public record ClusterNote(String code, String evidence, String remedy) {
     private static final int INDENT = 5;
 
+    /** Returns all notes that apply to the cluster. */
+    public static List<ClusterNote> of(
+            Context context, HostConnector hosts, AgentClientProvider agents, ClusterStatus status) {
+        return Stream.concat(outdatedContext(status).stream(), unsecured(context, hosts, agents, status).stream())
+                .toList();
+    }
+
+    public static Optional<ClusterNote> outdatedContext(ClusterStatus status) {
+        return status.drift()
+                .describe(status.name())
+                .map(text -> new ClusterNote("CONTEXT_OUTDATED", text, ContextDrift.remedy(status.name())));
+    }
+
     /**
      * Returns a note if the cluster is unsecured, judging by the identity that one node derives for the caller. Skips
      * playgrounds, which are unsecured by design, and contexts with a client certificate, which may be what granted
      * access.
      */
-    public static List<ClusterNote> of(
+    private static List<ClusterNote> unsecured(
             Context context, HostConnector hosts, AgentClientProvider agents, ClusterStatus status) {
 
         if (context.tls().certificate().isPresent() || context.nodes().stream().anyMatch(hosts::isPlayground)) {

@@ -50,7 +50,7 @@ public final class QuorumSafetyCheck {
 
     private static String reason(NodeStatus voter) {
         if (!voter.isUp()) {
-            return "is down";
+            return voter.describeOutage();
         }
         if (!voter.votes()) {
             return "is reachable but does not vote";

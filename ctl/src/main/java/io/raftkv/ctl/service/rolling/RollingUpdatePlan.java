@@ -7,6 +7,7 @@ import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.cluster.Cluster;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ClusterVerdict;
+import io.raftkv.ctl.base.cluster.ContextDrift;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.journal.LeasePolicy;
 import io.raftkv.ctl.base.journal.Procedure;
@@ -54,6 +55,13 @@ public record RollingUpdatePlan(
             throw noLeaderError(context, status);
         }
         ids.forEach(id -> cluster.node(id).service()); // fail early if any node is missing from the inventory
+        ids.stream().filter(status.drift()::hasMoved).findFirst().ifPresent(id -> {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    id + " is not reachable at its address in context " + context
+                            + ", so the node may have moved to another host",
+                    ContextDrift.remedy(context));
+        });
         RestartSafetyCheck.require(cluster, client, hasToken, status, ids);
         List<RollingUpdateTarget> nodes = order(status, ids).stream()
                 .map(node -> RestartTracker.withServiceState(cluster, node))
@@ -119,6 +127,10 @@ public record RollingUpdatePlan(
         if (status.verdict() == ClusterVerdict.UNREACHABLE) {
             throw noLeaderError(context, status);
         }
+        only.stream().filter(status.drift()::isRemoved).findFirst().ifPresent(id -> {
+            throw new CtlException(
+                    ExitCode.REFUSED, id + " was removed from the cluster", ContextDrift.remedy(context));
+        });
         List<String> ids = new ArrayList<>();
         for (NodeStatus node : status.nodes()) {
             if (only.isEmpty() && node.suffrage() == null) {

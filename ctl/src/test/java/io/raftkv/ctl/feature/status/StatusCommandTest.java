@@ -104,9 +104,9 @@ final class StatusCommandTest {
 
             CtlRun run = CtlRun.with(home).endpoints(endpoints).run("status", "--timeout", "1s");
 
-            assertThat(run.out()).contains("did not respond in time").contains("restart the hung node");
+            assertThat(run.out()).contains("did not respond within 1 s").contains("restart the hung node");
             CtlRun json = CtlRun.with(home).endpoints(endpoints).run("status", "--timeout", "1s", "-o", "json");
-            assertThat(json.out()).contains("did not respond in time").doesNotContain("refusal");
+            assertThat(json.out()).contains("did not respond within 1 s").doesNotContain("refusal");
         }
     }
 

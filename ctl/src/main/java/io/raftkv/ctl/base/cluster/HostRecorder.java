@@ -1,0 +1,66 @@
+package io.raftkv.ctl.base.cluster;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.journal.OperatorIdentity;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Output;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+
+/**
+ * Updates the {@link HostRecord}s after a membership change. A failure causes only a warning, because the change has
+ * already succeeded. Agents that are too old to store records are skipped.
+ */
+public record HostRecorder(Cluster cluster, AgentClientProvider agents, OperatorIdentity operator, Output output) {
+    /** Records the hosts of the entries that are members and have an SSH destination. */
+    public void record(List<NodeEntry> entries) {
+        if (entries.stream().allMatch(entry -> entry.ssh().isEmpty())) {
+            return;
+        }
+        update("the hosts were not recorded in the cluster (try: raftkvctl context publish)", (status, records) -> {
+            for (NodeEntry entry : entries) {
+                status.member(entry.id())
+                        .flatMap(member -> HostRecord.of(entry, member.address()))
+                        .ifPresent(record -> records.put(entry.id(), record));
+            }
+        });
+    }
+
+    public void recordRemoved(String id) {
+        recordRemovals(List.of(id), status -> null);
+    }
+
+    /** Records the nodes that a quorum recovery or a restore left out. */
+    public void recordLost(List<String> ids) {
+        if (!ids.isEmpty()) {
+            recordRemovals(ids, ClusterStatus::epoch);
+        }
+    }
+
+    private void recordRemovals(List<String> ids, Function<ClusterStatus, Long> lostInEpoch) {
+        String account = Objects.requireNonNullElse(operator.sudoUser(), operator.user()) + "@" + operator.host();
+        update("the cluster did not record who removed " + String.join(", ", ids), (status, records) -> {
+            ids.stream()
+                    .filter(id -> status.member(id).isEmpty())
+                    .forEach(id -> records.put(id, HostRecord.removal(account, lostInEpoch.apply(status))));
+            records.pruneRemovals();
+        });
+    }
+
+    private void update(String warning, BiConsumer<ClusterStatus, HostRecordClient> change) {
+        try {
+            ClusterStatus status = cluster.status();
+            NodeStatus member = status.members().stream()
+                    .filter(NodeStatus::isUp)
+                    .max(Comparator.comparing(NodeStatus::leads))
+                    .orElseThrow(() -> new CtlException(ExitCode.UNHEALTHY, "no member is reachable"));
+            change.accept(status, new HostRecordClient(agents.agentOf(status, member)));
+        } catch (CtlException e) {
+            output.warn(warning + ": " + e.getMessage());
+        }
+    }
+}
