@@ -1,6 +1,8 @@
 package io.raftkv.ctl.feature.tls;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
@@ -156,26 +158,44 @@ final class TlsAddCommand extends CtlCommand {
     private ExitCode installOnHost(Invocation invocation, CertificateAuthority authority) throws IOException {
         TlsDirectory tlsDirectory =
                 new TlsDirectory(invocation.hosts(), NodeArgument.entry(invocation.context(), node));
-        List<String> hosts = withExtraNames(
-                tlsDirectory.names(tlsDirectory.configuration(), tlsDirectory.certificateToReplace(authority)));
+        Optional<TlsDirectory> rejecting = invocation
+                .certificates()
+                .findRejectingMember(tlsDirectory, authority, () -> runningMembers(invocation));
+        List<String> hosts = withExtraNames(tlsDirectory.names(
+                tlsDirectory.configuration(),
+                rejecting.isPresent() ? tlsDirectory.nodeCertificate() : tlsDirectory.certificateToReplace(authority)));
         CertificateReloadCheck certificateReloadCheck = new CertificateReloadCheck(invocation, tlsDirectory);
         String file = tlsDirectory.nodeFile().path();
         String ca = tlsDirectory.caFile().path();
         List<String> steps = List.of(
-                node + ": add the CA to " + ca + " if it is missing", node + ": write certificate and key to " + file);
+                rejecting.isPresent()
+                        ? node + ": set the stale certificate aside, and copy a member's CAs to " + ca
+                        : node + ": add the CA to " + ca + " if it is missing",
+                node + ": write certificate and key to " + file);
         if (!confirm(invocation, node, hosts, steps)) {
             return ExitCode.OK;
         }
         IssuedCertificate issued = authority.issueForNode(node, hosts);
+        rejecting.ifPresent(member -> invocation.certificates().resetTrust(tlsDirectory, member));
         tlsDirectory.install(authority, issued);
         invocation.print(IssueResult.of(node, file, ca, issued, hosts).report());
         if (!certificateReloadCheck.usesCertificateFile()) {
-            invocation.info(node + " does not report using this file. To enable TLS: raftkvctl access enable");
+            invocation.info(
+                    rejecting.isPresent()
+                            ? node + " uses the new certificate when it starts"
+                            : node + " does not report using this file. To enable TLS: raftkvctl access enable");
             return ExitCode.OK;
         }
         Optional<String> problem = certificateReloadCheck.await(issued.certificate());
         problem.ifPresentOrElse(invocation::warn, () -> invocation.success(node + " uses the new certificate"));
         return problem.isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
+    }
+
+    private static List<NodeEntry> runningMembers(Invocation invocation) {
+        return invocation.clusterProbe().collect().members().stream()
+                .filter(NodeStatus::votes)
+                .flatMap(member -> invocation.context().node(member.id()).stream())
+                .toList();
     }
 
     private List<String> withExtraNames(SubjectAltNames names) {

@@ -4,6 +4,7 @@ import io.raftkv.config.ConfigFile;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.host.RemoteFilePermissions;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,12 +13,17 @@ import java.util.stream.Stream;
 /** Issues the certificate for a joining node whose configuration is copied from a member that uses the context's CA. */
 public final class JoiningNodeCertificateIssuer {
     private final CertificateAuthority authority;
+    private final NodeCertificateProvisioner certificates;
     private final TlsDirectory member;
     private final TlsDirectory joiningNode;
 
     private JoiningNodeCertificateIssuer(
-            CertificateAuthority authority, TlsDirectory member, TlsDirectory joiningNode) {
+            CertificateAuthority authority,
+            NodeCertificateProvisioner certificates,
+            TlsDirectory member,
+            TlsDirectory joiningNode) {
         this.authority = authority;
+        this.certificates = certificates;
         this.member = member;
         this.joiningNode = joiningNode;
     }
@@ -26,7 +32,8 @@ public final class JoiningNodeCertificateIssuer {
      * Determines whether the joining node needs a certificate.
      *
      * @param configuration the configuration of {@code member}
-     * @return empty if the node needs no certificate, already has one, or needs files that this CA does not provide
+     * @return empty if the node needs no certificate, already has a usable one, or uses an external CA
+     * @throws CtlException if the node needs a certificate from a CA whose key is not on this machine
      */
     public static Optional<JoiningNodeCertificateIssuer> of(
             NodeCertificateProvisioner certificates,
@@ -35,16 +42,16 @@ public final class JoiningNodeCertificateIssuer {
             NodeEntry joiningNode) {
         TlsDirectory memberDirectory = certificates.directoryOf(member);
         TlsDirectory targetDirectory = certificates.directoryOf(joiningNode);
-        if (!certificates.hasAuthority()
-                || !usesOnlyManagedFiles(configuration, memberDirectory)
-                || targetDirectory.exists(targetDirectory.nodeFile())) {
+        if (!usesOnlyManagedFiles(configuration, memberDirectory)) {
             return Optional.empty();
         }
-        CertificateAuthority authority = certificates.authority();
-        return memberDirectory
-                .nodeCertificate()
-                .filter(authority::hasSigned)
-                .map(signed -> new JoiningNodeCertificateIssuer(authority, memberDirectory, targetDirectory));
+        Optional<X509Certificate> model =
+                memberDirectory.nodeCertificate().filter(NodeCertificateProvisioner::isFromBuiltInCa);
+        if (model.isEmpty() || NodeCertificateProvisioner.isAccepted(targetDirectory, memberDirectory)) {
+            return Optional.empty();
+        }
+        CertificateAuthority authority = certificates.requireIssuerOf(model.get(), joiningNode);
+        return Optional.of(new JoiningNodeCertificateIssuer(authority, certificates, memberDirectory, targetDirectory));
     }
 
     private static boolean usesOnlyManagedFiles(ConfigFile configuration, TlsDirectory directory) {
@@ -77,7 +84,7 @@ public final class JoiningNodeCertificateIssuer {
     public void install(ConfigFile configuration, String firstLine) {
         List<String> hosts = joiningNode.names(configuration, Optional.empty()).all();
         RemoteFilePermissions remoteFilePermissions = joiningNode.permissions();
-        joiningNode.write(joiningNode.caFile(), member.trustedPem(), TlsDirectory.worldReadable(remoteFilePermissions));
+        certificates.resetTrust(joiningNode, member);
         joiningNode.write(
                 joiningNode.nodeFile(),
                 firstLine + "\n"
