@@ -130,6 +130,10 @@ public final class GlobalOptions {
         return Optional.ofNullable(contextName);
     }
 
+    void selectContext(String name) {
+        contextName = name;
+    }
+
     public boolean noInput() {
         return noInput;
     }
@@ -231,11 +235,7 @@ public final class GlobalOptions {
      */
     Context context(Map<String, String> environment) {
         Context chosen = chosenContext(environment);
-        ClientTlsFiles files = chosen.tls();
-        return chosen.withTls(new ClientTlsFiles(
-                Optional.ofNullable(caFile).or(files::ca),
-                Optional.ofNullable(certificateFile).or(files::certificate),
-                Optional.ofNullable(keyFile).or(files::key)));
+        return chosen.withTls(explicitTls().or(chosen.tls()));
     }
 
     /**

@@ -152,6 +152,12 @@ public final class Invocation implements Closeable {
         context = null;
     }
 
+    /** Selects a stored context, as {@code --context} does. */
+    public void selectContext(String name) {
+        options.selectContext(name);
+        reloadContext();
+    }
+
     /** Discards the cached {@link #context} and {@link #client} after the stored context has changed. */
     public void reloadContext() {
         if (client != null) {

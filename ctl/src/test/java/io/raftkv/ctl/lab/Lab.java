@@ -1,5 +1,7 @@
 package io.raftkv.ctl.lab;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
@@ -93,6 +95,29 @@ final class Lab implements AutoCloseable {
             }
         }
         throw new AssertionError("there is no " + packages.resolve(pattern) + ": mvn -DskipTests package");
+    }
+
+    /** The package of this build as a later one would be: with another version and another unit, but the same code. */
+    static Path nextAgentPackage(Path directory) throws Exception {
+        Path next = directory.resolve("next.deb");
+        Process build = new ProcessBuilder(
+                        "bash",
+                        "-c",
+                        """
+                        set -e
+                        dpkg-deb --raw-extract "$1" next
+                        sed -i 's/^Version: .*/&+next/' next/DEBIAN/control
+                        sed -i 's/^LimitNPROC=.*/LimitNPROC=4000/' next/usr/lib/systemd/system/raftkv.service
+                        dpkg-deb --root-owner-group -Znone --build next "$2"
+                        """,
+                        "build",
+                        built("raftkv-agent_*_amd64.deb").toString(),
+                        next.toString())
+                .directory(directory.toFile())
+                .inheritIO()
+                .start();
+        assertThat(build.waitFor()).isZero();
+        return next;
     }
 
     /** A command of the lab that must succeed. */

@@ -46,7 +46,7 @@ final class LabUpgradeIT {
         lab.require("exec", "node2", "apt-mark hold raftkv-agent"); // against updates that nobody asked for
 
         lab.require("exec", "node3", "rm -r /usr/share/doc/raftkv-agent"); // as on minimal images
-        String next = next().toString();
+        String next = Lab.nextAgentPackage(directory).toString();
         assertThat(operator.succeed("upgrade", "plan", "--package", next))
                 .contains("node2: the hold on raftkv-agent is lifted");
 
@@ -64,24 +64,6 @@ final class LabUpgradeIT {
         assertThat(lab.require("exec", "node2", "apt-mark showhold")).isEqualTo("raftkv-agent\n");
         assertThat(operator.succeed("kv", "get", "kept")).startsWith("1");
         operator.awaitHealthy();
-    }
-
-    /** The package of this build as a later one would be: with another version and another unit, but the same code. */
-    private Path next() throws Exception {
-        Path next = directory.resolve("next.deb");
-        Process build = new ProcessBuilder(
-                        "bash", "-c", """
-                        set -e
-                        dpkg-deb --raw-extract "$1" next
-                        sed -i 's/^Version: .*/&+next/' next/DEBIAN/control
-                        sed -i 's/^LimitNPROC=.*/LimitNPROC=4000/' next/usr/lib/systemd/system/raftkv.service
-                        dpkg-deb --root-owner-group -Znone --build next "$2"
-                        """, "build", built("raftkv-agent_*_amd64.deb"), next.toString())
-                .directory(directory.toFile())
-                .inheritIO()
-                .start();
-        assertThat(build.waitFor()).isZero();
-        return next;
     }
 
     @Test

@@ -18,6 +18,7 @@ import io.raftkv.api.cluster.PromoteRequest;
 import io.raftkv.api.cluster.PromoteResponse;
 import io.raftkv.api.cluster.RemoveRequest;
 import io.raftkv.api.cluster.RemoveResponse;
+import io.raftkv.api.cluster.RemovedNode;
 import io.raftkv.api.cluster.TransferRequest;
 import io.raftkv.api.cluster.TransferResponse;
 import io.raftkv.api.node.CacheStats;
@@ -222,6 +223,8 @@ public final class FakeAgent {
                 new FakeKeys(cluster).handle(exchange, path, body);
             } else if (path.equals("/metrics") && !stats.isEmpty()) {
                 send(exchange, 200, stats.remove().getBytes(StandardCharsets.UTF_8));
+            } else if (cluster.records.serves(path)) {
+                answer(exchange, 200, cluster.records.respond(exchange, body));
             } else if (path.equals("/admin/backup")) {
                 backups.send(exchange, applied);
             } else {
@@ -351,7 +354,7 @@ public final class FakeAgent {
                         null,
                         "1.0.0"))
                 .toList();
-        return new NodesResponse(views, views.size());
+        return new NodesResponse(views, views.size(), cluster.removed);
     }
 
     private TransferResponse transfer(TransferRequest request) {
@@ -384,6 +387,10 @@ public final class FakeAgent {
         if (!cluster.members.removeIf(member -> member.id.equals(request.nodeId()))) {
             throw new FakeFailure(ErrorCode.NODE_NOT_FOUND, "no member " + request.nodeId(), null);
         }
+        cluster.all.stream()
+                .filter(agent -> agent.id.equals(request.nodeId()))
+                .forEach(agent ->
+                        cluster.removed.add(new RemovedNode(agent.id, agent.url(), System.currentTimeMillis())));
         int voters = cluster.members.size();
         return new RemoveResponse(request.nodeId(), voters, new Quorum(voters).faultTolerance(), null);
     }

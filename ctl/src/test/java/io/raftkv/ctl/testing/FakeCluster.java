@@ -1,6 +1,7 @@
 package io.raftkv.ctl.testing;
 
 import io.raftkv.api.cluster.JoinRequest;
+import io.raftkv.api.cluster.RemovedNode;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.FormatVersions;
 import io.raftkv.ctl.base.client.KeyTtl;
@@ -22,6 +23,8 @@ public final class FakeCluster implements Closeable {
     final NavigableMap<Bytes, StoredEntry> data = new ConcurrentSkipListMap<>();
     final List<FakeAgent> members = new CopyOnWriteArrayList<>();
     final FakeLease lease = new FakeLease();
+    final FakeRecords records = new FakeRecords();
+    final List<RemovedNode> removed = new CopyOnWriteArrayList<>();
     final List<FakeAgent> all = new ArrayList<>();
     volatile String leader;
     volatile long term = 42;
@@ -90,6 +93,10 @@ public final class FakeCluster implements Closeable {
 
     public String endpoints() {
         return String.join(",", all.stream().map(FakeAgent::url).toList());
+    }
+
+    public FakeRecords records() {
+        return records;
     }
 
     public FakeLease lease() {

@@ -102,6 +102,17 @@ public record ClusterStatus(
         return node(id).filter(NodeStatus::isVoter).isPresent() && !new Quorum(voters).isReachedBy(voters - 1);
     }
 
+    /** @throws CtlException if the member's inventory entry may lead to a host on which the member no longer runs */
+    public void requireCurrentHost(String id) {
+        if (drift.hasMoved(id)) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    id + " is not reachable at its address in context " + name
+                            + ", so the node may have moved to another host",
+                    ContextDrift.remedy(name));
+        }
+    }
+
     /** Counts the other nodes that match the predicate. */
     public long others(String id, Predicate<NodeStatus> filter) {
         return nodes.stream()

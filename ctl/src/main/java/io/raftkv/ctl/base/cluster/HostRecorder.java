@@ -34,7 +34,7 @@ public record HostRecorder(Cluster cluster, AgentClientProvider agents, Operator
         recordRemovals(List.of(id), status -> null);
     }
 
-    /** Records the nodes that a quorum recovery or a restore left out. */
+    /** Records the nodes that a quorum recovery left out. */
     public void recordLost(List<String> ids) {
         if (!ids.isEmpty()) {
             recordRemovals(ids, ClusterStatus::epoch);

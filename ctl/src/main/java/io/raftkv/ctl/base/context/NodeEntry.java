@@ -25,8 +25,8 @@ public record NodeEntry(
     /** Captures the host of a URL with an optional scheme and port. A host in brackets is an IPv6 address. */
     private static final Pattern ADDRESS = Pattern.compile("(?:\\w+://)?(\\[[^]]+]|[^/:]+).*");
 
-    private static final String SERVICE = "raftkv";
-    private static final Path DATA_DIRECTORY = Path.of("/var/lib/raftkv");
+    public static final String SERVICE = "raftkv";
+    public static final Path DATA_DIRECTORY = Path.of("/var/lib/raftkv");
     /**
      * A unit name as defined in systemd.unit(5), except that a leading dash is rejected because it would be parsed as
      * an option.

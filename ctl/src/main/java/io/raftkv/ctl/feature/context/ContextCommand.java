@@ -21,10 +21,8 @@ import io.raftkv.ctl.feature.context.ContextCommand.ContextListCommand;
 import io.raftkv.ctl.feature.context.ContextCommand.ContextRemoveCommand;
 import io.raftkv.ctl.feature.context.ContextCommand.ContextShowCommand;
 import io.raftkv.ctl.feature.context.ContextCommand.ContextUseCommand;
-import io.raftkv.util.Check;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,6 +39,9 @@ import picocli.CommandLine.Parameters;
             ContextShowCommand.class,
             ContextUseCommand.class,
             ContextAddCommand.class,
+            ContextSetCommand.class,
+            ContextSyncCommand.class,
+            ContextPublishCommand.class,
             ContextRemoveCommand.class
         })
 public final class ContextCommand extends GroupCommand {
@@ -119,8 +120,9 @@ public final class ContextCommand extends GroupCommand {
         }
 
         private Context context(GlobalOptions options) {
-            List<NodeEntry> inventory =
-                    nodes.stream().map(ContextAddCommand::node).toList();
+            List<NodeEntry> inventory = nodes.stream()
+                    .map(text -> NodeOptionParser.parse(text, id -> Optional.empty()))
+                    .toList();
             List<String> urls = new ArrayList<>(options.explicitEndpoints());
             if (urls.isEmpty()) {
                 inventory.forEach(node -> urls.add(node.http()));
@@ -146,44 +148,6 @@ public final class ContextCommand extends GroupCommand {
             } catch (IllegalArgumentException e) {
                 throw new CtlException(ExitCode.USAGE, e.getMessage(), null, e);
             }
-        }
-
-        private static NodeEntry node(String text) {
-            try {
-                return parseNode(text);
-            } catch (IllegalArgumentException e) {
-                throw new CtlException(ExitCode.USAGE, "--node: " + e.getMessage(), null, e);
-            }
-        }
-
-        private static NodeEntry parseNode(String text) {
-            Map<String, String> fields = new HashMap<>();
-            for (String part : text.split(",")) {
-                int equals = part.indexOf('=');
-                String key = equals < 0 ? part : part.substring(0, equals).strip();
-                if (equals < 0
-                        || !List.of("id", "http", "ssh", "service", "data_dir", "sudo")
-                                .contains(key)) {
-                    throw new CtlException(
-                            ExitCode.USAGE, "--node: cannot parse '" + part + "'", "id=node1,http=http://node1:8080");
-                }
-                fields.put(key, part.substring(equals + 1).strip());
-            }
-            if (!fields.containsKey("id") || !fields.containsKey("http")) {
-                throw new CtlException(ExitCode.USAGE, "--node needs id and http", "id=node1,http=http://node1:8080");
-            }
-            return new NodeEntry(
-                    fields.get("id"),
-                    Endpoint.parse(fields.get("http")).toString(),
-                    Optional.ofNullable(fields.get("ssh")),
-                    Optional.ofNullable(fields.get("service")),
-                    Optional.ofNullable(fields.get("data_dir")).map(Path::of),
-                    parseFlag(fields.getOrDefault("sudo", "false")));
-        }
-
-        private static boolean parseFlag(String text) {
-            Check.argument(text.equals("true") || text.equals("false"), "sudo must be true or false, not '%s'", text);
-            return text.equals("true");
         }
     }
 

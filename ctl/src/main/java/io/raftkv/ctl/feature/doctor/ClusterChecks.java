@@ -248,7 +248,7 @@ final class ClusterChecks {
                         .noneMatch(value -> text(value).isEmpty());
     }
 
-    static List<DoctorFinding> settings(List<NodeFacts> nodes) {
+    private static List<DoctorFinding> settings(List<NodeFacts> nodes) {
         List<DoctorFinding> findings = new ArrayList<>();
         ConfigComparison table = new ConfigComparison();
         List<String> compactionDisabled = new ArrayList<>();

@@ -18,7 +18,6 @@ import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.service.credentials.ExpiringCertificateRenewer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -80,9 +79,7 @@ public class JoinCommand extends CtlCommand {
     protected ExitCode run(Invocation invocation) throws IOException {
         String address = NewHostOptions.raftAddress(host);
         validateOptions();
-        return ExpiringCertificateRenewer.of(
-                        invocation::contextStore, invocation.hosts(), invocation.output(), invocation.context())
-                .renewAfter(() -> join(invocation, address), change.dryRun());
+        return invocation.expiringCertificates().renewAfter(() -> join(invocation, address), change.dryRun());
     }
 
     private ExitCode join(Invocation invocation, String address) throws IOException {
@@ -100,6 +97,7 @@ public class JoinCommand extends CtlCommand {
         if (response.warning() != null) {
             invocation.warn(response.warning());
         }
+        invocation.hostRecords().record(invocation.context().node(id).stream().toList());
         // Wait without holding the lease: catch-up continues automatically and can take hours for a large data set.
         String suffrage = noWait ? response.suffrage() : awaitCaughtUp(invocation);
         invocation.print(CommandReport.of(
@@ -126,7 +124,7 @@ public class JoinCommand extends CtlCommand {
                 .planJoin(machine.entry(id, address, http), address, nonvoter, machine.agentPackage());
         List<String> remarks = new ArrayList<>();
         remarks.add(describeResultingVoters(status));
-        if (joiningNode.aside() != null) {
+        if (joiningNode.hasOldData()) {
             remarks.add("the node's existing data is kept in " + joiningNode.aside());
         }
         MemberChangeParameters requested =

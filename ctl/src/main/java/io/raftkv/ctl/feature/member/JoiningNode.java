@@ -10,6 +10,7 @@ package io.raftkv.ctl.feature.member;
  * @param comesBack whether a member with this ID exists and must be removed first
  * @param bytes the estimated amount of data to transfer, or 0 if unknown
  * @param outfit the software to install, or {@code null} if it is already installed
+ * @param emptyMount true if the data directory is an empty mount point, which needs {@code aside} without having data
  */
 record JoiningNode(
         MemberLocation place,
@@ -20,7 +21,25 @@ record JoiningNode(
         boolean nonvoter,
         boolean comesBack,
         long bytes,
-        AgentInstallSpec outfit) {
+        AgentInstallSpec outfit,
+        Boolean emptyMount) {
+    JoiningNode(
+            MemberLocation place,
+            String address,
+            String instance,
+            String aside,
+            boolean ran,
+            boolean nonvoter,
+            boolean comesBack,
+            long bytes,
+            AgentInstallSpec outfit) {
+        this(place, address, instance, aside, ran, nonvoter, comesBack, bytes, outfit, null);
+    }
+
+    boolean hasOldData() {
+        return aside != null && !Boolean.TRUE.equals(emptyMount);
+    }
+
     String id() {
         return place.id();
     }

@@ -108,7 +108,7 @@ public final class LeaderCommand extends GroupCommand {
         private void checkTarget(ClusterStatus status) {
             NodeStatus node = status.require(to);
             if (!node.isUp()) {
-                throw new CtlException(ExitCode.REFUSED, to + " is down");
+                throw new CtlException(ExitCode.REFUSED, to + " " + node.describeOutage());
             }
             if (!node.isVoter()) {
                 throw new CtlException(ExitCode.REFUSED, to + " is not a voter", "raftkvctl promote " + to);

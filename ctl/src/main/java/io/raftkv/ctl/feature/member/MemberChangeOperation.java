@@ -173,10 +173,12 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
         }
     }
 
-    /** Deletes the copied binaries that are no longer needed. */
+    /** Records the new members' hosts, and deletes the copied binaries that are no longer needed. */
     @Override
     public void cleanUp(Operation ended) {
-        tidy(ended.parameters(MemberChangeParameters.class));
+        MemberChangeParameters change = ended.parameters(MemberChangeParameters.class);
+        invocation.hostRecords().record(change.joiningEntries());
+        tidy(change);
     }
 
     private void tidy(MemberChangeParameters change) {
@@ -192,7 +194,7 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
         MemberChangeParameters change = done.parameters(MemberChangeParameters.class);
         List<String> aside = Stream.concat(
                         change.arrivals().stream()
-                                .filter(joiningNode -> joiningNode.aside() != null)
+                                .filter(JoiningNode::hasOldData)
                                 .map(joiningNode -> joiningNode.id() + ":" + joiningNode.aside()),
                         change.departures().stream()
                                 .filter(leavingNode -> leavingNode.aside() != null && !leavingNode.deletes())

@@ -6,6 +6,7 @@ import io.raftkv.config.ConfigFile;
 import io.raftkv.config.EffectiveSetting;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.ContextDrift;
 import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.context.Context;
@@ -156,22 +157,24 @@ final class MemberChangePlanner {
             progress.note("copying the agent package");
             installation = installation(node.service().software(), template, agent, edits);
         }
+        String aside = setAsidePath(node).orElse(null);
         return new JoiningNode(
                 MemberLocation.of(complete),
                 address,
                 UUID.randomUUID().toString(),
-                setAsidePath(node).orElse(null),
+                aside,
                 false,
                 nonvoter,
                 false,
                 bytes,
-                installation);
+                installation,
+                aside != null && !hasData(node));
     }
 
     /** Checks connectivity from every member whose host is currently accessible. */
     private void requireConnectivityFromMembers(List<String> addresses) {
         for (NodeEntry entry : invocation.context().nodes()) {
-            if (status.node(entry.id()).filter(NodeStatus::isUp).isEmpty()) {
+            if (status.member(entry.id()).filter(NodeStatus::isUp).isEmpty()) {
                 continue;
             }
             Host member = invocation.hosts().host(entry);
@@ -201,7 +204,8 @@ final class MemberChangePlanner {
         }
         List<NodeStatus> candidates = status.members().stream()
                 .filter(node -> node.isUp() && !node.isChanging())
-                .filter(node -> context.node(node.id()).isPresent())
+                .filter(node ->
+                        context.node(node.id()).isPresent() && !status.drift().hasMoved(node.id()))
                 .sorted(Comparator.comparing(node -> node.id().equals(status.leader())))
                 .toList();
         if (candidates.isEmpty()) {
@@ -209,8 +213,7 @@ final class MemberChangePlanner {
                     ExitCode.REFUSED,
                     "the inventory of context " + context.name()
                             + " has no running member to copy the configuration from",
-                    "raftkvctl context add " + context.name()
-                            + " --replace --node id=ID,http=http://HOST:8080,ssh=HOST,sudo=true");
+                    ContextDrift.remedy(context.name()));
         }
         NodeStatus node = candidates.get(0);
         NodeEntry entry = context.node(node.id()).orElseThrow();
@@ -363,6 +366,7 @@ final class MemberChangePlanner {
 
     /** Plans the rejoin of a node on the same host, with the same ID and an empty data directory. */
     JoiningNode planRejoin(String id) throws IOException {
+        status.requireCurrentHost(id);
         NodeEntry entry = NodeArgument.entry(invocation.context(), id);
         Optional<NodeStatus> member = status.member(id);
         member.ifPresent(each -> requireQuorum(status, each));
@@ -372,16 +376,18 @@ final class MemberChangePlanner {
         ManagedNode node = invocation.cluster().node(entry);
         boolean ran = node.service().status().state() == ServiceState.RUNNING;
         long bytes = usedBytes(node);
+        String aside = setAsidePath(node).orElse(null);
         return new JoiningNode(
                 MemberLocation.of(entry),
                 address(next, entry, member),
                 UUID.randomUUID().toString(),
-                setAsidePath(node).orElse(null),
+                aside,
                 ran,
                 member.filter(each -> !each.isVoter() && !each.isChanging()).isPresent(),
                 true,
                 bytes,
-                null);
+                null,
+                aside != null && !hasData(node));
     }
 
     /** Checks that the node has a join address, which a bootstrap node's configuration may lack. */
@@ -427,6 +433,7 @@ final class MemberChangePlanner {
             remarks.add("the service and data of " + id + " are left in place; its agent no longer serves requests");
             return new LeavingNode(id, null, null, false, false);
         }
+        status.requireCurrentHost(id);
         NodeEntry entry = NodeArgument.entry(invocation.context(), id);
         ManagedNode node = invocation.cluster().node(entry);
         try {

@@ -100,7 +100,10 @@ record MemberChangeSteps(
         }
         if (joiningNode.aside() != null) {
             steps.add(new SetAsideStep(
-                    id + ": set its old data aside as " + joiningNode.aside(),
+                    id
+                            + (joiningNode.hasOldData()
+                                    ? ": set its old data aside as " + joiningNode.aside()
+                                    : ": prepare its empty data directory"),
                     cluster,
                     node,
                     location,

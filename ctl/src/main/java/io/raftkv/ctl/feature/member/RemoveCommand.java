@@ -71,6 +71,7 @@ public class RemoveCommand extends CtlCommand {
         }
         RemoveResponse response = invocation.changeMembers(
                 "remove " + id, leader -> leader.remove(new RemoveRequest(id, acceptDataLoss)));
+        invocation.hostRecords().recordRemoved(id);
         if (response.warning() != null) {
             invocation.warn(response.warning());
         }

@@ -111,7 +111,7 @@ public final class ReplaceCommand extends CtlCommand {
                                 + " may fail"
                         : id + " is not a voter now, so quorum is not affected");
         remarks.add(
-                joiningNode.aside() == null
+                !joiningNode.hasOldData()
                         ? "there is no data on its disk"
                         : "its old data is kept in " + joiningNode.aside());
         return new MemberChangeParameters(status.name(), status.clusterId(), List.of(joiningNode), List.of(), remarks);

@@ -55,7 +55,9 @@ final class NodeDrainCommand extends CtlCommand {
         NodeStatus node = clusterStatus.require(id);
         if (!node.isUp()) {
             throw new CtlException(
-                    ExitCode.REFUSED, id + " is down, so there is nothing to drain", "raftkvctl node start " + id);
+                    ExitCode.REFUSED,
+                    id + " " + node.describeOutage() + ", so it cannot be drained",
+                    node.hasTimedOut() ? "raftkvctl status" : "raftkvctl node start " + id);
         }
         Optional<String> outageReason = outageReason(clusterStatus);
         if (outageReason.isPresent() && !acceptOutage) {

@@ -48,6 +48,9 @@ final class NodeUndrainCommand extends CtlCommand {
         Cluster cluster = invocation.cluster();
         ClusterStatus clusterStatus = cluster.status();
         NodeStatus node = clusterStatus.require(id);
+        if (node.hasTimedOut()) {
+            throw new CtlException(ExitCode.REFUSED, id + " " + node.describeOutage(), "raftkvctl status");
+        }
         if (!node.isUp()) {
             throw new CtlException(
                     ExitCode.REFUSED,

@@ -90,7 +90,7 @@ public final class UpgradeCommand extends GroupCommand {
                             each.running(),
                             each.version() + " (" + each.revision() + ")",
                             each.isNeeded() ? "yes" : "no, already installed"));
-            Plan steps = dueCertificates(invocation)
+            Plan steps = invocation.expiringCertificates()
                     .addedTo(Plan.of(new UpgradeOperation(invocation).procedure(rolling, upgradePreflightResult)));
             CommandReport report = CommandReport.of(
                             "UpgradePlan", new NodePlan(upgradePreflightResult.exchanges(), steps))
@@ -146,7 +146,7 @@ public final class UpgradeCommand extends GroupCommand {
                     rolling,
                     upgradePreflightResult,
                     need,
-                    Optional.of(dueCertificates(invocation)));
+                    Optional.of(invocation.expiringCertificates()));
         }
     }
 
@@ -258,7 +258,4 @@ public final class UpgradeCommand extends GroupCommand {
                 ids);
     }
 
-    private static ExpiringCertificateRenewer dueCertificates(Invocation invocation) {
-        return invocation.expiringCertificates();
-    }
 }

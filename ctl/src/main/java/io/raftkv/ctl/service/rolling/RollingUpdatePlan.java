@@ -55,13 +55,7 @@ public record RollingUpdatePlan(
             throw noLeaderError(context, status);
         }
         ids.forEach(id -> cluster.node(id).service()); // fail early if any node is missing from the inventory
-        ids.stream().filter(status.drift()::hasMoved).findFirst().ifPresent(id -> {
-            throw new CtlException(
-                    ExitCode.REFUSED,
-                    id + " is not reachable at its address in context " + context
-                            + ", so the node may have moved to another host",
-                    ContextDrift.remedy(context));
-        });
+        ids.forEach(status::requireCurrentHost);
         RestartSafetyCheck.require(cluster, client, hasToken, status, ids);
         List<RollingUpdateTarget> nodes = order(status, ids).stream()
                 .map(node -> RestartTracker.withServiceState(cluster, node))

@@ -97,6 +97,20 @@ final class StatusCommandTest {
     }
 
     @Test
+    void shouldNotAdviseStartingNodeWhoseTlsHandshakeTimesOut() throws Exception {
+        try (FakeCluster cluster = FakeCluster.of(3);
+                ServerSocket slow = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+            cluster.node(3).advertise("https://127.0.0.1:" + slow.getLocalPort());
+
+            CtlRun run = CtlRun.with(home).endpoints(cluster.node(1).url()).run("status", "--timeout", "1s");
+
+            assertThat(run.out())
+                    .contains("node3: did not respond within 1 s", "still reach the node")
+                    .doesNotContain("node start");
+        }
+    }
+
+    @Test
     void shouldDistinguishHungNodeFromDownNode() throws Exception {
         try (FakeCluster cluster = FakeCluster.of(1);
                 ServerSocket hung = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {

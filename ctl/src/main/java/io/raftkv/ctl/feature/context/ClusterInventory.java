@@ -1,0 +1,58 @@
+package io.raftkv.ctl.feature.context;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.cluster.ClusterRecord;
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.client.RequestSender;
+import io.raftkv.ctl.base.cluster.ClusterProbe;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.ClusterVerdict;
+import io.raftkv.ctl.base.cluster.HostRecord;
+import io.raftkv.ctl.base.cluster.HostRecordClient;
+import io.raftkv.ctl.base.cluster.NodeAddressSelector;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.base.output.CtlException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/**
+ * A cluster's members and host records, as its leader reports them.
+ *
+ * @param records empty if the caller is not an administrator or the leader is too old
+ */
+record ClusterInventory(
+        ClusterStatus status, HostRecordClient leader, Optional<SortedMap<String, ClusterRecord<HostRecord>>> records) {
+    /** @throws CtlException if there is no leader, because another node's member list may be incomplete */
+    static ClusterInventory fetch(AgentClient client, Context context, Duration timeout) {
+        NodeAddressSelector addresses = new NodeAddressSelector();
+        ClusterStatus status =
+                new ClusterProbe(client, context, timeout, addresses, collected -> {}).collectWithRetry();
+        if (status.verdict() == ClusterVerdict.UNREACHABLE) {
+            NodeStatus first = status.nodes().get(0);
+            throw new CtlException(
+                    ExitCode.UNHEALTHY,
+                    "no node of " + context.name() + " is reachable: " + String.join("; ", first.reasons()),
+                    Optional.ofNullable(first.refusal())
+                            .filter(RequestSender::isCertificateRejected)
+                            .flatMap(CtlException::remedy)
+                            .orElse("specify a running member: --endpoints URL"));
+        }
+        if (!status.hasLeader()) {
+            throw new CtlException(
+                    ExitCode.NO_LEADER,
+                    context.name() + " has no reachable leader, so its membership cannot be verified",
+                    "try again when there is a leader, or specify the nodes yourself: raftkvctl runbook show hosts");
+        }
+        NodeStatus node = status.require(status.leader());
+        HostRecordClient leader = new HostRecordClient(client.at(addresses.choose(client, node, node.http())));
+        return new ClusterInventory(status, leader, leader.list());
+    }
+
+    /** Returns the member's record, unless the record describes an earlier node with the same ID. */
+    Optional<ClusterRecord<HostRecord>> recordOf(NodeStatus member) {
+        return records.map(all -> all.get(member.id()))
+                .filter(record -> member.address().equals(record.value().address()));
+    }
+}

@@ -1,0 +1,41 @@
+package io.raftkv.ctl.feature.context;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.base.context.ContextStore;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.ContextNameCompletions;
+import io.raftkv.ctl.cli.Invocation;
+import java.util.Optional;
+import picocli.CommandLine.Parameters;
+
+/** The optional argument that selects the stored context to change. */
+final class ContextArgument {
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "NAME",
+            completionCandidates = ContextNameCompletions.class,
+            description = "Name of the context (default: the current context).")
+    private String name;
+
+    /** Returns the name from the argument or from {@code --context}. */
+    Optional<String> name(Invocation invocation) {
+        Optional<String> option = invocation.globalOptions().contextName();
+        if (name != null && !option.orElse(name).equals(name)) {
+            throw new CtlException(ExitCode.USAGE, "two contexts were specified: " + name + " and " + option.get());
+        }
+        return Optional.ofNullable(name).or(() -> option);
+    }
+
+    /** Returns the context as it is stored, without overrides from options or the environment. */
+    Context stored(Invocation invocation) {
+        ContextStore store = invocation.contextStore();
+        if (store.contexts().isEmpty()) {
+            throw new CtlException(
+                    ExitCode.NOT_FOUND,
+                    "there is no context yet",
+                    "raftkvctl context sync " + name(invocation).orElse("NAME") + " --host HOST");
+        }
+        return name(invocation).map(store::require).orElseGet(store::current);
+    }
+}

@@ -1,0 +1,162 @@
+package io.raftkv.ctl.feature.context;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.base.context.ContextFile;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CommandReport;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Implements {@code raftkvctl context sync}. */
+@Command(
+        name = "sync",
+        description = {
+            "Update a context from its cluster, or create a context from one host.",
+            "New members are added, and nodes that are not members are removed. You must confirm each new or changed"
+                    + " SSH destination, because it comes from the cluster. Exits with code 3 if a member was skipped."
+        },
+        footer = {
+            "raftkvctl context sync --dry-run",
+            "raftkvctl context sync",
+            "raftkvctl context sync prod --host admin@kv1"
+        })
+final class ContextSyncCommand extends CtlCommand {
+    @Mixin
+    private ContextArgument argument;
+
+    @Option(
+            names = "--host",
+            paramLabel = "TARGET",
+            description = "Create the context from this member's SSH destination, and log in. The SSH user needs sudo.")
+    private String host;
+
+    @Option(
+            names = "--keep-hosts",
+            description = "Only add and remove nodes. Use this option if you have your own SSH aliases.")
+    private boolean keepHosts;
+
+    @Mixin
+    private ChangeOptions change;
+
+    private record SyncResult(String name, List<String> changes, List<String> skipped) {}
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        return host == null ? update(invocation) : create(invocation);
+    }
+
+    private ExitCode update(Invocation invocation) throws IOException {
+        Context stored = argument.stored(invocation);
+        invocation.selectContext(stored.name());
+        ClusterInventory cluster =
+                ClusterInventory.fetch(invocation.client(), invocation.context(), invocation.timeout());
+        requireOneCluster(cluster.status());
+        ContextSyncPlan plan = new ContextSyncPlanner(stored, cluster).plan(keepHosts);
+        warn(invocation, cluster, plan);
+        if (!plan.steps().isEmpty()) {
+            if (!confirm(invocation, "Update context " + stored.name(), plan)) {
+                return ExitCode.OK;
+            }
+            invocation.contextStore().writable().with(plan.context()).save();
+        }
+        return report(invocation, plan);
+    }
+
+    /** A host that was reused for another cluster must not redirect the context to that cluster. */
+    private static void requireOneCluster(ClusterStatus status) {
+        status.nodes().stream()
+                .filter(node -> node.cluster() != null && !node.cluster().startsWith(status.clusterId() + "/"))
+                .findFirst()
+                .ifPresent(node -> {
+                    throw new CtlException(
+                            ExitCode.REFUSED,
+                            node.id() + " and " + status.leader() + " belong to different clusters",
+                            "remove the other cluster's node: raftkvctl context set " + status.name()
+                                    + " --remove-node ID");
+                });
+    }
+
+    private ExitCode create(Invocation invocation) throws IOException {
+        String name = argument.name(invocation)
+                .orElseThrow(() -> new CtlException(
+                        ExitCode.USAGE,
+                        "--host needs a name for the new context",
+                        "raftkvctl context sync NAME --host " + host));
+        if (invocation.contextStore().writable().context(name).isPresent()) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "there is already a context '" + name + "'",
+                    "to update it: raftkvctl context sync " + name + "; to log in again: raftkvctl login --host NODE");
+        }
+        SeedHost seed = new SeedHost(invocation, host);
+        Context initial = seed.context(name);
+        NodeEntry node = initial.nodes().get(0);
+        ClusterInventory cluster = seed.inventory(initial);
+        if (cluster.status().member(node.id()).isEmpty()) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    node.id() + " is not a member",
+                    "specify the host of " + cluster.status().leader());
+        }
+        ContextSyncPlan others = new ContextSyncPlanner(initial, cluster).plan(true);
+        List<String> steps = new ArrayList<>(List.of("add " + node.id() + ": " + ContextSyncPlanner.describe(node)));
+        steps.addAll(others.steps());
+        steps.addAll(seed.loginSteps());
+        ContextSyncPlan plan = new ContextSyncPlan(others.context(), steps, others.skipped(), true);
+        warn(invocation, cluster, plan);
+        if (!confirm(invocation, "Create context " + name, plan)) {
+            return ExitCode.OK;
+        }
+        ContextFile file = invocation.contextStore().writable().with(plan.context());
+        (file.contexts().size() == 1 ? file.withCurrent(name) : file).save();
+        seed.logIn(plan.context());
+        return report(invocation, plan);
+    }
+
+    private static void warn(Invocation invocation, ClusterInventory cluster, ContextSyncPlan plan) {
+        if (cluster.records().isEmpty()) {
+            invocation.warn("the host records were not read: they require an admin token and agents that support them");
+        }
+        plan.skipped()
+                .forEach(reason -> invocation.warn(reason
+                        + ". To specify the node yourself: raftkvctl context set --node id=ID,http=URL,ssh=HOST,sudo=true;"
+                        + " then: raftkvctl context publish"));
+    }
+
+    private boolean confirm(Invocation invocation, String title, ContextSyncPlan plan) throws IOException {
+        ConfirmationPrompt prompt = new ConfirmationPrompt(invocation, change);
+        return plan.changesHosts()
+                ? prompt.confirm(
+                        new Plan(
+                                title,
+                                plan.steps(),
+                                List.of(
+                                        "later commands log in to these hosts and change them as root; check that the hosts are yours")),
+                        null)
+                : prompt.proceedUnlessDryRun(new Plan(title, plan.steps(), List.of()));
+    }
+
+    private static ExitCode report(Invocation invocation, ContextSyncPlan plan) {
+        String name = plan.context().name();
+        plan.steps().forEach(invocation::success);
+        invocation.print(CommandReport.of("ContextSynced", new SyncResult(name, plan.steps(), plan.skipped()))
+                .line(
+                        "context ",
+                        name,
+                        plan.skipped().isEmpty() ? " is up to date" : " is up to date, except for the skipped members")
+                .name(name));
+        return plan.skipped().isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
+    }
+}
