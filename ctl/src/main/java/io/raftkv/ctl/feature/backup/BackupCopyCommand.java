@@ -65,7 +65,7 @@ import picocli.CommandLine.Parameters;
             "raftkvctl backup copy --repo main --to offsite",
             "raftkvctl backup copy --all --repo main --to sftp://backup@store.example.com/srv/raftkv"
         })
-final class BackupCopyCommand extends CtlCommand {
+public final class BackupCopyCommand extends CtlCommand {
     private static final int BUFFER_BYTES = 1 << 20;
 
     @Parameters(

@@ -42,7 +42,7 @@ import picocli.CommandLine.Parameters;
                     + " certificate."
         },
         footer = {"raftkvctl tls renew", "raftkvctl tls renew node2", "raftkvctl tls renew --new-ca"})
-final class TlsRenewCommand extends CtlCommand {
+public final class TlsRenewCommand extends CtlCommand {
     @Parameters(
             paramLabel = "NODE",
             arity = "0..*",
@@ -120,7 +120,7 @@ final class TlsRenewCommand extends CtlCommand {
         List<PendingRenewal> due = new ArrayList<>();
         List<Outcome> outcomes = new ArrayList<>();
         List<NodeEntry> nodes = ids.isEmpty()
-                ? NodeArgument.all(invocation.context())
+                ? NodeArgument.members(invocation)
                 : ids.stream()
                         .distinct()
                         .map(id -> NodeArgument.entry(invocation.context(), id))
