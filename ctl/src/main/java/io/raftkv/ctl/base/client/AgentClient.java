@@ -237,7 +237,7 @@ public final class AgentClient implements Closeable {
     }
 
     private BackupStream stream(String query) {
-        HttpCall call = HttpCall.get("/admin/backup?" + query);
+        HttpCall call = new HttpCall("GET", "/admin/backup?" + query, withHeader(Map.of()), EMPTY_BODY);
         return new BackupStream(endpoints.get(0), requestSender.stream(call, timeout, BACKUP_STALL_TIMEOUT));
     }
 

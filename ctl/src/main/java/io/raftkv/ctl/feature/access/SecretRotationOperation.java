@@ -6,11 +6,14 @@ import static io.raftkv.ctl.base.host.ServiceEnvFile.SECRET;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.host.ServiceEnvFile;
 import io.raftkv.ctl.base.journal.Operation;
+import io.raftkv.ctl.base.journal.OperationOutcome;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.service.credentials.JwtSecretProvisioner;
+import io.raftkv.ctl.service.credentials.RotatedSecret;
+import io.raftkv.ctl.service.credentials.RotationRecords;
 import io.raftkv.ctl.service.rolling.FileRolloutOperation;
 import io.raftkv.ctl.service.rolling.NodeFile;
 import io.raftkv.ctl.service.rolling.NodeFileEdit;
@@ -91,9 +94,12 @@ public final class SecretRotationOperation extends FileRolloutOperation<SecretRo
         return new SecretFileEdits(parameters);
     }
 
-    /** Deletes the saved copies of the files, because they contain secrets. */
+    /** Records the rotation and deletes the saved copies of the files, because they contain secrets. */
     @Override
     public void cleanUp(Operation ended) {
+        if (ended.ended().filter(end -> end.as() == OperationOutcome.DONE).isPresent()) {
+            new RotationRecords(invocation.client()).record(RotatedSecret.JWT_SECRET, invocation.output());
+        }
         new SecretFileEdits(ended.parameters(Parameters.class)).deleteOriginals();
     }
 

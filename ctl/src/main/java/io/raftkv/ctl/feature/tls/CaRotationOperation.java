@@ -5,12 +5,15 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.journal.LeasePolicy;
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.OperationKind;
+import io.raftkv.ctl.base.journal.OperationOutcome;
 import io.raftkv.ctl.base.journal.Procedure;
 import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.service.credentials.CertificateAuthority;
+import io.raftkv.ctl.service.credentials.RotatedSecret;
+import io.raftkv.ctl.service.credentials.RotationRecords;
 import io.raftkv.ctl.service.rolling.NodeUpdate;
 import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
 import java.nio.file.Path;
@@ -122,6 +125,9 @@ public final class CaRotationOperation implements OperationKind {
 
     @Override
     public void cleanUp(Operation ended) {
+        if (ended.ended().filter(end -> end.as() == OperationOutcome.DONE).isPresent()) {
+            new RotationRecords(invocation.client()).record(RotatedSecret.CA, invocation.output());
+        }
         CaRotationParameters change = ended.parameters(CaRotationParameters.class);
         CaRotationSteps rotationSteps = new CaRotationSteps(invocation, change);
         change.rolling().ids().forEach(rotationSteps::deleteRollbackCopy);

@@ -133,7 +133,7 @@ public record CertificateAuthority(Path directory, IssuedCertificate own, List<X
             throw new CtlException(
                     ExitCode.NOT_FOUND,
                     "context " + context + " has no CA on this machine: " + directory + " does not exist",
-                    "copy that directory from the machine that has it; to create the first CA:"
+                    "import the recovery kit: raftkvctl kit import FILE; to create the first CA:"
                             + " raftkvctl tls init; if the CA is lost: raftkvctl tls init --replace");
         }
         try {

@@ -116,8 +116,9 @@ public final class TlsDirectory {
                             + authority.directory(),
                     signers().stream().anyMatch(new LocalCaRotator(authority.directory()).known()::contains)
                             ? "continue the CA rotation: " + CertificateAuthority.ROTATE_COMMAND
-                            : "renew it with the CA that issued it, or switch to a new CA: raftkvctl tls"
-                                    + " init --replace");
+                            : "if another administrator has rotated the CA, import the new recovery kit: raftkvctl kit"
+                                    + " import FILE; otherwise renew it with the CA that issued it, or switch to a new"
+                                    + " CA: raftkvctl tls init --replace");
         }
         return nodeCertificate;
     }

@@ -1,0 +1,39 @@
+package io.raftkv.ctl.service.credentials;
+
+import io.raftkv.api.cluster.ClusterRecord;
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.client.RecordClient;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Output;
+import java.time.Instant;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Reads and writes the cluster records {@code rotation/NAME}, whose timestamps show when each secret last changed. */
+public record RotationRecords(AgentClient client) {
+    private static final String PREFIX = "rotation/";
+
+    /** Records a rotation. A failure causes only a warning, because the rotation itself has succeeded. */
+    public void record(RotatedSecret secret, Output output) {
+        try {
+            new RecordClient(client).put(PREFIX + secret.recordName(), Map.of());
+        } catch (CtlException e) {
+            output.warn("the rotation of the " + secret.description() + " was not recorded in the cluster, so"
+                    + " 'raftkvctl report' will not show that the recovery kit is outdated: " + e.getMessage());
+        }
+    }
+
+    /** Returns the time of each secret's last recorded rotation, on the leader's clock. */
+    public Map<RotatedSecret, Instant> lastRotations() {
+        Map<String, ClusterRecord<Object>> records =
+                new RecordClient(client).list(PREFIX, Object.class).orElseGet(TreeMap::new);
+        Map<RotatedSecret, Instant> times = new EnumMap<>(RotatedSecret.class);
+        for (RotatedSecret secret : RotatedSecret.values()) {
+            Optional.ofNullable(records.get(secret.recordName()))
+                    .ifPresent(record -> times.put(secret, Instant.ofEpochMilli(record.updatedMs())));
+        }
+        return times;
+    }
+}
