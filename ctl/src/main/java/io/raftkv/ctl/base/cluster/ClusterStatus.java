@@ -102,8 +102,17 @@ public record ClusterStatus(
         return node(id).filter(NodeStatus::isVoter).isPresent() && !new Quorum(voters).isReachedBy(voters - 1);
     }
 
-    /** @throws CtlException if the member's inventory entry may lead to a host on which the member no longer runs */
+    /** @throws CtlException if the node's inventory entry may lead to a host on which the node no longer runs */
     public void requireCurrentHost(String id) {
+        Optional<String> address = node(id).filter(node -> !node.isMember()).map(NodeStatus::http);
+        for (NodeStatus member : members()) {
+            if (address.isPresent() && address.get().equals(member.http())) {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        id + " is not a member, and its address now belongs to " + member.id(),
+                        ContextDrift.remedy(name));
+            }
+        }
         if (drift.hasMoved(id)) {
             throw new CtlException(
                     ExitCode.REFUSED,

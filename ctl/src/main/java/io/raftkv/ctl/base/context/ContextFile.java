@@ -2,10 +2,12 @@ package io.raftkv.ctl.base.context;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.disk.LocalDisk;
 import io.raftkv.disk.TextEncodingException;
 import io.raftkv.disk.TextFileReader;
 import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -91,7 +93,11 @@ public record ContextFile(
             } else {
                 Files.writeString(temporary, ContextYamlCodec.format(this));
             }
+            try (FileChannel written = FileChannel.open(temporary)) {
+                written.force(true);
+            }
             move(temporary, target);
+            new LocalDisk().syncDirectory(target.toAbsolutePath().getParent());
         } catch (IOException e) {
             throw new CtlException(ExitCode.FAILURE, "cannot write " + path + ": " + ErrorMessages.reason(e), null, e);
         }

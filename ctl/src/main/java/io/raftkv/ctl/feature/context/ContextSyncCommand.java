@@ -128,6 +128,13 @@ final class ContextSyncCommand extends CtlCommand {
     private static void warn(Invocation invocation, ClusterInventory cluster, ContextSyncPlan plan) {
         if (cluster.records().isEmpty()) {
             invocation.warn("the host records were not read: they require an admin token and agents that support them");
+        } else if (cluster.status().members().stream()
+                .anyMatch(member -> cluster.recordOf(member).isEmpty()
+                        && plan.context()
+                                .node(member.id())
+                                .flatMap(NodeEntry::ssh)
+                                .isPresent())) {
+            invocation.info("some members have no host record; to record their hosts: raftkvctl context publish");
         }
         plan.skipped()
                 .forEach(reason -> invocation.warn(reason

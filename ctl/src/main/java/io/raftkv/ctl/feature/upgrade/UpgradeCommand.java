@@ -90,7 +90,8 @@ public final class UpgradeCommand extends GroupCommand {
                             each.running(),
                             each.version() + " (" + each.revision() + ")",
                             each.isNeeded() ? "yes" : "no, already installed"));
-            Plan steps = invocation.expiringCertificates()
+            Plan steps = invocation
+                    .expiringCertificates()
                     .addedTo(Plan.of(new UpgradeOperation(invocation).procedure(rolling, upgradePreflightResult)));
             CommandReport report = CommandReport.of(
                             "UpgradePlan", new NodePlan(upgradePreflightResult.exchanges(), steps))
@@ -257,5 +258,4 @@ public final class UpgradeCommand extends GroupCommand {
                 status,
                 ids);
     }
-
 }

@@ -150,6 +150,31 @@ final class SharedClusterContextTest {
         assertThat(context("bob").nodes()).isEqualTo(before.nodes());
     }
 
+    @Test
+    void shouldNotWipeHostThatAnotherMemberReuses() throws IOException {
+        hosts.start(3, "active");
+        succeed("alice", "remove node4 --yes");
+        cluster.node(4).stop();
+        succeed(
+                "bob",
+                "context set --node id=node4,ssh=host3,data_dir=" + hosts.data(3) + ",http="
+                        + cluster.node(3).url());
+
+        assertThat(run("bob", "remove node4 --wipe --yes").err()).contains("now belongs to node3");
+        assertThat(hosts.calls()).isEmpty();
+    }
+
+    @Test
+    void shouldEscapeControlCharactersInRecords() {
+        succeed("alice", "remove node4 --yes");
+        cluster.records().caller("anonymous", Role.ADMIN);
+        cluster.records().put("host/node4", new HostRecord(null, null, null, null, null, "eve\033[1m", null));
+
+        assertThat(succeed("bob", "health") + succeed("bob", "node list"))
+                .contains("by eve")
+                .doesNotContain("\033");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "-v, 22, raftkv, /srv/kv",
