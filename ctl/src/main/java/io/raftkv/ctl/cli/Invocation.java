@@ -98,6 +98,13 @@ public final class Invocation implements Closeable {
         return CommandLine.populateCommand(registry.commands().get(name).get(), arguments);
     }
 
+    /** Runs one of the {@link ExtensionRegistry#commands} as part of this command, and returns its exit code. */
+    public ExitCode runNested(String name, String... arguments) throws IOException {
+        try (Invocation nested = nested()) {
+            return ((CtlCommand) command(name, arguments)).run(nested);
+        }
+    }
+
     public Output output() {
         return output;
     }
@@ -208,6 +215,15 @@ public final class Invocation implements Closeable {
                         "operation " + operation.id() + " has the kind " + name
                                 + ", which this version does not support",
                         "use the version that started it: " + operation.begun().program()));
+    }
+
+    /** Returns a registered kind of operation, including its dependencies on other features. */
+    public <T extends OperationKind> T kind(Class<T> type) {
+        return registry.kinds().apply(this).stream()
+                .filter(type::isInstance)
+                .map(type::cast)
+                .findFirst()
+                .orElseThrow();
     }
 
     CommandAuditRecorder audit(List<String> argv) {
