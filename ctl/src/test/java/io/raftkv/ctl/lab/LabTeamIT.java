@@ -132,7 +132,7 @@ final class LabTeamIT {
 
     private static void shareKit(LabOperator from, LabOperator to) throws Exception {
         Path passphrase = Files.writeString(directory.resolve("passphrase"), "a long passphrase for the team");
-        String kit = directory.resolve(from.account() + ".kit") + " --yes --passphrase-file " + passphrase;
+        String kit = directory.resolve(from.account() + ".kit") + " --passphrase-file " + passphrase;
         run(from, "kit create " + kit);
         run(to, "kit import " + kit);
     }

@@ -44,11 +44,12 @@ final class ContextDriftDetector {
     }
 
     private List<FormerMember> formerMembers(AgentClient client) {
-        // A new epoch deletes the tombstones, so only the host records identify earlier removals.
+        // A new epoch deletes the tombstones, so only the host records identify earlier removals. Without a
+        // tombstone, a running node that is not fenced may be rejoining automatically.
         boolean laterEpoch = leader.tag().filter(tag -> tag.epoch() > 1).isPresent();
         List<NodeStatus> candidates = nodes.stream()
                 .filter(node -> !node.isMember() && !servesOtherCluster(node))
-                .filter(node -> laterEpoch || tombstone(node).isPresent())
+                .filter(node -> (laterEpoch && (!node.isUp() || node.isOut())) || tombstone(node).isPresent())
                 .toList();
         if (candidates.isEmpty()) {
             return List.of();

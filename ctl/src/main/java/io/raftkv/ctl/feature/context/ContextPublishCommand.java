@@ -28,7 +28,7 @@ import picocli.CommandLine.Mixin;
         description = {
             "Record this context's hosts in the cluster, for other administrators.",
             "Each member's SSH host and port, service and data directory are recorded for 'raftkvctl context sync'."
-                    + " Nodes that raftkvctl installs are recorded automatically."
+                    + " The 'join' and 'cluster create' commands record new hosts automatically."
         },
         footer = {"raftkvctl context publish --dry-run", "raftkvctl context publish"})
 final class ContextPublishCommand extends CtlCommand {

@@ -149,7 +149,8 @@ public final class NodeCertificateProvisioner {
                                 joiningNode.id() + " needs a certificate from " + CertificateNames.issuer(certificate)
                                         + ", but this machine does not have the CA key: " + key
                                         + (local.isPresent() ? " belongs to another CA" : " does not exist"),
-                                "raftkvctl kit import FILE, with a kit from an administrator who has the key (raftkvctl kit create)"));
+                                "raftkvctl kit import FILE, with a kit from an administrator who has the key"
+                                + " (raftkvctl kit create FILE)"));
     }
 
     /**
