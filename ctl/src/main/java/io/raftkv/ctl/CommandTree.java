@@ -1,5 +1,7 @@
 package io.raftkv.ctl;
 
+import io.raftkv.ctl.feature.backup.BackupCopyCommand;
+import io.raftkv.ctl.feature.tls.TlsRenewCommand;
 import io.raftkv.ctl.base.context.TildeExpander;
 import io.raftkv.ctl.base.output.Console;
 import io.raftkv.ctl.base.output.OutputFormat;
@@ -28,6 +30,7 @@ import io.raftkv.ctl.feature.data.CompactCommand;
 import io.raftkv.ctl.feature.data.DataCommand;
 import io.raftkv.ctl.feature.data.SnapshotCommand;
 import io.raftkv.ctl.feature.doctor.DoctorCommand;
+import io.raftkv.ctl.feature.kit.KitCommand;
 import io.raftkv.ctl.feature.kv.KvCommand;
 import io.raftkv.ctl.feature.kv.SourceStoreKind;
 import io.raftkv.ctl.feature.lock.LockCommand;
@@ -104,8 +107,7 @@ final class CommandTree {
                     StatusCommand::new,
                     "doctor",
                     DoctorCommand::new,
-                    "backup create",
-                    BackupCreateCommand::new));
+                    "backup create", BackupCreateCommand::new, "backup copy", BackupCopyCommand::new, "tls renew", TlsRenewCommand::new));
 
     private CommandTree() {}
 
@@ -137,6 +139,7 @@ final class CommandTree {
                                 new CommandEntry("repo", RepoCommand.class),
                                 new CommandEntry("restore", RestoreCommand.class),
                                 new CommandEntry("recover", RecoverCommand.class),
+                                new CommandEntry("kit", KitCommand.class),
                                 new CommandEntry("snapshot", SnapshotCommand.class),
                                 new CommandEntry("data", DataCommand.class))),
                 new CommandCategory(

@@ -1,5 +1,11 @@
 package io.raftkv.backup;
 
+import java.util.stream.Collectors;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 import io.raftkv.util.InvariantViolation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -34,7 +40,7 @@ public final class BackupKey {
     private static final Pattern RETYPED_KEY =
             Pattern.compile(NAME.pattern() + "[^0-9a-z]*+((?:[0-9a-f][^0-9a-z]*+){64}+)(?![0-9a-f])");
 
-    private static final int FILE_BYTES_MAX = 4096;
+    private static final int FILE_BYTES_MAX = 64 << 10;
     private static final int PAPER_GROUP = 4;
     private static final int PAPER_GROUPS_PER_LINE = 4;
     private static final Set<PosixFilePermission> NON_OWNER_PERMISSIONS = PosixFilePermissions.fromString("---rwxrwx");
@@ -42,7 +48,15 @@ public final class BackupKey {
     private final byte[] secret;
     private final byte[] id;
 
-    private BackupKey(byte[] secret) {
+    /** The keys that this key replaced, newest first. They only decrypt older archives. */
+private final List<BackupKey> previous;
+
+BackupKey(byte[] secret) {
+this(secret, List.of());
+}
+
+private BackupKey(byte[] secret, List<BackupKey> previous) {
+this.previous = previous;
         this.secret = secret;
         this.id = Arrays.copyOf(mac(secret, "raftkv backup key id".getBytes(StandardCharsets.US_ASCII)), ID_BYTES);
     }
@@ -53,12 +67,9 @@ public final class BackupKey {
      * @throws java.nio.file.FileAlreadyExistsException if the file exists, because archives may depend on that key
      */
     public static BackupKey create(Path file) throws IOException {
-        byte[] secret = new byte[SECRET_BYTES];
-        new SecureRandom().nextBytes(secret);
-        String text =
-                "# Key of RaftKV backups. Who loses it loses them; who has it can read them. Keep a copy elsewhere.\n"
-                        + PREFIX + HexFormat.of().formatHex(secret) + "\n";
-        Path path = file.toAbsolutePath();
+BackupKey key = generate();
+String text = key.toFileFormat();
+Path path = file.toAbsolutePath();
         try (FileChannel channel = FileChannel.open(
                 path,
                 Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
@@ -69,7 +80,7 @@ public final class BackupKey {
         try (FileChannel directory = FileChannel.open(path.getParent(), StandardOpenOption.READ)) {
             directory.force(true);
         }
-        return new BackupKey(secret);
+        return key;
     }
 
     /**
@@ -95,12 +106,12 @@ public final class BackupKey {
         for (String line : text.lines().toList()) {
             Matcher key = LINE.matcher(line.strip());
             if (key.matches()) {
-                return new BackupKey(HexFormat.of().parseHex(key.group(1)));
+                return new BackupKey(HexFormat.of().parseHex(key.group(1))).withPrevious(keysIn(text));
             }
         }
         Matcher typed = RETYPED_KEY.matcher(text);
         if (typed.find()) {
-            return new BackupKey(HexFormat.of().parseHex(lettersAndDigits(typed.group(1))));
+            return new BackupKey(HexFormat.of().parseHex(lettersAndDigits(typed.group(1)))).withPrevious(keysIn(text));
         }
         Matcher name = NAME.matcher(text);
         throw new BackupKeyException(file + " contains no key: it needs '" + PREFIX.strip()
@@ -111,7 +122,51 @@ public final class BackupKey {
                         : ""));
     }
 
-    private static String lettersAndDigits(String text) {
+    /** Generates a random key without storing it. */
+public static BackupKey generate() {
+byte[] secret = new byte[SECRET_BYTES];
+new SecureRandom().nextBytes(secret);
+return new BackupKey(secret);
+}
+
+/** Returns this key, extended to decrypt the archives of another key and of that key's predecessors. */
+public BackupKey replacing(BackupKey old) {
+return withPrevious(old.all());
+}
+
+/** Returns this key or the previous key with the given ID. */
+public Optional<BackupKey> find(String keyId) {
+return all().filter(key -> key.id().equals(keyId)).findFirst();
+}
+
+/** Returns the content of a key file: this key, followed by the previous keys. */
+public String toFileFormat() {
+return "# RaftKV backup key. The backups cannot be restored without this file. Keep a copy in a safe place.\n"
++ all().map(key -> PREFIX + HexFormat.of().formatHex(key.secret) + "\n").collect(Collectors.joining());
+}
+
+/** Parses the result of {@link #toFileFormat}, or returns empty if the text contains no key. */
+public static Optional<BackupKey> fromFileFormat(String text) {
+return keysIn(text).findFirst().map(key -> key.withPrevious(keysIn(text)));
+}
+
+private Stream<BackupKey> all() {
+return Stream.concat(Stream.of(this), previous.stream());
+}
+
+private BackupKey withPrevious(Stream<BackupKey> keys) {
+Map<String, BackupKey> byId = new LinkedHashMap<>();
+Stream.concat(previous.stream(), keys).forEach(key -> byId.putIfAbsent(key.id(), new BackupKey(key.secret)));
+byId.remove(id());
+return new BackupKey(secret, List.copyOf(byId.values()));
+}
+
+private static Stream<BackupKey> keysIn(String text) {
+return Stream.concat(LINE.matcher(text).results(), RETYPED_KEY.matcher(text).results())
+.map(match -> new BackupKey(HexFormat.of().parseHex(lettersAndDigits(match.group(1)))));
+}
+
+private static String lettersAndDigits(String text) {
         return text.replaceAll("[^0-9A-Za-z]", "");
     }
 
@@ -130,7 +185,8 @@ public final class BackupKey {
             text.append(i % (PAPER_GROUP * PAPER_GROUPS_PER_LINE) == 0 ? "\n" : " ")
                     .append(digits, i, i + PAPER_GROUP);
         }
-        return text.toString();
+        previous.forEach(key -> text.append("\n").append(key.toPaperFormat()));
+return text.toString();
     }
 
     byte[] idBytes() {

@@ -72,12 +72,13 @@ public final class DecryptingInputStream extends InputStream {
             throw new BackupKeyException("backup " + archive + " is encrypted with key " + header.keyIdText()
                     + ", but no key was given; specify that key with --key-file");
         }
-        if (!key.get().id().equals(header.keyIdText())) {
+        Optional<BackupKey> matching = key.get().find(header.keyIdText());
+if (matching.isEmpty()) {
             throw new BackupKeyException("backup " + archive + " is encrypted with key " + header.keyIdText()
                     + ", but the key file contains key " + key.get().id());
         }
         source.skipNBytes(EncryptionHeader.SIZE_BYTES);
-        return new DecryptingInputStream(archive, source, header, key.get());
+        return new DecryptingInputStream(archive, source, header, matching.get());
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.raftkv.ctl.feature.member;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.ContextDrift;
 import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
@@ -37,7 +39,16 @@ final class ClusterDestroyCommand extends CtlCommand {
     protected ExitCode run(Invocation invocation) throws IOException {
         Context context = invocation.context();
         List<LeavingNode> leavingNodes = new ArrayList<>();
-        for (NodeEntry node : NodeArgument.all(context)) {
+        List<NodeEntry> members = NodeArgument.members(invocation);
+        ClusterStatus status = invocation.clusterProbe().collect();
+        if (!status.drift().missing().isEmpty()) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "these members are not in the inventory and would keep running: "
+                            + String.join(", ", status.drift().missing()),
+                    ContextDrift.remedy(context.name()));
+        }
+        for (NodeEntry node : members) {
             if (invocation.hosts().isPlayground(node)) {
                 throw new CtlException(
                         ExitCode.REFUSED,
@@ -51,7 +62,7 @@ final class ClusterDestroyCommand extends CtlCommand {
         }
         MemberChangeParameters requested = new MemberChangeParameters(
                 context.name(),
-                invocation.clusterProbe().collect().clusterId(),
+                status.clusterId(),
                 List.of(),
                 leavingNodes,
                 List.of(

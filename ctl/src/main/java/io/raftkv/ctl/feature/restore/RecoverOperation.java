@@ -168,4 +168,11 @@ public final class RecoverOperation implements OperationKind {
                         + (voters == 1 ? " voter tolerates " : " voters tolerate ") + tolerated
                         + (tolerated == 1 ? " failure" : " failures"));
     }
+
+    @Override
+    public void cleanUp(Operation done) {
+        invocation
+                .hostRecords()
+                .recordLost(done.parameters(RecoveryParameters.class).lost());
+    }
 }

@@ -45,13 +45,13 @@ record RestorePreview(
      *     reports
      */
     static Optional<RestorePreview> fromCatalog(RestoreSelection selection, Optional<BackupKey> key) {
-        Optional<String> keyId = key.map(BackupKey::id);
+        
         return selection
                 .chain()
                 .filter(chain -> selection.isRemote() && chain.hasKnownEndState(selection.target()))
                 .filter(chain -> chain.archives().stream()
                         .allMatch(entry -> entry.keyId() == null
-                                || keyId.filter(entry.keyId()::equals).isPresent()))
+                                || key.flatMap(keys -> keys.find(entry.keyId())).isPresent()))
                 .map(chain -> new RestorePreview(
                         selection.archives(),
                         RestorePointSummary.of(chain),

@@ -1,0 +1,2 @@
+/** Implements {@code raftkvctl kit}, which creates, shows and imports recovery kits. */
+package io.raftkv.ctl.feature.kit;

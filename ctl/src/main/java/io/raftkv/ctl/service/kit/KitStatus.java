@@ -1,0 +1,71 @@
+package io.raftkv.ctl.service.kit;
+
+import io.raftkv.ctl.service.credentials.RotationRecords;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.access.WhoAmIResponse;
+import io.raftkv.api.cluster.ClusterRecord;
+import io.raftkv.api.cluster.NodeView;
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.client.RecordClient;
+import io.raftkv.ctl.base.output.CtlException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** The state of a cluster's newest recovery kit, with a description for the operator. */
+public record KitStatus(KitState state, String description) {
+    public static final String REMEDY = "raftkvctl kit create FILE";
+
+    
+
+    /** Queries the cluster. Any failure results in {@link KitState#UNKNOWN}. */
+    public static KitStatus of(AgentClient client) {
+        try {
+            WhoAmIResponse caller = client.whoAmI();
+            if (!caller.isAnybody() && !caller.isAdministrator()) {
+                return new KitStatus(KitState.UNKNOWN, "only an administrator can check the recovery kit");
+            }
+            return new RecordClient(client)
+                    .list(KitRecord.NAME, KitRecord.class)
+                    .map(records -> of(client, records.get("")))
+                    .orElse(new KitStatus(KitState.UNKNOWN, "the agents are too old to record a recovery kit"));
+        } catch (CtlException e) {
+            return new KitStatus(KitState.UNKNOWN, "the recovery kit was not checked: " + e.getMessage());
+        }
+    }
+
+    private static KitStatus of(AgentClient client, ClusterRecord<KitRecord> record) {
+        // A clone that was restored under a new cluster ID inherits the original's record.
+        if (record == null
+                || client.cluster()
+                        .filter(tag -> !tag.clusterId().equals(record.value().clusterId()))
+                        .isPresent()) {
+            return new KitStatus(KitState.MISSING, "no recovery kit has been created");
+        }
+        String kit = "the recovery kit from "
+                + Instant.ofEpochMilli(record.updatedMs()).truncatedTo(ChronoUnit.SECONDS);
+        List<String> rotated = rotatedSince(client, record.value().rotations());
+        if (!rotated.isEmpty()) {
+            return new KitStatus(
+                    KitState.OUTDATED, kit + " is older than the rotation of " + String.join(" and ", rotated));
+        }
+        Set<String> members = client.nodes().nodes().stream().map(NodeView::id).collect(Collectors.toSet());
+        return members.equals(Set.copyOf(record.value().nodes()))
+                ? new KitStatus(KitState.CURRENT, kit + " is current")
+                : new KitStatus(KitState.OUTDATED, kit + " is older than a membership change");
+    }
+
+    /**
+     * Names the credentials that were rotated after a kit was created. Only the cluster's own timestamps are compared, so the workstation's clock does not matter.
+     *
+     * @param known see {@link RecoveryKit#rotations}
+     */
+    public static List<String> rotatedSince(AgentClient client, Map<String, Long> known) {
+        return new RotationRecords(client).lastRotations().entrySet().stream().filter(each -> each.getValue().toEpochMilli() > known.getOrDefault(each.getKey().name(), Long.MIN_VALUE)).map(each -> "the " + each.getKey().description()).toList();
+    }
+
+}
