@@ -107,7 +107,7 @@ final class LabTeamIT {
     void shouldRollBackEachOthersUpgrade() throws Exception {
         run(bob, "upgrade run --no-backup --yes --package " + Lab.nextAgentPackage(directory));
         assertThat(assertNoAlarm(alice)).doesNotContain("out of date");
-        run(alice, "upgrade rollback --yes");
+        run(alice, "upgrade rollback node1 --yes");
         assertThat(assertNoAlarm(bob)).doesNotContain("out of date");
     }
 

@@ -119,7 +119,7 @@ final class AgentChecks {
                 id,
                 "mean fsync latency is " + formatSeconds(mean),
                 isLeader
-                        ? "this node is the leader, so every write is delayed"
+                        ? "this node is the leader, so writes may be delayed"
                         : "writes are delayed whenever this node is needed for quorum",
                 isLeader ? "raftkvctl leader transfer" : node.diskLoadRemedy(),
                 "WalFsyncSlow"));
@@ -149,7 +149,7 @@ final class AgentChecks {
                     id,
                     "the round-trip time to every other node is at least "
                             + formatSeconds(Collections.min(roundTrips.values())),
-                    "this node is the leader, so every write is delayed",
+                    "this node is the leader, so writes may be delayed",
                     "raftkvctl leader transfer",
                     "HighWriteLatency"));
             return;
