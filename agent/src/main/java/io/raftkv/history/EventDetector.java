@@ -70,6 +70,11 @@ final class EventDetector {
         return events;
     }
 
+    /** Returns whether the node was fenced at the last check. */
+    boolean isFenced() {
+        return reported.contains(HistoryEvent.FENCED);
+    }
+
     private void checkProblems(List<HealthProblem> problems, Instant now, List<HistoryEvent> events) {
         Set<String> present = new HashSet<>();
         for (HealthProblem problem : problems) {
@@ -114,12 +119,15 @@ final class EventDetector {
             lastContact.put(peer.id(), last);
             if (hasLasted(last, now) ? unreachable.add(peer.id()) : unreachable.remove(peer.id())) {
                 String code = unreachable.contains(peer.id()) ? HistoryEvent.MEMBER_SILENT : HistoryEvent.MEMBER_BACK;
-                events.add(HistoryEvent.of(last, code, "member", peer.id()));
+                events.add(
+                        unreachable.contains(peer.id()) && peer.receivedBytes() == 0
+                                ? HistoryEvent.of(last, code, "member", peer.id(), "reached", false)
+                                : HistoryEvent.of(last, code, "member", peer.id()));
             }
         }
     }
 
-    private static boolean hasLasted(Instant since, Instant now) {
+    static boolean hasLasted(Instant since, Instant now) {
         return !since.plus(DEBOUNCE_PERIOD).isAfter(now);
     }
 }

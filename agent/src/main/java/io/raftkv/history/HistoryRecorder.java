@@ -53,7 +53,7 @@ public final class HistoryRecorder {
     private HistoryFile historyFile;
     private IOException openFailure;
     private MetricsSampler metricsSampler;
-    private EventDetector eventDetector;
+    private EventPoller eventPoller;
     private SampleAggregator sampleRollup;
     private boolean warned;
     private boolean ended;
@@ -107,7 +107,7 @@ public final class HistoryRecorder {
                     HistoryFile.DATA_DIRECTORY,
                     dataDirectory.toAbsolutePath().normalize()));
             sampleRollup = new SampleAggregator(historyFile, now, MetricsReading.atStart(nanos));
-            eventDetector = new EventDetector(earlier);
+            eventPoller = new EventPoller(source, earlier);
             metricsSampler = source;
         });
     }
@@ -234,7 +234,7 @@ public final class HistoryRecorder {
 
     private void poll() throws IOException {
         if (metricsSampler != null) {
-            for (HistoryEvent event : metricsSampler.detectEvents(eventDetector, Instant.now())) {
+            for (HistoryEvent event : eventPoller.poll(Instant.now())) {
                 historyFile.add(event);
             }
             if (sampleRollup.isMinuteOver(Instant.now())) {

@@ -1,6 +1,5 @@
 package io.raftkv.history;
 
-import io.raftkv.api.history.HistoryEvent;
 import io.raftkv.api.history.HistoryMetric;
 import io.raftkv.api.node.StatsResponse;
 import io.raftkv.metrics.HistogramCounts;
@@ -14,7 +13,6 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
-import java.time.Instant;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -22,13 +20,7 @@ import java.util.Objects;
 
 /** Samples a node's existing metrics for the node history, so that recording adds almost no cost to requests. */
 public record MetricsSampler(NodeService node, ClusterService cluster, Metrics metrics) {
-    private static final String LEADER = "Leader";
-
-    List<HistoryEvent> detectEvents(EventDetector eventDetector, Instant now) {
-        List<PeerStats> followers = cluster.leader().state().equals(LEADER) ? cluster.peers() : List.of();
-        return eventDetector.detect(
-                now, node.health().problems(), () -> node.stats().disk(), followers);
-    }
+    static final String LEADER = "Leader";
 
     MetricsReading sample(long nanos) {
         List<PeerStats> peers = cluster.peers();

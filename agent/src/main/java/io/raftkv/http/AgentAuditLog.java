@@ -5,6 +5,7 @@ import io.raftkv.api.HealthProblem;
 import io.raftkv.api.Json;
 import io.raftkv.api.Role;
 import io.raftkv.api.access.AuditEntry;
+import io.raftkv.api.access.AuditSummary;
 import io.raftkv.audit.RotatingAuditWriter;
 import io.raftkv.config.AuditConfig;
 import io.raftkv.metrics.Metrics;
@@ -28,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records administrative requests and rejected credentials. Each line is written before the response is sent.
+ * Records administrative requests and rejected credentials. Each line is written before the response is sent. Mass deletions and the requests of a continuous backup are counted in memory and written later as an {@link AuditSummary}.
  *
  * <p>If a line cannot be written, the request still proceeds, because the usual cause is a full disk that the operator
  * is trying to fix. The line goes to the agent's log instead, and a metric and the health check report the problem
@@ -51,6 +52,8 @@ public final class AgentAuditLog {
     /** Keyed by error code and address, so that a noisy client cannot suppress another client's only error. */
     private final Map<String, RejectionBudget> budgets = new ConcurrentHashMap<>();
 
+    private final DeletionAggregator deletions = new DeletionAggregator();
+    private final RepeatedRequestAggregator backupRequests = new RepeatedRequestAggregator();
     private final LongAdder written;
     private final LongAdder lost;
     private volatile String failure;
@@ -66,7 +69,10 @@ public final class AgentAuditLog {
         this.nanoTime = nanoTime;
         this.written = metrics.counter(MetricsCatalog.AUDIT_ENTRIES);
         this.lost = metrics.counter(MetricsCatalog.AUDIT_ERRORS);
-        this.thread = new AuditThread(this::fsync);
+        this.thread = new AuditThread(() -> {
+            appendSummaries(false);
+            fsync();
+        });
     }
 
     public RotatingAuditWriter files() {
@@ -75,12 +81,18 @@ public final class AgentAuditLog {
 
     /** Queues the line for a response that is about to be sent. Returns empty if the request needs none. */
     Optional<CompletableFuture<Void>> recordResponse(Exchange exchange, int status, byte[] content) {
+        if (exchange.trace().deletedKeys() > 0) {
+            countDeletion(exchange);
+        }
         if (!AuditedRoutes.isAudited(exchange.route(), status)
                 && !exchange.trace().hasUpgradedFormats()) {
             return Optional.empty();
         }
         if (status < 400) {
-            return Optional.of(write(entry(exchange, status, null, 0)));
+            AuditEntry entry = entry(exchange, status, null, 0);
+            boolean aggregated =
+                    AuditedRoutes.isContinuousBackup(exchange) && backupRequests.tryAdd(entry, Instant.now());
+            return aggregated ? Optional.empty() : Optional.of(write(entry));
         }
         String code = code(content);
         int suppressed = budget(String.valueOf(code), exchange.remoteAddress()).tryAcquire();
@@ -96,6 +108,33 @@ public final class AgentAuditLog {
         return budgets.computeIfAbsent(
                 budgets.size() < BUDGETS_MAX || budgets.containsKey(key) ? key : code,
                 unseen -> new RejectionBudget(nanoTime));
+    }
+
+    /** Counts the deleted keys as a success, because a request that fails partway has still deleted them. */
+    private void countDeletion(Exchange exchange) {
+        String forwardedFor =
+                ForwardedBy.of(exchange.request().getHeaders(), mark).address();
+        Instant now = Instant.now();
+        deletions.add(
+                new AuditedClient(
+                        exchange.caller().name(), forwardedFor != null ? forwardedFor : exchange.remoteAddress()),
+                new AuditSummary(
+                        now.minusNanos(System.nanoTime() - exchange.startNanos()),
+                        now,
+                        1,
+                        exchange.trace().deletedKeys()),
+                () -> entry(exchange, 200, null, 0));
+    }
+
+    /** Writes the pending summaries, so that a reader sees them. Blocks for at most one second. */
+    public void flushSummaries() {
+        thread.submit(() -> appendSummaries(true), () -> {}).join();
+    }
+
+    private void appendSummaries(boolean all) {
+        Instant now = Instant.now();
+        deletions.drain(now, all).forEach(entry -> append(Json.text(entry)));
+        backupRequests.drain(now, all).forEach(entry -> append(Json.text(entry)));
     }
 
     private AuditEntry entry(Exchange exchange, int status, String code, int suppressed) {
@@ -140,12 +179,7 @@ public final class AgentAuditLog {
     }
 
     private CompletableFuture<Void> write(AuditEntry entry) {
-        String line;
-        try {
-            line = Json.mapper().writeValueAsString(entry);
-        } catch (IOException e) {
-            throw new IllegalStateException("an audit entry is not JSON", e);
-        }
+        String line = Json.text(entry);
         return thread.submit(() -> append(line), () -> {
             lost.increment();
             LOG.warn("audit line={}", line);
@@ -179,6 +213,7 @@ public final class AgentAuditLog {
     }
 
     public void close() {
+        flushSummaries();
         thread.close();
     }
 
@@ -290,6 +325,15 @@ public final class AgentAuditLog {
                 case "GET", "HEAD" -> exportsData(route);
                 case "PUT" -> !route.template().equals(LEASE) || status >= 400;
                 default -> !route.template().equals(RoutePaths.HELLO);
+            };
+        }
+
+        /** Returns whether this is one of the two requests that a continuous backup repeats. */
+        static boolean isContinuousBackup(Exchange exchange) {
+            return switch (exchange.route().template()) {
+                case "/admin/backup" -> exchange.parameters().has("parent") && header(exchange, OPERATION) == null;
+                case "/admin/backup/position" -> exchange.method().equals("PUT");
+                default -> false;
             };
         }
 

@@ -3,6 +3,7 @@ package io.raftkv.node;
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.disk.Disk;
+import io.raftkv.util.ByteSizeFormat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -77,7 +78,8 @@ final class DiskReserveGuard {
         }
         return Optional.of(new ApiException(
                 ErrorCode.NO_SPACE,
-                "the data disk of " + nodeId + " has " + freeBytes + " bytes free, less than the reserve of "
-                        + reserveBytes + ": nothing was written; reads and deletes still work"));
+                "the data disk of " + nodeId + " has " + ByteSizeFormat.format(freeBytes)
+                        + " free, less than the reserve of " + ByteSizeFormat.format(reserveBytes)
+                        + ": nothing was written; reads and deletes still work"));
     }
 }

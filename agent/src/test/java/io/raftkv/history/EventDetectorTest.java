@@ -6,10 +6,13 @@ import io.raftkv.api.HealthProblem;
 import io.raftkv.api.history.HistoryEvent;
 import io.raftkv.api.node.DiskStats;
 import io.raftkv.node.member.PeerStats;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** What lasts is one event at its start and one at its end, with the times at which it began and ended. */
@@ -54,7 +57,8 @@ final class EventDetectorTest {
     @Test
     void shouldReportMemberThatNeverRespondedToThisLeader() {
         assertThat(minute(second -> member(second, null)))
-                .containsExactly(HistoryEvent.of(at(0), HistoryEvent.MEMBER_SILENT, "member", "node2"));
+                .containsExactly(
+                        HistoryEvent.of(at(0), HistoryEvent.MEMBER_SILENT, "member", "node2", "reached", false));
     }
 
     @Test
@@ -68,6 +72,48 @@ final class EventDetectorTest {
         assertThat(events).extracting(HistoryEvent::code).containsExactly(HistoryEvent.FILES_GONE);
     }
 
+    @Test
+    void shouldRecordSustainedSlowFsyncsButNotOneSlowFsync() {
+        SlowFsyncDetector detector = new SlowFsyncDetector();
+
+        assertThat(minute(second -> {
+                    int millis =
+                            second == 2 || (second >= 20 && second < 40 && second != 30) ? 300 : second < 15 ? 0 : 2;
+                    return detector.detect(at(second), Duration.ofMillis(millis)).stream()
+                            .toList();
+                }))
+                .containsExactly(
+                        HistoryEvent.of(at(20), HistoryEvent.FSYNC_SLOW, "threshold_ms", 100),
+                        HistoryEvent.of(at(40), HistoryEvent.FSYNC_NORMAL));
+    }
+
+    @Test
+    void shouldNotFillTheHistoryWithAFlappingDisk() {
+        SlowFsyncDetector detector = new SlowFsyncDetector();
+
+        assertThat(IntStream.range(0, 7200)
+                        .mapToObj(second -> detector.detect(at(second), Duration.ofMillis(second % 30 < 10 ? 300 : 2)))
+                        .flatMap(Optional::stream))
+                .hasSize(3);
+    }
+
+    @Test
+    void shouldRecordSilentMembersWhileLeaderlessAndLaterRemovals() {
+        ClusterEventDetector detector = new ClusterEventDetector();
+
+        assertThat(minute(second -> {
+                    List<PeerStats> peers = List.of(
+                            new PeerStats("node2", null, null, 0, second, 0, 0, 0),
+                            new PeerStats("node3", null, null, 0, 7, 0, 0, 0));
+                    boolean hasLeader = second != 3 && (second < 10 || second >= 30);
+                    return detector.detect(at(second), hasLeader, peers.subList(0, second < 50 ? 2 : 1));
+                }))
+                .containsExactly(
+                        HistoryEvent.of(at(10), HistoryEvent.NO_LEADER, "silent", "node3,"),
+                        HistoryEvent.of(at(30), HistoryEvent.LEADER_FOUND),
+                        HistoryEvent.of(at(50), HistoryEvent.MEMBER_REMOVED, "member", "node3"));
+    }
+
     private List<HistoryEvent> room(int second, long free) {
         List<HealthProblem> problems =
                 free < RESERVE ? List.of(new HealthProblem(HealthProblem.NO_SPACE, "")) : List.of();
@@ -75,7 +121,7 @@ final class EventDetectorTest {
     }
 
     private List<HistoryEvent> member(int second, Long silentMillis) {
-        PeerStats member = new PeerStats("node2", 0L, silentMillis, 0, 0, 0, 0, 0);
+        PeerStats member = new PeerStats("node2", 0L, silentMillis, 0, silentMillis == null ? 0 : 1, 0, 0, 0);
         return eventDetector.detect(at(second), List.of(), () -> null, List.of(member));
     }
 

@@ -8,6 +8,8 @@ import io.raftkv.api.access.AuditEntry;
 import io.raftkv.api.cluster.LeaderResponse;
 import io.raftkv.audit.RotatingAuditWriter;
 import io.raftkv.auth.Tokens;
+import io.raftkv.command.Bytes;
+import io.raftkv.command.Command;
 import io.raftkv.config.AuditConfig;
 import io.raftkv.http.AgentAuditLog.AuditTarget;
 import io.raftkv.http.AgentAuditLog.RejectionBudget;
@@ -279,6 +281,46 @@ final class AuditRouteTest {
 
         assertThat(directory.resolve("none")).doesNotExist();
         assertThat(send(server, "GET", "/admin/audit", null)).isEqualTo(404);
+    }
+
+    @Test
+    void shouldRecordDeletionsOfEveryApiInOneEntryWithoutKeyNames() throws IOException {
+        TestServer server = new TestServer();
+        server.authenticator = Tokens.authenticator("the-token-of-the-cluster");
+        server.transactions.apply(new Command.EnableConsul(Bytes.utf8("dc1")));
+        start(server);
+        String token = "Authorization: Bearer " + Tokens.of("admin");
+        for (int i = 0; i < 9; i++) {
+            send(server, "PUT", "/keys/private" + i, "v", token);
+            send(server, "PUT", "/v1/kv/private" + i, "v", token);
+        }
+
+        send(server, "DELETE", "/keys/private0", null, token);
+        send(server, "DELETE", "/keys/absent", null, token);
+        send(server, "POST", "/batch", """
+                {"operations":[{"op":"delete","key":"private1"},{"op":"delete","key":"private2"}]}""", token);
+        send(server, "PUT", "/v1/txn", "[{\"KV\":{\"Verb\":\"delete\",\"Key\":\"private0\"}}]", token);
+        send(server, "DELETE", "/v1/kv/private?recurse", null, token);
+        send(server, "GET", "/admin/audit", null, token);
+
+        assertThat(only(server).principal()).isEqualTo("ann");
+        assertThat(only(server).target()).containsEntry("deleted_keys", "12").containsEntry("requests", "4");
+        assertThat(content(server)).doesNotContain("private");
+    }
+
+    @Test
+    void shouldRecordForwardedDeletionsPerOriginalClientAtShutdown() throws IOException {
+        TestServer server = start(new TestServer());
+        for (int i = 0; i < 20; i++) {
+            send(server, "PUT", "/keys/k", "v");
+            send(server, "DELETE", "/keys/k", null, "X-Raftkv-Forwarded-For: by=node2;for=192.0.2." + i % 2);
+        }
+
+        servers.remove(0).close();
+
+        assertThat(entries(server))
+                .extracting(AuditEntry::clientAddress)
+                .containsExactlyInAnyOrder("192.0.2.0", "192.0.2.1");
     }
 
     private static int send(TestServer server, String method, String path, String body, String... headers)

@@ -29,8 +29,8 @@ final class DiskReserveGuardTest {
             assertThat(refusal.code()).isEqualTo(ErrorCode.NO_SPACE);
             assertThat(refusal.code().httpStatus()).isEqualTo(507);
             assertThat(refusal.getMessage())
-                    .contains("disk of node1 has 511 bytes free")
-                    .contains("reserve of 512");
+                    .contains("disk of node1 has 511B free")
+                    .contains("reserve of 512B");
         });
 
         free = 512;

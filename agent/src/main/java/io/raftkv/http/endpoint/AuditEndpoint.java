@@ -49,6 +49,7 @@ public final class AuditEndpoint {
             throw new ApiException(ErrorCode.OVERLOADED, "another request is already reading the audit log; try again");
         }
         try {
+            auditLog.flushSummaries();
             AuditReader.newestFirst(auditLog.files(), collector::accept);
         } catch (IOException e) {
             throw new ApiException(ErrorCode.INTERNAL, "cannot read the audit log: " + e.getMessage());

@@ -88,10 +88,11 @@ public final class InstrumentedKvService implements KvService {
             if (failure == null) {
                 raft.committed();
                 if (outcome instanceof CommandResult.Written written) {
-                    countMutations(mutations, written);
+                    countMutations(mutations, written, trace);
                 } else if (outcome instanceof CommandResult.Committed committed) {
                     usage.puts().add(committed.puts());
                     usage.deletes().add(committed.deletes());
+                    trace.addDeletedKeys(committed.deletes());
                 }
                 recordOperation(operation, outcome(operation, outcome), start);
                 record(trace);
@@ -119,12 +120,13 @@ public final class InstrumentedKvService implements KvService {
                         StorageOperation.LIST, failure == null ? StorageOutcome.SUCCESS : StorageOutcome.ERROR, start));
     }
 
-    private void countMutations(List<Mutation> mutations, CommandResult.Written written) {
+    private void countMutations(List<Mutation> mutations, CommandResult.Written written, RequestTrace trace) {
         for (int i = 0; i < mutations.size(); i++) {
             if (mutations.get(i) instanceof Mutation.Put) {
                 usage.puts().increment();
             } else if (written.mutations().get(i).existed()) {
                 usage.deletes().increment();
+                trace.addDeletedKeys(1);
             }
         }
     }

@@ -9,6 +9,7 @@ import io.raftkv.raft.EngineRole;
 import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.PeerAddress;
 import io.raftkv.raft.RaftEngine;
+import io.raftkv.util.ByteSizeFormat;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -102,8 +103,8 @@ public final class VoterDiskMonitor {
         PeerStorageStatus storage = storage(voter).orElseThrow();
         return storage.filesDeleted()
                 ? "the files of " + view.idOf(voter) + " were deleted"
-                : view.idOf(voter) + " has " + storage.freeBytes() + " bytes free, less than its reserve of "
-                        + storage.reserveBytes();
+                : view.idOf(voter) + " has " + ByteSizeFormat.format(storage.freeBytes())
+                        + " free, less than its reserve of " + ByteSizeFormat.format(storage.reserveBytes());
     }
 
     private void transferLeadership(List<PeerAddress> voters) {

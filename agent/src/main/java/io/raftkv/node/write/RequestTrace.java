@@ -13,6 +13,7 @@ public final class RequestTrace implements ProposalTimingListener {
     private final long[] nanos = new long[RequestPhase.values().length];
     private boolean cacheHit;
     private boolean formatsUpgraded;
+    private long deletedKeys;
 
     public RequestTrace() {
         Arrays.fill(nanos, -1);
@@ -54,6 +55,15 @@ public final class RequestTrace implements ProposalTimingListener {
 
     public boolean hasUpgradedFormats() {
         return formatsUpgraded;
+    }
+
+    /** Counts existing keys that the request deleted, for the audit log. */
+    public void addDeletedKeys(int count) {
+        deletedKeys += count;
+    }
+
+    public long deletedKeys() {
+        return deletedKeys;
     }
 
     /** Visits the phases that occurred, in order. */

@@ -118,7 +118,7 @@ final class VoterDiskMonitorTest {
         voters.check();
         assertThat(voters.rejection()).map(ApiException::code).contains(ErrorCode.NO_SPACE);
         assertThat(voters.rejection().orElseThrow().getMessage())
-                .contains("node2 has 99 bytes free, less than its reserve of 100")
+                .contains("node2 has 99B free, less than its reserve of 100B")
                 .contains("the files of node3 were deleted");
 
         says("node2", ENOUGH);

@@ -18,7 +18,7 @@ import java.util.Map;
  * @param forwarded whether this node forwarded the request, in which case the leader also logs it with the same
  *     {@code requestId}
  * @param action the route, e.g. {@code POST /cluster/remove}
- * @param target the objects that the request names, e.g. {@code node_id}
+ * @param target the objects that the request names, e.g. {@code node_id}, or an {@link AuditSummary}
  * @param lease the operation lease that the caller specified, along with {@code operation}
  * @param status the HTTP status of the response
  * @param code the error code; absent on success
@@ -44,4 +44,9 @@ public record AuditEntry(
         @JsonProperty("duration_ms") double durationMillis,
         Integer suppressed) {
     public static final int VERSION = 1;
+
+    /** Returns the address of the client, even if another node forwarded the request. */
+    public String clientAddress() {
+        return forwardedFor != null ? forwardedFor : address;
+    }
 }

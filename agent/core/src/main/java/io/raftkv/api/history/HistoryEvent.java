@@ -29,10 +29,23 @@ public record HistoryEvent(long timeMillis, String code, Map<String, String> det
     public static final String LEADER_WON = "LEADER_WON";
     /** The node lost leadership. Details: the {@code term} in which it led. */
     public static final String LEADER_LOST = "LEADER_LOST";
-    /** This node is the leader, and {@code member} has stopped responding. */
+    /** This node is the leader, and {@code member} has stopped responding. The detail {@code reached} is {@code false} if the member has never responded to this process. */
     public static final String MEMBER_SILENT = "MEMBER_SILENT";
     /** A {@code member} that this process found unresponsive is responding again. */
     public static final String MEMBER_BACK = "MEMBER_BACK";
+    /** A {@code member} was removed from the cluster. */
+    public static final String MEMBER_REMOVED = "MEMBER_REMOVED";
+    /**
+     * The node has had no leader for several seconds. Details: {@code silent}, the members that did not respond during
+     * that time. Each ID is followed by a comma, so that a truncated ID can be detected.
+     */
+    public static final String NO_LEADER = "NO_LEADER";
+    /** The node has a leader again. */
+    public static final String LEADER_FOUND = "LEADER_FOUND";
+    /** Most WAL fsyncs have been slow for several seconds. Details: {@code threshold_ms}. */
+    public static final String FSYNC_SLOW = "FSYNC_SLOW";
+    /** WAL fsync latency is below the threshold again. */
+    public static final String FSYNC_NORMAL = "FSYNC_NORMAL";
     /** Free space is below {@code storage.reserve}. Details: {@code free_bytes}, {@code reserve_bytes}. */
     public static final String DISK_SPACE_LOW = "ROOM_LOW";
     /** There is enough disk space again. Details: {@code free_bytes}. */

@@ -1,13 +1,11 @@
 package io.raftkv.ctl.base.output;
 
 import io.raftkv.config.ValueParsers;
+import io.raftkv.util.ByteSizeFormat;
 import io.raftkv.util.Check;
-import java.util.Locale;
 
 /** Parses and formats human-readable byte sizes. Output uses powers of 1024, such as {@code 1.2GiB}. */
 public final class HumanSize {
-    private static final String[] UNITS = {"B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"};
-
     private HumanSize() {}
 
     /**
@@ -30,14 +28,6 @@ public final class HumanSize {
     }
 
     public static String format(long bytes) {
-        double value = bytes;
-        int unit = 0;
-        while (Math.abs(value) >= 1024 && unit < UNITS.length - 1) {
-            value /= 1024;
-            unit++;
-        }
-        return unit == 0 || Math.abs(value) >= 100
-                ? Math.round(value) + UNITS[unit]
-                : String.format(Locale.ROOT, "%.1f%s", value, UNITS[unit]);
+        return ByteSizeFormat.format(bytes);
     }
 }

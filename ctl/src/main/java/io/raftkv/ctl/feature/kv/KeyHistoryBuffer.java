@@ -21,6 +21,7 @@ final class KeyHistoryBuffer {
     private final int limit;
     private final Deque<KeyHistoryItem> items = new ArrayDeque<>();
     private final List<Gap> gaps = new ArrayList<>();
+    private final ChangeBurstTracker burstTracker = new ChangeBurstTracker();
     private int count;
     private long bytes;
     private long omitted;
@@ -41,30 +42,35 @@ final class KeyHistoryBuffer {
      */
     record Gap(Instant from, Instant to, String reason) implements KeyHistoryItem {}
 
-    /**
-     * An unparsed change.
-     *
-     * @param line an output line of {@code offline history}, left unparsed because most lines are discarded
-     * @param unseen the period in which the change happened, if only its result is known
-     */
-    private record Line(String line, Gap unseen) implements KeyHistoryItem {}
+    /** @param bytes the length of the line from which the change was parsed */
+    private record SizedEvent(KeyEvent event, int bytes) implements KeyHistoryItem {}
 
     void add(Gap gap) {
         items.add(gap);
         gaps.add(gap);
     }
 
+    /**
+     * @param line an output line of {@code offline history}
+     * @param unseen the period in which the change happened, if only its result is known
+     */
     void add(String line, Gap unseen) {
-        items.add(new Line(line, unseen));
+        KeyEvent event = KeyEvent.of(line, unseen);
+        burstTracker.add(event);
+        items.add(new SizedEvent(event, line.length()));
         count++;
         bytes += line.length();
         while (count > limit || bytes > BYTES_MAX && count > 1) {
-            if (items.remove() instanceof Line oldest) {
+            if (items.remove() instanceof SizedEvent oldest) {
                 count--;
-                bytes -= oldest.line().length();
+                bytes -= oldest.bytes();
                 omitted++;
             }
         }
+    }
+
+    ChangeBurstTracker burstTracker() {
+        return burstTracker;
     }
 
     long total() {
@@ -82,7 +88,7 @@ final class KeyHistoryBuffer {
 
     List<KeyHistoryItem> items() {
         return items.stream()
-                .map(item -> item instanceof Line line ? KeyEvent.of(line) : item)
+                .map(item -> item instanceof SizedEvent sized ? sized.event() : item)
                 .toList();
     }
 
@@ -118,15 +124,14 @@ final class KeyHistoryBuffer {
             implements KeyHistoryItem {
         private static final String UTF8 = "utf8";
 
-        private static KeyEvent of(Line line) {
+        private static KeyEvent of(String line, Gap unseen) {
             JsonNode node;
             try {
-                node = Json.mapper().readTree(line.line());
+                node = Json.mapper().readTree(line);
             } catch (JsonProcessingException e) {
                 throw new UncheckedIOException(e);
             }
             boolean hasTimestamp = node.has("stamp_millis");
-            Gap unseen = line.unseen();
             String keyEncoding = node.at("/key/encoding").asText();
             return new KeyEvent(
                     hasTimestamp

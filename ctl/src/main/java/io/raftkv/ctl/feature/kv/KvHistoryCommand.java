@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.kv;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.RestoreTarget;
-import io.raftkv.ctl.base.host.HostCommand;
 import io.raftkv.ctl.base.output.Cell;
 import io.raftkv.ctl.base.output.Column;
 import io.raftkv.ctl.base.output.CommandReport;
@@ -48,7 +47,7 @@ import picocli.CommandLine.Parameters;
                     + " source covers are shown as gaps. This machine needs raftkv-agent and enough disk space for"
                     + " all of the cluster's data.",
             "Deletions caused by an expired TTL or the end of a session are marked. The history does not"
-                    + " record who made a change.",
+                    + " record who made a change; 'raftkvctl timeline' shows who deleted many keys.",
             "Exits with code 3 if a backup could not be read or no node was reachable."
         },
         footer = {
@@ -146,7 +145,14 @@ final class KvHistoryCommand extends CtlCommand {
             invocation.info(buffer.omitted()
                     + " older changes are not shown; raise --limit, or set --until to an earlier time");
         }
-        undoHint(invocation, items, sources).ifPresent(invocation::info);
+        new UndoHints(
+                        base64 ? List.of() : keys,
+                        prefixes,
+                        restoreOptions(invocation, sources),
+                        from,
+                        time -> notCovered(time, sources))
+                .of(buffer.burstTracker())
+                .forEach(invocation::info);
         return complete ? ExitCode.OK : ExitCode.PARTIAL;
     }
 
@@ -252,28 +258,6 @@ final class KvHistoryCommand extends CtlCommand {
     }
 
     /**
-     * Returns instructions for undoing the last overwrite or deletion, or empty if there was none. Expired keys are
-     * ignored.
-     */
-    private Optional<String> undoHint(Invocation invocation, List<KeyHistoryItem> items, KeyHistorySources sources) {
-        boolean anyExpired = items.stream().anyMatch(item -> item instanceof KeyEvent event && event.cause() != null);
-        String description = "the last change" + (anyExpired ? " by a client" : "");
-        for (int i = items.size() - 1; i >= 0; i--) {
-            if (items.get(i) instanceof KeyEvent event && event.replaced() && event.isText() && event.cause() == null) {
-                Instant before = event.time() == null
-                        ? Instant.parse(event.notBefore())
-                        : Instant.parse(event.time()).minusMillis(1);
-                return Optional.of(notCovered(before, sources)
-                        .map(reason -> "restore keys cannot undo " + description + ": " + reason
-                                + "\n  to rewrite the keys manually, get their full values with --values -o json")
-                        .orElseGet(() -> "to undo " + description + ":\n  "
-                                + restoreCommand(invocation, event, before, sources)));
-            }
-        }
-        return Optional.empty();
-    }
-
-    /**
      * Returns the reason that the time cannot be restored, if any. Follows the rule of {@code restore keys}, which
      * first backs up changes that are not yet in a backup.
      */
@@ -294,25 +278,18 @@ final class KvHistoryCommand extends CtlCommand {
         }
     }
 
-    /** Builds a restore command for the same cluster and repository as this command. */
-    private String restoreCommand(Invocation invocation, KeyEvent event, Instant before, KeyHistorySources sources) {
-        List<String> arguments = new ArrayList<>(List.of("raftkvctl", "restore", "keys"));
-        boolean startsWithDash = event.key().startsWith("-");
-        if (!startsWithDash) {
-            arguments.add(event.key());
+    /** Returns the options that select the same cluster, repository and key as this command. */
+    private List<String> restoreOptions(Invocation invocation, KeyHistorySources sources) {
+        List<String> options = new ArrayList<>();
+        sources.archives()
+                .filter(archives -> repository.isGiven())
+                .ifPresent(archives ->
+                        options.addAll(List.of("--repo", archives.repository().location())));
+        if (isGiven("--key-file")) {
+            keyFile.file(invocation, Optional.empty())
+                    .ifPresent(file -> options.addAll(List.of("--key-file", file.toString())));
         }
-        arguments.addAll(List.of("--to-time", before.toString()));
-        if (event.change().equals("put")) {
-            arguments.add("--overwrite");
-        }
-        if (repository.isGiven()) {
-            arguments.addAll(List.of(
-                    "--repo", sources.archives().orElseThrow().repository().location()));
-        }
-        invocation.globalOptions().contextName().ifPresent(name -> arguments.addAll(List.of("--context", name)));
-        if (startsWithDash) {
-            arguments.addAll(List.of("--", event.key()));
-        }
-        return HostCommand.of(arguments.toArray(String[]::new)).toShellLine();
+        invocation.globalOptions().contextName().ifPresent(name -> options.addAll(List.of("--context", name)));
+        return options;
     }
 }

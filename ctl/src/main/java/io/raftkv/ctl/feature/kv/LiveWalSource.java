@@ -11,6 +11,7 @@ import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.SourceNode;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.service.audit.AuditRow;
 import io.raftkv.ctl.service.backup.TemporaryRestoreDirectory;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.snapshot.FileHasher;
@@ -42,7 +43,9 @@ record LiveWalSource(String id, AgentClient agent, LiveWalRange log, boolean led
         Optional<LiveWalSource> best = Optional.empty();
         Optional<CtlException> lastFailure = Optional.empty();
         for (SourceNode node : nodes) {
-            AgentClient agent = invocation.agentOf(node.node());
+            AgentClient agent = invocation
+                    .agentOf(node.node())
+                    .withHeader(AgentClient.OPERATION_HEADER, AuditRow.KEY_HISTORY_OPERATION);
             try {
                 WalResponse wal = agent.withTimeout(invocation.timeout()).wal();
                 if (best.isEmpty() || wal.firstIndex() < best.get().log().firstIndex()) {

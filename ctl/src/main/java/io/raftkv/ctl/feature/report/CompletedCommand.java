@@ -22,8 +22,9 @@ record CompletedCommand(Instant time, String name, boolean ours) {
             "access close",
             "access open",
             "restore run",
-            "recover quorum");
-    static final List<String> RECOVERIES = List.of("restore run", "recover quorum");
+            "recover quorum",
+            "recover cluster");
+    static final List<String> RECOVERIES = List.of("restore run", "recover quorum", "recover cluster");
     static final List<String> BENCHMARKS = List.of("bench run", "bench compare");
     static final Set<String> KNOWN =
             Stream.of(CHANGES, RECOVERIES, BENCHMARKS).flatMap(List::stream).collect(Collectors.toUnmodifiableSet());

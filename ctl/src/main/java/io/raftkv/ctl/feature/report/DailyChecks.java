@@ -9,7 +9,9 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.TreeMap;
 
 /** Runs the daily checks: alerts, errors and disk space. */
 final class DailyChecks extends MaintenanceChecks {
@@ -70,12 +72,20 @@ final class DailyChecks extends MaintenanceChecks {
 
     private ChecklistResult errors() {
         ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.ERRORS);
+        long faults = reportData.events(lookbackStart(ChecklistItem.ERRORS)).stream()
+                .filter(event -> event.kind() == ReportEventKind.FAULT)
+                .count();
+        if (faults > 0) {
+            item.summary(ReportValueFormat.count(faults, "node or cluster failure"));
+        }
         reportEvent(item, ReportEventKind.FAULT);
+        item.unchecked(reportData.lostRecords());
         // A node records a crash only when it restarts.
         item.unchecked(reportData.histories().found().stream()
                 .filter(nodeHistory ->
                         !reportData.status().require(nodeHistory.id()).isUp())
-                .map(nodeHistory -> nodeHistory.id() + ": the node is down")
+                .map(nodeHistory -> nodeHistory.id() + ": the node "
+                        + reportData.status().require(nodeHistory.id()).describeOutage())
                 .toList());
         if (!hasHistory(item)) {
             return item.build();
@@ -112,11 +122,12 @@ final class DailyChecks extends MaintenanceChecks {
                 .filter(node -> node.diskFreeBytes() == null)
                 .map(node -> node.id() + ": free disk space is unknown")
                 .toList());
+        summarizeShortages(item);
         nodes.stream()
                 .filter(node -> node.diskFreeBytes() != null)
                 .min(Comparator.comparing(NodeStatus::diskFreeBytes))
                 .ifPresent(node -> {
-                    item.summary(node.id() + " has " + ReportValueFormat.bytes(node.diskFreeBytes()) + " free ("
+                    item.summary(node.id() + " now has " + ReportValueFormat.bytes(node.diskFreeBytes()) + " free ("
                             + node.diskUsedPercent() + "% used)"
                             + (nodes.size() > 1 ? ", the least of all nodes" : ""));
                     reportData
@@ -135,6 +146,23 @@ final class DailyChecks extends MaintenanceChecks {
         }
         reportEvent(item, ReportEventKind.ROOM);
         return item.build();
+    }
+
+    /** Shows the reserve that a node fell below, because the current usage does not explain that verdict. */
+    private void summarizeShortages(ChecklistResultBuilder item) {
+        Map<String, String> shortages = new TreeMap<>();
+        reportData.events(lookbackStart(ChecklistItem.DISK)).stream()
+                .filter(event -> event.kind() == ReportEventKind.ROOM)
+                .forEach(event -> shortages.put(
+                        event.node(), " fell below its disk reserve on " + reportData.minute(event.time())));
+        reportData.status().nodes().stream()
+                .filter(node ->
+                        node.diskFreeBytes() != null && node.diskFreeBytes() < reportData.reserveBytes(node.id()))
+                .forEach(node -> shortages.put(
+                        node.id(),
+                        " is below its disk reserve of "
+                                + ReportValueFormat.bytes(reportData.reserveBytes(node.id()))));
+        shortages.forEach((node, shortage) -> item.summary(node + shortage));
     }
 
     private static boolean isAboutDisk(ClusterFinding finding) {

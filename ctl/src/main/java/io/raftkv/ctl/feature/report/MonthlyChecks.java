@@ -2,6 +2,7 @@ package io.raftkv.ctl.feature.report;
 
 import io.raftkv.api.history.HistoryMetric;
 import io.raftkv.api.history.HistoryResolution;
+import io.raftkv.ctl.service.audit.MassDeletion;
 import io.raftkv.ctl.service.history.CapacityForecast;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,6 +30,9 @@ final class MonthlyChecks extends MaintenanceChecks {
     /** Matches the threshold of the {@code DrillTooOld} alert. */
     private static final Duration DRILL_AGE_MAX = Duration.ofDays(35);
 
+    /** Deletions that continue for longer than this are treated as the client's normal workload. */
+    private static final Duration BURST_LENGTH_MAX = Duration.ofMinutes(30);
+
     private static final Duration PLANNING_HORIZON = Duration.ofDays(180);
     private static final Map<String, String> MEMBERSHIP =
             Map.of("POST /cluster/join", "a node joined", "POST /cluster/remove", "a node was removed");
@@ -45,6 +49,7 @@ final class MonthlyChecks extends MaintenanceChecks {
     private ChecklistResult audit() {
         ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.AUDIT);
         item.unchecked(reportData.requests().gaps());
+        item.unchecked(reportData.lostRecords());
         if (reportData.requests().isBlind()) {
             return item.build();
         }
@@ -93,6 +98,7 @@ final class MonthlyChecks extends MaintenanceChecks {
                         "many requests from " + addresses(hour.getValue()) + " were denied in the hour starting "
                                 + reportData.minute(hour.getKey()),
                         list));
+        reportAggregatedRequests(item);
         Set<String> known = done.stream()
                 .filter(each -> each.time().isBefore(reportData.period().since()))
                 .map(ReportedAuditEntry::who)
@@ -106,6 +112,30 @@ final class MonthlyChecks extends MaintenanceChecks {
             item.note("new identities in this period: " + ReportValueFormat.truncatedList(unknown), list);
         }
         return item.build();
+    }
+
+    private void reportAggregatedRequests(ChecklistResultBuilder item) {
+        AggregatedRequests aggregated = reportData.aggregatedRequests();
+        if (!aggregated.backupClients().isEmpty()) {
+            item.summary(
+                    "repeated incremental backups by " + ReportValueFormat.truncatedList(aggregated.backupClients()));
+        }
+        List<MassDeletion> deletions = aggregated.deletions().stream()
+                .filter(deletion ->
+                        reportData.period().contains(deletion.totals().first())
+                                && deletion.totals().deletedKeys() >= MassDeletion.LARGE_KEYS_MIN
+                                && deletion.length().compareTo(BURST_LENGTH_MAX) < 0)
+                .toList();
+        deletions.stream()
+                .max(Comparator.comparingLong(deletion -> deletion.totals().deletedKeys()))
+                .ifPresent(largest -> item.note(
+                        largest.describe() + " on "
+                                + reportData.minute(largest.totals().first())
+                                + (deletions.size() == 1
+                                        ? ""
+                                        : ", the largest of "
+                                                + ReportValueFormat.count(deletions.size(), "mass deletion")),
+                        timelineCommand(largest.totals().first())));
     }
 
     private static List<ReportedAuditEntry> since(List<ReportedAuditEntry> requests, Instant time) {

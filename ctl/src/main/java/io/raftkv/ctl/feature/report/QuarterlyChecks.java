@@ -5,12 +5,15 @@ import io.raftkv.ctl.base.client.CertificateExpiry;
 import io.raftkv.ctl.base.client.CertificateExpiryThreshold;
 import io.raftkv.ctl.service.credentials.SecurityMode;
 import io.raftkv.ctl.service.credentials.SecurityStage;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Reports the four manual quarterly tasks, each with supporting data from the cluster. */
 final class QuarterlyChecks extends MaintenanceChecks {
@@ -129,14 +132,16 @@ final class QuarterlyChecks extends MaintenanceChecks {
                 .orElse(0L);
     }
 
-    /** Checks for a recovery rehearsal. Any cluster counts, because rehearsals do not run on the production cluster. */
+    /** Checks for a recovery rehearsal. Only other clusters count, because a recovery of this cluster is an incident. */
     private ChecklistResult recovery() {
         ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.RECOVERY);
-        Optional<Instant> rehearsed =
-                lastRun(item, completedCommand -> CompletedCommand.RECOVERIES.contains(completedCommand.name()));
+        Optional<Instant> rehearsed = lastRun(
+                item,
+                completedCommand ->
+                        !completedCommand.ours() && CompletedCommand.RECOVERIES.contains(completedCommand.name()));
         item.summary(rehearsed
-                .map(time -> "the last restore or quorum recovery from this machine was on " + reportData.day(time))
-                .orElse("no restore or quorum recovery has been run from this machine"));
+                .map(time -> "the last restore or quorum recovery of another cluster was on " + reportData.day(time))
+                .orElse("no restore or quorum recovery has been rehearsed from this machine"));
         scheduleRecurring(item, lastDone(item, rehearsed), "rehearse a cluster restore, for example in a playground");
         return item.build();
     }
@@ -152,13 +157,27 @@ final class QuarterlyChecks extends MaintenanceChecks {
     private ChecklistResult runbooks() {
         ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.RUNBOOKS);
         item.unchecked(reportData.histories().gaps());
+        item.unchecked(reportData.lostRecords());
         List<MaintenanceCause> incidents = reportData.events(Instant.EPOCH).stream()
                 .filter(ReportEvent::isTrouble)
                 .map(each -> new MaintenanceCause(each.time(), each.words()))
-                .toList();
+                .collect(Collectors.toCollection(ArrayList::new));
+        reportData.commands().found().stream()
+                .filter(command -> command.ours()
+                        && CompletedCommand.RECOVERIES.contains(command.name())
+                        && !endedQuorumLoss(command))
+                .forEach(command -> incidents.add(
+                        new MaintenanceCause(command.time(), "the cluster was recovered with " + command.name())));
         scheduleTriggered(item, "incident", incidents, "update your runbooks with the lessons learned");
         addTrend(
                 item, "incident", incidents.stream().map(MaintenanceCause::time).toList());
         return item.build();
+    }
+
+    /** Returns whether the command belongs to an incident that the node history already contains. */
+    private boolean endedQuorumLoss(CompletedCommand command) {
+        return reportData.quorumLosses().stream()
+                .anyMatch(loss ->
+                        Duration.between(loss.until(), command.time()).abs().toHours() == 0);
     }
 }

@@ -3,6 +3,7 @@ package io.raftkv.ctl.feature.report;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Role;
 import io.raftkv.api.access.AuditEntry;
+import io.raftkv.api.access.AuditSummary;
 import io.raftkv.api.access.Grant;
 import io.raftkv.api.access.SecretHash;
 import io.raftkv.api.access.StoredToken;
@@ -90,6 +91,7 @@ final class ReportCollector {
             Map<ChecklistItem, SignOff> signOffs) {
         HistoryClient historyClient = invocation.history(status, hosts);
         PartialResult<NodeHistory> hours = histories(historyClient, status.nodes(), HistoryResolution.HOUR, earliest);
+        PartialResult<AuditEntry> audit = auditEntries();
         return new ReportData(
                 period,
                 ZoneId.systemDefault(),
@@ -99,7 +101,8 @@ final class ReportCollector {
                 prometheus
                         .map(this::alerts)
                         .orElse(PartialResult.absent("no Prometheus server is configured (use --prometheus)")),
-                requests(),
+                requests(audit),
+                AggregatedRequests.of(audit.found(), hours.found(), period.since()),
                 commands(),
                 queryAgents(ReportCollector::snapshots),
                 queryAgents(ReportCollector::security),
@@ -163,8 +166,8 @@ final class ReportCollector {
         }
     }
 
-    private PartialResult<ReportedAuditEntry> requests() {
-        PartialResult<AuditEntry> lines = queryAgents((id, agent) -> {
+    private PartialResult<AuditEntry> auditEntries() {
+        return queryAgents((id, agent) -> {
             List<AuditEntry> entries = NodeAuditLogReader.read(agent, earliest, AUDIT_LINES_MAX);
             String oldest = entries.size() < AUDIT_LINES_MAX
                     ? null
@@ -177,7 +180,13 @@ final class ReportCollector {
                             true)
                     : PartialResult.of(entries);
         });
-        return lines.withValues(AuditRow.ofAgents(lines.found()).stream()
+    }
+
+    private static PartialResult<ReportedAuditEntry> requests(PartialResult<AuditEntry> lines) {
+        List<AuditEntry> individual = lines.found().stream()
+                .filter(entry -> AuditSummary.of(entry).isEmpty())
+                .toList();
+        return lines.withValues(AuditRow.ofAgents(individual).stream()
                 .map(ReportCollector::request)
                 .toList());
     }
@@ -187,7 +196,8 @@ final class ReportCollector {
                 || row.result().equals(ErrorCode.FORBIDDEN.name());
         return new ReportedAuditEntry(
                 Instant.parse(row.time()),
-                HostOutputRedactor.of(String.valueOf(row.who())),
+                // A personal token has the same name as its operator.
+                HostOutputRedactor.of(String.valueOf(row.who()).replaceFirst("^(.+) \\(\\1\\)$", "$1")),
                 String.valueOf(row.from()).replaceFirst(" via .*", ""),
                 row.what(),
                 row.succeeded(),
@@ -202,7 +212,11 @@ final class ReportCollector {
                     UserAuditLog.of(invocation.environment()).since(Instant.EPOCH)) {
                 String name = entry.argv().stream().limit(2).collect(Collectors.joining(" "));
                 if (CompletedCommand.KNOWN.contains(name) && Objects.equals(entry.exitCode(), 0)) {
-                    boolean ours = entry.cluster() == null || status.clusterId() == null
+                    // A cluster that is restored for a rehearsal gets the ID of the backup's cluster.
+                    boolean ours = name.equals("restore run")
+                                    || name.equals("recover cluster")
+                                    || entry.cluster() == null
+                                    || status.clusterId() == null
                             ? status.name().equals(entry.context())
                             : entry.cluster().startsWith(status.clusterId());
                     runs.add(new CompletedCommand(Instant.parse(entry.time()), name, ours));
@@ -263,7 +277,7 @@ final class ReportCollector {
 
     private <T> PartialResult<T> queryNode(NodeStatus node, BiFunction<String, AgentClient, PartialResult<T>> query) {
         if (!node.isUp() || node.http() == null) {
-            return PartialResult.failure("the node is down");
+            return PartialResult.failure("the node " + node.describeOutage());
         }
         try {
             return query.apply(node.id(), invocation.agentOf(status, node));

@@ -7,6 +7,8 @@ import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.TimeRange;
 import io.raftkv.ctl.service.history.CapacityForecast;
 import io.raftkv.ctl.service.history.FiredAlert;
+import io.raftkv.ctl.service.history.LeaderlessPeriod;
+import io.raftkv.ctl.service.history.LostHistory;
 import io.raftkv.ctl.service.history.NodeHistory;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,6 +40,7 @@ record ReportData(
         ClusterMetricsHistory detail,
         PartialResult<FiredAlert> alerts,
         PartialResult<ReportedAuditEntry> requests,
+        AggregatedRequests aggregatedRequests,
         PartialResult<CompletedCommand> commands,
         PartialResult<NodeSnapshotSummary> snapshots,
         PartialResult<NodeSecuritySummary> security,
@@ -99,11 +102,31 @@ record ReportData(
 
     /** Returns the events of all nodes, oldest first. */
     List<ReportEvent> events(Instant since) {
-        return histories.found().stream()
-                .flatMap(nodeHistory -> ReportEvent.of(nodeHistory).stream())
+        return Stream.concat(
+                        histories.found().stream().flatMap(nodeHistory -> ReportEvent.of(nodeHistory).stream()),
+                        quorumLosses().stream()
+                                .map(loss -> new ReportEvent(
+                                        loss.since(), loss.node(), ReportEventKind.FAULT, loss.describe())))
                 .filter(each -> !each.time().isBefore(since))
                 .sorted(Comparator.comparing(ReportEvent::time))
                 .toList();
+    }
+
+    List<LeaderlessPeriod> quorumLosses() {
+        return LeaderlessPeriod.of(histories.found()).stream()
+                .filter(LeaderlessPeriod::quorumLost)
+                .toList();
+    }
+
+    /** Describes the records of this period that were lost with former members. */
+    List<String> lostRecords() {
+        SortedMap<String, PartialResult<Void>> nodes = new TreeMap<>();
+        LostHistory.of(histories.found(), period.since())
+                .forEach(lost -> nodes.put(
+                        lost.node(),
+                        PartialResult.absent("history and audit log before " + minute(lost.until()) + " are missing ("
+                                + lost.reason() + ")")));
+        return PartialResult.ofNodes(nodes).gaps();
     }
 
     /** Returns a forecast for each node that has any history. */

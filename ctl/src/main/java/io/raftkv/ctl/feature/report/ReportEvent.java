@@ -10,7 +10,7 @@ import java.util.function.BiConsumer;
 /**
  * A node event that is relevant to a maintenance report.
  *
- * @param words the description, which begins with the node ID
+ * @param words the description
  */
 record ReportEvent(Instant time, String node, ReportEventKind kind, String words) {
 
@@ -38,6 +38,7 @@ record ReportEvent(Instant time, String node, ReportEventKind kind, String words
                 case HistoryEvent.DATA_DIFFERS -> add.accept(ReportEventKind.FAULT, " detected replica divergence");
                 case HistoryEvent.FENCED -> add.accept(ReportEventKind.FAULT, " was fenced");
                 case HistoryEvent.DISK_SPACE_LOW -> add.accept(ReportEventKind.ROOM, " ran out of disk space");
+                case HistoryEvent.FSYNC_SLOW -> add.accept(ReportEventKind.SLOW_DISK, " had a slow disk");
                 case HistoryEvent.SNAPSHOT_FAILED -> add.accept(ReportEventKind.SNAPSHOT, " could not take a snapshot");
                 case HistoryEvent.SNAPSHOT_DAMAGED ->
                     add.accept(ReportEventKind.SNAPSHOT, " detected a corrupt snapshot");
@@ -48,6 +49,9 @@ record ReportEvent(Instant time, String node, ReportEventKind kind, String words
     }
 
     boolean isTrouble() {
-        return kind == ReportEventKind.FAULT || kind == ReportEventKind.ROOM || kind == ReportEventKind.SNAPSHOT;
+        return kind == ReportEventKind.FAULT
+                || kind == ReportEventKind.ROOM
+                || kind == ReportEventKind.SLOW_DISK
+                || kind == ReportEventKind.SNAPSHOT;
     }
 }

@@ -7,5 +7,6 @@ enum ReportEventKind {
     LEADER,
     FAULT,
     ROOM,
+    SLOW_DISK,
     SNAPSHOT
 }

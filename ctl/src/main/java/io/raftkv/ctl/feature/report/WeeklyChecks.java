@@ -6,6 +6,8 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** Runs the weekly checks: latency, backups and snapshots. */
 final class WeeklyChecks extends MaintenanceChecks {
@@ -32,6 +34,14 @@ final class WeeklyChecks extends MaintenanceChecks {
         if (!hasHistory(item)) {
             return item.build();
         }
+        item.unchecked(reportData.lostRecords());
+        reportData.events(reportData.period().since()).stream()
+                .filter(event -> event.kind() == ReportEventKind.SLOW_DISK)
+                .collect(Collectors.toMap(ReportEvent::node, event -> event, (earlier, later) -> later, TreeMap::new))
+                .values()
+                .forEach(last -> item.note(
+                        last.words() + ", most recently on " + reportData.minute(last.time()),
+                        timelineCommand(last.time())));
         ClusterMetricsHistory current = reportData.current();
         long requests = current.sum(ClusterMetricsHistory.REQUESTS);
         item.summary(ReportValueFormat.count(requests, "request"));
@@ -71,6 +81,14 @@ final class WeeklyChecks extends MaintenanceChecks {
             item.due(
                     "recent " + operation + " p99 latency is " + ReportValueFormat.micros(open.median(time)),
                     "raftkvctl doctor");
+        } else if (median > SLOW_MICROS) {
+            String excess = "typical " + operation + " p99 latency is above the limit of "
+                    + ReportValueFormat.micros(SLOW_MICROS);
+            if (reportData.hours().highest(time).size() < HOURS_MIN) {
+                item.unchecked(List.of(excess + ", but a verdict requires " + HOURS_MIN + " hours of history"));
+            } else {
+                item.note(excess + " for this period", "raftkvctl doctor");
+            }
         } else if (previous > 0 && recent >= Math.max(SIGNIFICANT_MICROS, 2 * previous)) {
             item.note(
                     operation + " p99 latency was " + ReportValueFormat.micros(recent) + " in the last week, up from "

@@ -99,7 +99,20 @@ final class Redactor {
     private static final Pattern PLAIN_WORD = Pattern.compile("([a-z']{1,20}|CA|TLS|\\d{1,3})");
 
     private static final Set<String> SAFE_TARGETS = Set.of(
-            "node_id", "addr", "http", "nonvoter", "auto", "take_over", "ttl_ms", "level", "logger", "first_use");
+            "node_id",
+            "addr",
+            "http",
+            "nonvoter",
+            "auto",
+            "take_over",
+            "ttl_ms",
+            "level",
+            "logger",
+            "first_use",
+            "first",
+            "last",
+            "requests",
+            "deleted_keys");
 
     private static final Set<String> SAFE_AUTH_SETTINGS =
             Set.of("auth.enabled", "auth.anonymous", "auth.public_stats", "auth.public_metrics");

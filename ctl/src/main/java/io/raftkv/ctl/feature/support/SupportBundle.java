@@ -6,17 +6,21 @@ import io.raftkv.ctl.base.output.HumanSize;
 import io.raftkv.ctl.base.output.TextStyle;
 import io.raftkv.ctl.cli.CtlVersion;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** The collected parts of a support bundle. Also summarizes them for the bundle's README and for the terminal. */
 record SupportBundle(String context, Instant made, Instant since, List<CollectedPart> parts) {
     private static final int INDENT = "MISSING  ".length();
 
+    private static final Pattern TIMED_OUT = Pattern.compile(" within \\d|timed out");
+    private static final int LONGER_TIMEOUT_FACTOR = 3;
     private static final List<String> EXCLUDED = List.of(
             "keys, values, prefixes and lock names",
             "secrets, tokens and their permissions, certificates and private keys",
@@ -120,7 +124,7 @@ record SupportBundle(String context, Instant made, Instant since, List<Collected
                         .collect(Collectors.joining("", "\n" + heading + "\n", ""));
     }
 
-    CommandReport report(Path file, long sizeBytes) {
+    CommandReport report(Path file, long sizeBytes, Duration deadline) {
         CommandReport report = CommandReport.of(
                         "SupportBundle",
                         new Summary(
@@ -138,6 +142,13 @@ record SupportBundle(String context, Instant made, Instant since, List<Collected
         missingFiles()
                 .forEach(missingFiles ->
                         report.wrappedLine(INDENT, Cell.of("MISSING  ", TextStyle.WARNING), missingFiles.describe()));
+        if (missingFiles().stream()
+                .anyMatch(missing -> TIMED_OUT.matcher(missing.reason()).find())) {
+            report.wrappedLine(
+                    INDENT,
+                    "NOTE     some parts timed out; to wait longer, repeat the command with --timeout "
+                            + LONGER_TIMEOUT_FACTOR * Math.max(1, deadline.toMinutes()) + "m");
+        }
         if (!truncatedPaths().isEmpty()) {
             report.wrappedLine(
                     INDENT, "NOTE     truncated to the newest lines: " + String.join(", ", truncatedPaths()));

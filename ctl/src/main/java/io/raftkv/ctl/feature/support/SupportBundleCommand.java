@@ -62,7 +62,7 @@ final class SupportBundleCommand extends CtlCommand {
         try (BundleArchiveWriter file =
                 BundleArchiveWriter.prepare(target == null ? Path.of("") : target, context, now)) {
             SupportBundle bundle = new SupportBundle(context, now, from, collect(invocation, from, deadline));
-            invocation.print(bundle.report(file.path(), file.write(bundle.files())));
+            invocation.print(bundle.report(file.path(), file.write(bundle.files()), deadline));
             return bundle.isComplete() ? ExitCode.OK : ExitCode.PARTIAL;
         }
     }

@@ -1,8 +1,11 @@
 package io.raftkv.ctl.feature.timeline;
 
+import io.raftkv.api.ExitCode;
 import io.raftkv.api.access.AuditEntry;
+import io.raftkv.api.access.AuditSummary;
 import io.raftkv.ctl.base.journal.OperationState;
 import io.raftkv.ctl.base.journal.StoredOperation;
+import io.raftkv.ctl.service.audit.AuditRow;
 import io.raftkv.ctl.service.audit.CommandAuditEntry;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,14 +27,18 @@ final class AdminAction {
 
     private static final String TRANSFER = "POST /cluster/transfer";
     private static final String DRAIN = "POST /admin/drain";
+    private static final String JOIN = "POST /cluster/join";
 
     /** Allows for the delay between a response and the event that it caused, and for residual clock skew. */
     private static final Duration TOLERANCE = Duration.ofSeconds(2);
 
     private static final int FIRST_ERROR_STATUS = 400;
+    /** The longest pause between two rounds of rolling restarts that belong to one command. */
+    private static final Duration ROUND_PAUSE_MAX = Duration.ofMinutes(1);
 
     /** Commands and requests that typically run on a schedule. */
-    private static final Set<String> ROUTINE = Set.of("backup", "snapshot", BACKUP, "POST /admin/snapshot");
+    private static final Set<String> ROUTINE =
+            Set.of("backup", "snapshot", BACKUP, AuditRow.BACKUP_POSITION, "POST /admin/snapshot");
 
     private static final Map<String, String> REQUESTS = Map.ofEntries(
             Map.entry(BACKUP, "backup"),
@@ -39,12 +46,15 @@ final class AdminAction {
             Map.entry(TRANSFER, "leader transfer"),
             Map.entry(DRAIN, "drain"),
             Map.entry("POST /admin/undrain", "undrain"),
-            Map.entry("POST /cluster/join", "join"),
+            Map.entry(JOIN, "join"),
             Map.entry("POST /cluster/remove", "remove"),
             Map.entry("POST /cluster/promote", "promote"),
             Map.entry("POST /admin/tokens", "token create"),
             Map.entry("PUT /admin/tokens", "token rotate"),
             Map.entry("DELETE /admin/tokens", "token revoke"),
+            Map.entry(AuditRow.BACKUP_POSITION, "report the backup position"),
+            Map.entry("PUT /admin/records", "update the record"),
+            Map.entry("DELETE /admin/records", "delete the record"),
             Map.entry("PUT /admin/log-level", "log level"),
             Map.entry(ACQUIRE_LEASE, "acquire the lease"),
             Map.entry("PUT /admin/lease", "renew the lease"),
@@ -53,16 +63,22 @@ final class AdminAction {
     private final Instant since;
     private final String actor;
     private final String name;
-    private final String description;
+    private String description;
     private final String operation;
+    /** The IDs of all operations, because some commands run one operation per round of restarts. */
+    private final Set<String> operations = new LinkedHashSet<>();
+
     private final boolean routine;
     private final List<Outage> restarts = new ArrayList<>();
     private final List<LeadershipChange> transfers = new ArrayList<>();
+    private final Set<String> joinedNodes = new LinkedHashSet<>();
     private Instant until;
     private boolean isDisruptive;
 
-    /** A description of the failure, or {@code null} if there was none. */
-    private String failure;
+    /** A description of the outcome, or {@code null} if the action completed successfully. */
+    private String caveat;
+    /** Whether {@link #caveat} describes a normal state, such as a planned pause. */
+    private boolean expected;
 
     private AdminAction(
             Instant since, String actor, String name, String description, String operation, boolean routine) {
@@ -81,7 +97,7 @@ final class AdminAction {
      *
      * @param command the command's completion entry, or its start entry if it did not finish
      */
-    static AdminAction of(CommandAuditEntry command, Optional<StoredOperation> journal) {
+    static AdminAction of(CommandAuditEntry command, Optional<StoredOperation> journal, boolean processAlive) {
         Instant written = Instant.parse(command.time());
         List<String> args =
                 command.argv().stream().filter(word -> !word.equals("--yes")).toList();
@@ -99,13 +115,18 @@ final class AdminAction {
                 ROUTINE.contains(name.split(" ", 2)[0]));
         action.until = written;
         if (command.exitCode() == null) {
-            boolean running = journal.filter(stored -> stored.state() == OperationState.RUNNING)
-                    .isPresent();
-            action.failure = running ? "still running" : "did not finish";
+            boolean running = processAlive
+                    || journal.filter(stored -> stored.state() == OperationState.RUNNING)
+                            .isPresent();
+            action.expected = running;
+            action.caveat = running ? "still running" : "did not finish";
             journal.flatMap(StoredOperation::operation)
                     .ifPresent(known -> action.last(Instant.ofEpochMilli(known.lastMillis())));
+        } else if (command.exitCode() == ExitCode.PARTIAL.value()) {
+            action.expected = name.startsWith("access ") || name.startsWith("auth ") || args.contains("--new-ca");
+            action.caveat = action.expected ? "paused until clients are updated" : "partially completed (exit code 3)";
         } else if (command.exitCode() != 0) {
-            action.failure = "failed with exit code " + command.exitCode();
+            action.caveat = "failed with exit code " + command.exitCode();
         }
         return action;
     }
@@ -118,7 +139,9 @@ final class AdminAction {
      */
     static AdminAction of(AuditEntry first, Instant time, boolean grouped) {
         Map<String, String> target = Objects.requireNonNullElse(first.target(), Map.of());
-        String name = REQUESTS.getOrDefault(first.action(), first.action());
+        String name = isKeyHistory(first)
+                ? "kv history (data export)"
+                : REQUESTS.getOrDefault(first.action(), first.action());
         String description = name + subject(first, target);
         if (grouped && first.action().equals(ACQUIRE_LEASE) && target.containsKey("operation")) {
             description = target.get("operation").replace(" (operation " + first.operation() + ")", "");
@@ -129,10 +152,48 @@ final class AdminAction {
                 actor(first),
                 name,
                 description,
-                first.operation(),
+                isKeyHistory(first) ? null : first.operation(),
                 ROUTINE.contains(first.action()));
         action.continueWith(first, time);
         return action;
+    }
+
+    /** Returns whether a starting node added itself to the cluster with this request. */
+    static boolean isAutomaticJoin(AuditEntry request) {
+        return request.action().equals(JOIN)
+                && request.status() < FIRST_ERROR_STATUS
+                && request.target() != null
+                && "true".equals(request.target().get("auto"));
+    }
+
+    static boolean isKeyHistory(AuditEntry request) {
+        return request.action().equals(BACKUP) && AuditRow.KEY_HISTORY_OPERATION.equals(request.operation());
+    }
+
+    /** Returns the entry for the repeated requests of a continuous backup. */
+    static TimelineEntry repeated(AuditEntry request, AuditSummary totals) {
+        return TimelineEntry.at(
+                        totals.first(),
+                        TimelineCategory.ACTION,
+                        TimelineSeverity.ROUTINE,
+                        null,
+                        actor(request) + ": " + REQUESTS.getOrDefault(request.action(), request.action()))
+                .append(totals.requests() == 1 ? "" : ", " + TimelineEntry.pluralize(totals.requests(), "time"))
+                .withEnd(totals.last())
+                .withCount((int) totals.requests());
+    }
+
+    /** Extends this action if the other is its next round. Rounds have titles of the form "command: round". */
+    boolean tryAddRound(AdminAction next) {
+        String command = name.split(": ", 2)[0];
+        boolean isRound = caveat == null
+                && next.name.startsWith(command + ": ")
+                && !next.name.equals(name)
+                && next.since.isBefore(until.plus(ROUND_PAUSE_MAX));
+        if (isRound) {
+            description = command;
+        }
+        return isRound;
     }
 
     private static String subject(AuditEntry request, Map<String, String> target) {
@@ -148,14 +209,20 @@ final class AdminAction {
     /** Describes the caller. The principal is authenticated by a token, whereas the operator name is self-reported. */
     static String actor(AuditEntry request) {
         if (request.principal() != null && !request.principal().equals("anonymous")) {
-            return request.principal() + (request.operator() == null ? "" : " (" + request.operator() + ")");
+            return request.principal()
+                    + (request.operator() == null || request.operator().equals(request.principal())
+                            ? ""
+                            : " (" + request.operator() + ")");
         }
-        String address = request.forwardedFor() != null ? request.forwardedFor() : request.address();
-        return request.operator() != null ? request.operator() : "anonymous at " + address;
+
+        return request.operator() != null ? request.operator() : "anonymous at " + request.clientAddress();
     }
 
     /** Adds a request of a command that recorded its own outcome. */
     void include(AuditEntry request) {
+        if (operation != null && request.operation() != null) {
+            operations.add(request.operation());
+        }
         isDisruptive |= request.action().equals(TRANSFER) || request.action().equals(DRAIN);
     }
 
@@ -168,7 +235,7 @@ final class AdminAction {
         last(time);
         if (!request.action().equals(RELEASE_LEASE) || name.equals(REQUESTS.get(RELEASE_LEASE))) {
             String code = Objects.requireNonNullElse(request.code(), "HTTP " + request.status());
-            failure = request.status() < FIRST_ERROR_STATUS ? null : "failed with " + code;
+            caveat = request.status() < FIRST_ERROR_STATUS ? null : "failed with " + code;
         }
     }
 
@@ -209,15 +276,18 @@ final class AdminAction {
         transfers.add(transfer);
     }
 
+    void addJoinedNode(String id) {
+        joinedNodes.add(id);
+    }
+
     TimelineEntry entry() {
-        TimelineSeverity timelineSeverity = failure != null
+        TimelineSeverity timelineSeverity = caveat != null && !expected
                 ? TimelineSeverity.WARNING
                 : routine ? TimelineSeverity.ROUTINE : TimelineSeverity.NOTICE;
-        String outcome = failure == null ? "" : ", " + failure;
+        String outcome = caveat == null ? "" : ", " + caveat;
         TimelineEntry entry = TimelineEntry.at(
                         since, TimelineCategory.ACTION, timelineSeverity, null, actor + ": " + name + outcome)
-                .withText(actor + ": " + description + (operation == null ? "" : " (operation " + operation + ")")
-                        + outcome)
+                .withText(actor + ": " + description + describeOperations() + outcome)
                 .withEnd(until);
         Map<String, Set<String>> nodesByChange = new LinkedHashMap<>();
         String verb = restarts.stream().anyMatch(Outage::wasRunning) ? "restarted " : "started ";
@@ -227,11 +297,21 @@ final class AdminAction {
         for (Map.Entry<String, Set<String>> group : nodesByChange.entrySet()) {
             entry = entry.append("; " + verb + String.join(", ", group.getValue()) + group.getKey());
         }
+        if (!joinedNodes.isEmpty()) {
+            entry = entry.append("; " + String.join(", ", joinedNodes) + " joined");
+        }
         if (!transfers.isEmpty()) {
             LeadershipChange last = transfers.get(transfers.size() - 1);
             entry = entry.append("; " + last.won().node() + " became leader"
                     + (transfers.size() > 1 ? " after " + transfers.size() + " leadership transfers" : ""));
         }
         return entry;
+    }
+
+    private String describeOperations() {
+        if (operations.size() > 1) {
+            return " (operations " + String.join(", ", operations) + ")";
+        }
+        return operation == null ? "" : " (operation " + operation + ")";
     }
 }

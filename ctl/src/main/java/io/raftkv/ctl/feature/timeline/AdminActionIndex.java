@@ -1,8 +1,10 @@
 package io.raftkv.ctl.feature.timeline;
 
 import io.raftkv.api.access.AuditEntry;
+import io.raftkv.api.access.AuditSummary;
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.StoredOperation;
+import io.raftkv.ctl.service.audit.AuditRow;
 import io.raftkv.ctl.service.audit.CommandAuditEntry;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,19 +37,32 @@ final class AdminActionIndex {
     private static final Duration CONFIRMATION_MAX = Duration.ofMinutes(10);
 
     private final List<AdminAction> all = new ArrayList<>();
-    private final List<TimelineEntry> denials = new ArrayList<>();
+    private final List<TimelineEntry> requestEntries = new ArrayList<>();
     private final Map<String, NavigableMap<Instant, AdminAction>> commandsByOperator = new HashMap<>();
     private final NavigableMap<Instant, AdminAction> backups = new TreeMap<>();
+    private final NavigableMap<Instant, AdminAction> localOperations = new TreeMap<>();
     private final NavigableMap<Instant, AdminAction> disruptive = new TreeMap<>();
     private final Map<String, AdminAction> inProgress = new HashMap<>();
+    private final Map<String, AdminAction> lastOperationByActor = new HashMap<>();
 
     /** @param grouped whether to merge each request into the command or operation that it belongs to */
     AdminActionIndex(TimelineSources sources, boolean grouped) {
-        sources.commands().forEach(command -> add(command, sources.operations()));
+        sources.commands().forEach(command -> add(command, sources));
         for (TimelineAuditEntry request : sources.requests()) {
-            if (isDenied(request.entry())) {
-                denials.add(denial(request));
-            } else if (grouped) {
+            if (grouped
+                    && request.entry().action().equals(AuditRow.BACKUP_POSITION)
+                    && request.entry().code() == null) {
+                continue;
+            }
+            Optional<AuditSummary> summary = AuditSummary.of(request.entry());
+            if (summary.isPresent()) {
+                summary.filter(totals -> totals.deletedKeys() == 0)
+                        .map(totals -> totals.withoutClockOffset(
+                                sources.clockAhead(request.entry().node())))
+                        .ifPresent(totals -> requestEntries.add(AdminAction.repeated(request.entry(), totals)));
+            } else if (isDenied(request.entry())) {
+                requestEntries.add(denial(request));
+            } else if (grouped && !AdminAction.isKeyHistory(request.entry())) {
                 add(request.entry(), request.time());
             } else {
                 all.add(AdminAction.of(request.entry(), request.time(), false));
@@ -56,14 +71,19 @@ final class AdminActionIndex {
         all.stream().filter(AdminAction::isDisruptive).forEach(action -> disruptive.put(action.since(), action));
     }
 
-    private void add(CommandAuditEntry command, List<StoredOperation> journals) {
-        AdminAction action =
-                AdminAction.of(command, command.exitCode() == null ? journal(command, journals) : Optional.empty());
+    private void add(CommandAuditEntry command, TimelineSources sources) {
+        AdminAction action = AdminAction.of(
+                command,
+                command.exitCode() == null ? journal(command, sources.operations()) : Optional.empty(),
+                sources.running().contains(command.id()));
         all.add(action);
         commandsByOperator
                 .computeIfAbsent(
                         command.operator().user() + "@" + command.operator().host(), name -> new TreeMap<>())
                 .put(action.since(), action);
+        if (action.operation() != null) {
+            localOperations.put(action.since(), action);
+        }
         if (action.isBackup()) {
             backups.put(action.since(), action);
         }
@@ -74,6 +94,10 @@ final class AdminActionIndex {
      * operation is assumed.
      */
     static Optional<StoredOperation> journal(CommandAuditEntry command, List<StoredOperation> journals) {
+        if (command.argv().indexOf("backup") == 0) {
+            // Backup commands run no operations, and a continuous backup never finishes.
+            return Optional.empty();
+        }
         long begun = Instant.parse(command.time()).toEpochMilli();
         return journals.stream()
                 .filter(stored ->
@@ -89,13 +113,24 @@ final class AdminActionIndex {
     }
 
     private void add(AuditEntry request, Instant time) {
-        NavigableMap<Instant, AdminAction> commands = request.action().equals(AdminAction.BACKUP)
-                ? backups
-                : commandsByOperator.getOrDefault(request.operator(), new TreeMap<>());
+        if (AdminAction.isAutomaticJoin(request)) {
+            Optional<AdminAction> cause = latest(localOperations, time, action -> action.covers(time));
+            if (cause.isPresent()) {
+                cause.get().addJoinedNode(request.target().get("node_id"));
+                return;
+            }
+        }
+        NavigableMap<Instant, AdminAction> commands =
+                request.action().equals(AdminAction.BACKUP) && request.operator() == null
+                        ? backups
+                        : commandsByOperator.getOrDefault(
+                                request.operator() != null ? request.operator() : request.principal(), new TreeMap<>());
         Optional<AdminAction> command = latest(
-                commands,
-                time,
-                action -> action.covers(time) && Objects.equals(action.operation(), request.operation()));
+                        commands,
+                        time,
+                        action -> action.covers(time) && Objects.equals(action.operation(), request.operation()))
+                // A command that runs several operations records only the last ID.
+                .or(() -> latest(commands, time, action -> action.covers(time) && action.operation() != null));
         if (command.isPresent()) {
             command.get().include(request);
             return;
@@ -110,7 +145,16 @@ final class AdminActionIndex {
             return;
         }
         action = AdminAction.of(request, time, true);
-        all.add(action);
+        AdminAction previous = lastOperationByActor.get(AdminAction.actor(request));
+        if (previous != null && previous.tryAddRound(action)) {
+            action = previous;
+            action.continueWith(request, time);
+        } else {
+            all.add(action);
+        }
+        if (request.operation() != null) {
+            lastOperationByActor.put(AdminAction.actor(request), action);
+        }
         if (acquiresLease || belongs) {
             inProgress.put(correlationKey, action);
         }
@@ -148,7 +192,7 @@ final class AdminActionIndex {
     }
 
     List<TimelineEntry> entries() {
-        List<TimelineEntry> entries = new ArrayList<>(denials);
+        List<TimelineEntry> entries = new ArrayList<>(requestEntries);
         all.forEach(action -> entries.add(action.entry()));
         return entries;
     }

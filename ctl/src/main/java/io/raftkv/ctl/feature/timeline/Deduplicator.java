@@ -87,7 +87,8 @@ final class Deduplicator {
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
         long amount = group.stream().mapToLong(TimelineEntry::amount).sum();
-        String text = first.gist() + ", " + TimelineEntry.pluralize(group.size(), "time");
+        int count = group.stream().mapToInt(TimelineEntry::count).sum();
+        String text = first.gist() + ", " + TimelineEntry.pluralize(count, "time");
         if (amount > group.size()) {
             text += " ("
                     + TimelineEntry.pluralize(amount, first.kind() == TimelineCategory.DELETION ? "key" : "request")
@@ -106,6 +107,6 @@ final class Deduplicator {
                 text,
                 first.gist(),
                 amount,
-                group.size());
+                count);
     }
 }

@@ -2,6 +2,7 @@ package io.raftkv.ctl.feature.timeline;
 
 import io.raftkv.api.history.HistoryEvent;
 import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.service.history.LostHistory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -58,6 +59,27 @@ record LeadershipChange(String before, NodeEvent end, NodeEvent won) {
                 gap.toSeconds() < 1
                         ? entry
                         : entry.append(", after " + HumanDuration.format(gap) + " without a leader"));
+    }
+
+    /** Splits this change in two if a node whose history is lost may have been the leader in between. */
+    List<LeadershipChange> splitAround(List<LostHistory> lost) {
+        if (won == null || end == null || isComplete(lost) || isDirectSuccession()) {
+            return List.of(this);
+        }
+        LeadershipChange election = new LeadershipChange(null, null, won);
+        return end.is(HistoryEvent.LEADER_LOST)
+                ? List.of(new LeadershipChange(before, end, null), election)
+                : List.of(election);
+    }
+
+    private boolean isDirectSuccession() {
+        return !won.node().equals(before)
+                && Duration.between(end.time(), won.time()).compareTo(ELECTION_MAX) <= 0;
+    }
+
+    /** Returns whether no lost history extends into this change. */
+    boolean isComplete(List<LostHistory> lost) {
+        return end == null || lost.stream().noneMatch(history -> history.until().isAfter(end.time()));
     }
 
     private TimelineEntry leaderless() {

@@ -59,6 +59,9 @@ record NodeEvent(Instant time, String node, String code, Map<String, String> det
                     HistoryEvent.LEADER_WON,
                     HistoryEvent.MEMBER_BACK,
                     HistoryEvent.DISK_SPACE_RECOVERED,
+                    HistoryEvent.MEMBER_REMOVED,
+                    HistoryEvent.LEADER_FOUND,
+                    HistoryEvent.FSYNC_NORMAL,
                     HistoryEvent.SNAPSHOT_INSTALLED -> TimelineSeverity.NOTICE;
             case HistoryEvent.FAILED,
                     HistoryEvent.VANISHED,
@@ -90,6 +93,11 @@ record NodeEvent(Instant time, String node, String code, Map<String, String> det
             case HistoryEvent.FILES_GONE -> "lost files from its data directory";
             case HistoryEvent.DATA_DIFFERS -> "detected replica divergence";
             case HistoryEvent.FENCED -> "was fenced";
+            case HistoryEvent.MEMBER_REMOVED -> "recorded the removal of " + member();
+            case HistoryEvent.NO_LEADER -> "had no leader";
+            case HistoryEvent.LEADER_FOUND -> "had a leader again";
+            case HistoryEvent.FSYNC_SLOW -> "had a slow disk";
+            case HistoryEvent.FSYNC_NORMAL -> "had normal fsync latency again";
             default -> "reported " + code;
         };
     }
@@ -105,7 +113,15 @@ record NodeEvent(Instant time, String node, String code, Map<String, String> det
                     HistoryEvent.MEMBER_SILENT,
                     HistoryEvent.MEMBER_BACK,
                     HistoryEvent.FILES_GONE,
+                    HistoryEvent.MEMBER_REMOVED,
                     HistoryEvent.DATA_DIFFERS -> "";
+            case HistoryEvent.NO_LEADER ->
+                detail("silent")
+                        .filter(ids -> ids.contains(","))
+                        .map(ids -> " and no contact with "
+                                + ids.substring(0, ids.lastIndexOf(',')).replace(",", ", "))
+                        .orElse("");
+            case HistoryEvent.FSYNC_SLOW -> formatDetail(": most WAL fsyncs took over %s ms", "threshold_ms");
             case HistoryEvent.DISK_SPACE_LOW, HistoryEvent.DISK_SPACE_RECOVERED ->
                 formatSize(": %s free", "free_bytes") + formatSize(", below the reserve of %s", "reserve_bytes");
             case HistoryEvent.FENCED -> formatDetail(": %s", "problem");

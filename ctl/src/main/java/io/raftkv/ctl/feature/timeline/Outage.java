@@ -30,6 +30,9 @@ final class Outage {
     /** A new leader may date a member's silence to slightly before it recorded its own election. */
     private static final Duration ELECTION_TOLERANCE = Duration.ofSeconds(2);
 
+    /** An agent that was unresponsive for longer than this before a requested stop had a separate outage. */
+    private static final Duration SHUTDOWN_TIME = Duration.ofSeconds(5);
+
     private final String node;
     private Instant since;
     private Instant until;
@@ -40,6 +43,10 @@ final class Outage {
     private NodeEvent failedStart;
     private NodeEvent start;
     private NodeEvent previousStart;
+    /** Whether the leader had never reached the node, as is the case before a new member's first start. */
+    private boolean neverReached;
+    /** Whether the node was still unresponsive when its process exited. */
+    private boolean endedByExit;
 
     private Outage(String node, Instant since) {
         this.node = node;
@@ -70,6 +77,11 @@ final class Outage {
                     .filter(change -> node.equals(change.before()) && !change.isOrderly())
                     .ifPresent(change -> since = change.time());
         }
+    }
+
+    /** Returns whether the leader was only waiting for a new member to start. */
+    private boolean isStartupDelay(Instant now) {
+        return neverReached && end == null && failedStart == null && isWithin(since, now, MAX_DETECTION_DELAY);
     }
 
     private static boolean isWithin(Instant earlier, Instant later, Duration limit) {
@@ -143,7 +155,7 @@ final class Outage {
                         TimelineCategory.NODE,
                         TimelineSeverity.FAILURE,
                         node,
-                        node + " stopped responding to the leader")
+                        node + (neverReached ? " did not respond to the leader" : " stopped responding to the leader"))
                 : TimelineEntry.at(since, TimelineCategory.NODE, causeEntry.weight(), node, causeEntry.gist())
                         .withText(causeEntry.text());
         if (silence == null) {
@@ -155,6 +167,9 @@ final class Outage {
         if (until == null && !down) {
             // The node was removed, or only an older agent saw it recover.
             return entry.append("; no recovery was recorded");
+        }
+        if (endedByExit) {
+            return entry.append(" while it was running").withEnd(until);
         }
         String recovery = until == null
                 ? "; it has not recovered"
@@ -214,8 +229,10 @@ final class Outage {
 
         private void onExit(NodeEvent event) {
             Outage earlier = ongoing.get(event.node());
-            if (earlier != null && earlier.end == null && !isWithin(earlier.since, event.time(), MAX_DETECTION_DELAY)) {
-                // The node was partitioned first and exited much later.
+            Duration tolerance = event.is(HistoryEvent.STOPPED) ? SHUTDOWN_TIME : MAX_DETECTION_DELAY;
+            if (earlier != null && earlier.end == null && !isWithin(earlier.since, event.time(), tolerance)) {
+                // The node was partitioned or fenced first and exited later.
+                earlier.endedByExit = true;
                 ongoing.remove(event.node()).until = event.time();
             }
             Outage outage = open(event.node(), event);
@@ -226,6 +243,10 @@ final class Outage {
             Outage outage = open(event.node(), event);
             outage.start = event;
             outage.previousStart = lastStart.put(event.node(), event);
+            if (outage.previousStart == null && outage.isStartupDelay(event.time())) {
+                outage.silence = null;
+                outage.since = event.time();
+            }
             ongoing.remove(event.node()).until = event.time();
         }
 
@@ -234,6 +255,9 @@ final class Outage {
             boolean vanished = outage.end != null && outage.end.is(HistoryEvent.VANISHED);
             if (vanished && outage.silence == null && isWithin(outage.since, event.time(), MAX_DETECTION_DELAY)) {
                 outage.since = event.time();
+            }
+            if (outage.silence == null) {
+                outage.neverReached = event.detail("reached").equals(Optional.of("false"));
             }
             outage.silence = event;
         }
@@ -246,6 +270,10 @@ final class Outage {
             Outage outage = ongoing.get(node);
             if (outage != null && outage.end == null && outage.failedStart == null) {
                 ongoing.remove(node).until = time;
+                NodeEvent start = lastStart.get(node);
+                if (outage.isStartupDelay(time) && start != null && isWithin(start.time(), time, MAX_DETECTION_DELAY)) {
+                    outages.remove(outage);
+                }
             }
         }
     }

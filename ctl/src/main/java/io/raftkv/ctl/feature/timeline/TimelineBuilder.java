@@ -5,22 +5,29 @@ import io.raftkv.api.history.HistoryMetric;
 import io.raftkv.api.history.HistoryResolution;
 import io.raftkv.api.history.HistorySample;
 import io.raftkv.ctl.base.output.TimeRange;
+import io.raftkv.ctl.service.audit.MassDeletion;
 import io.raftkv.ctl.service.history.FiredAlert;
+import io.raftkv.ctl.service.history.LeaderlessPeriod;
+import io.raftkv.ctl.service.history.LostHistory;
 import io.raftkv.ctl.service.history.NodeHistory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Builds the chronological list of events in a time range, as a pure function of its {@link TimelineSources}. */
 final class TimelineBuilder {
-    /** The event codes that {@link Outage} and {@link LeadershipChangeDetector} handle. */
+    /** The event codes that are shown as periods, leader changes or notes. */
     private static final Set<String> LIFECYCLE_EVENTS = Set.of(
             HistoryEvent.STARTED,
             HistoryEvent.STOPPED,
@@ -29,11 +36,19 @@ final class TimelineBuilder {
             HistoryEvent.NOT_STARTED,
             HistoryEvent.MEMBER_SILENT,
             HistoryEvent.MEMBER_BACK,
+            HistoryEvent.MEMBER_REMOVED,
+            HistoryEvent.NO_LEADER,
+            HistoryEvent.LEADER_FOUND,
+            HistoryEvent.FSYNC_SLOW,
+            HistoryEvent.FSYNC_NORMAL,
             HistoryEvent.LEADER_WON,
             HistoryEvent.LEADER_LOST);
 
     /** A node without a sample for this long is presumed dead, because a running agent writes one every minute. */
     private static final Duration MAX_SAMPLE_AGE = Duration.ofMinutes(2);
+
+    /** Different nodes detect the same outage within this time. */
+    private static final Duration DETECTION_DELAY = Duration.ofSeconds(10);
 
     private TimelineBuilder() {}
 
@@ -41,7 +56,10 @@ final class TimelineBuilder {
     static List<TimelineEntry> grouped(TimelineSources sources, TimeRange timeRange) {
         List<NodeEvent> events = eventsWithInferredExits(sources);
         AdminActionIndex adminActionIndex = new AdminActionIndex(sources, true);
-        List<LeadershipChange> changes = LeadershipChangeDetector.of(events);
+        List<LostHistory> lost = LostHistory.of(sources.hours(), Instant.MIN);
+        List<LeadershipChange> changes = LeadershipChangeDetector.of(events).stream()
+                .flatMap(change -> change.splitAround(lost).stream())
+                .toList();
         List<TimelineEntry> entries = new ArrayList<>(otherEntries(events));
         Set<String> members = sources.hours().stream().map(NodeHistory::id).collect(Collectors.toSet());
         for (Outage outage : Outage.of(events, changes, members)) {
@@ -60,10 +78,22 @@ final class TimelineBuilder {
                             change.end() == null ? change.time() : change.end().time(), change.time())
                     .filter(action -> change.won() != null && change.isOrderly())
                     .ifPresentOrElse(
-                            action -> action.addEffect(change), () -> entries.addAll(change.entries(allNodesReported)));
+                            action -> action.addEffect(change),
+                            () -> entries.addAll(change.entries(allNodesReported && change.isComplete(lost))));
         }
+        for (LeaderlessPeriod period : LeaderlessPeriod.of(sources.hours())) {
+            if (period.quorumLost()
+                    || (adminActionIndex
+                                    .disruptive(period.since(), period.until())
+                                    .isEmpty()
+                            && entries.stream().noneMatch(entry -> explains(entry, period)))) {
+                entries.add(entry(period));
+            }
+        }
+        entries.addAll(slowDisks(events));
         entries.addAll(adminActionIndex.entries());
-        return Deduplicator.deduplicate(withTrafficAndAlerts(entries, sources, timeRange, true), timeRange.length());
+        return withFailuresAfterCauses(
+                Deduplicator.deduplicate(withTrafficAndAlerts(entries, sources, timeRange, true), timeRange.length()));
     }
 
     /** Returns the timeline with a separate entry for each event, command and request. */
@@ -71,21 +101,69 @@ final class TimelineBuilder {
         List<TimelineEntry> entries = new ArrayList<>(new AdminActionIndex(sources, false).entries());
         eventsWithInferredExits(sources)
                 .forEach(event -> entries.add(event.entry().append(event.timeCaveat())));
-        return withTrafficAndAlerts(entries, sources, timeRange, false);
+        return withFailuresAfterCauses(withTrafficAndAlerts(entries, sources, timeRange, false));
     }
 
     private static List<TimelineEntry> withTrafficAndAlerts(
             List<TimelineEntry> baseEntries, TimelineSources sources, TimeRange timeRange, boolean grouped) {
         List<TimelineEntry> entries = new ArrayList<>(baseEntries);
+        List<MassDeletion> audited = sources.deletions();
+        Set<TimelineEntry> deletions = new LinkedHashSet<>();
         for (TrafficAnalyzer traffic : traffic(sources, timeRange)) {
             entries.addAll(traffic.failures(grouped));
-            entries.addAll(traffic.deletions());
+            deletions.addAll(traffic.deletions(audited, grouped));
         }
+        entries.addAll(deletions);
         sources.alerts().forEach(alert -> entries.add(entry(alert, timeRange, sources.now())));
         return entries.stream()
                 .filter(entry -> entry.overlaps(timeRange))
                 .sorted(TimelineEntry.ORDER)
                 .toList();
+    }
+
+    /** Moves each count of failed requests behind the first failure in its interval, which is the likely cause. */
+    private static List<TimelineEntry> withFailuresAfterCauses(List<TimelineEntry> entries) {
+        NavigableSet<Instant> failures = entries.stream()
+                .filter(entry -> entry.grain().isZero() && entry.weight() == TimelineSeverity.FAILURE)
+                .map(TimelineEntry::time)
+                .collect(Collectors.toCollection(TreeSet::new));
+        Function<TimelineEntry, Instant> position = entry -> {
+            Instant end = entry.time().plus(entry.grain());
+            return entry.kind() != TimelineCategory.CLIENTS
+                    ? entry.time()
+                    : Optional.ofNullable(failures.ceiling(entry.time()))
+                            .filter(end::isAfter)
+                            .orElse(end);
+        };
+        return entries.stream()
+                .sorted(Comparator.comparing(position).thenComparing(TimelineEntry::kind))
+                .toList();
+    }
+
+    /** Returns whether an outage of the cluster or of the node already accounts for the period. */
+    private static boolean explains(TimelineEntry entry, LeaderlessPeriod period) {
+        return entry.weight() == TimelineSeverity.FAILURE
+                && (entry.node() == null || entry.node().equals(period.node()))
+                && entry.overlaps(new TimeRange(period.since(), period.since().plus(DETECTION_DELAY)));
+    }
+
+    private static List<TimelineEntry> slowDisks(List<NodeEvent> events) {
+        List<TimelineEntry> entries = new ArrayList<>();
+        Map<String, TimelineEntry> ongoing = new HashMap<>();
+        for (NodeEvent event : events) {
+            if (event.is(HistoryEvent.FSYNC_SLOW)) {
+                ongoing.putIfAbsent(event.node(), event.entry());
+            } else if (ongoing.containsKey(event.node())
+                    && (event.is(HistoryEvent.FSYNC_NORMAL) || event.endsProcess())) {
+                entries.add(ongoing.remove(event.node())
+                        .append(event.endsProcess() ? "; no recovery was recorded before the agent exited" : "")
+                        .withEnd(event.time()));
+            }
+        }
+        ongoing.values()
+                .forEach(entry -> entries.add(
+                        entry.append("; no recovery has been recorded").withEnd(null)));
+        return entries;
     }
 
     private static List<TrafficAnalyzer> traffic(TimelineSources sources, TimeRange timeRange) {
@@ -151,6 +229,17 @@ final class TimelineBuilder {
         }
         fullDisks.values().forEach(entry -> entries.add(entry.withEnd(null)));
         return entries;
+    }
+
+    private static TimelineEntry entry(LeaderlessPeriod period) {
+        return TimelineEntry.at(
+                        period.since(),
+                        TimelineCategory.LEADER,
+                        TimelineSeverity.FAILURE,
+                        period.quorumLost() ? null : period.node(),
+                        period.describe())
+                .append(period.quorumLost() ? "; " + period.node() + " resumed service in a new epoch" : "")
+                .withEnd(period.until());
     }
 
     private static TimelineEntry entry(FiredAlert alert, TimeRange timeRange, Instant now) {

@@ -20,6 +20,7 @@ import io.raftkv.ctl.service.audit.NodeAuditLogReader;
 import io.raftkv.ctl.service.audit.UserAuditLog;
 import io.raftkv.ctl.service.history.FiredAlert;
 import io.raftkv.ctl.service.history.HistoryClient;
+import io.raftkv.ctl.service.history.LostHistory;
 import io.raftkv.ctl.service.history.NodeHistory;
 import io.raftkv.ctl.service.history.NodeHistoryQuery;
 import io.raftkv.ctl.service.history.PrometheusAlertReader;
@@ -35,6 +36,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Collects a timeline's data from the nodes, the local audit log and Prometheus. An unavailable source is recorded as a
@@ -59,6 +61,7 @@ final class TimelineCollector {
     private final TimeRange timeRange;
     private final Instant now;
     private final List<TimelineGap> gaps = new ArrayList<>();
+    private final List<TimelineGap> permanentGaps = new ArrayList<>();
 
     /**
      * One node's history and audit log.
@@ -77,7 +80,12 @@ final class TimelineCollector {
 
     /** Returns the gaps that {@link #collect} recorded. */
     List<TimelineGap> gaps() {
-        return gaps;
+        return Stream.concat(gaps.stream(), permanentGaps.stream()).toList();
+    }
+
+    /** Returns whether every source that still exists and supports the query has responded. */
+    boolean isComplete() {
+        return gaps.stream().allMatch(gap -> gap.reason().equals(NodeHistory.TOO_OLD));
     }
 
     /**
@@ -95,6 +103,7 @@ final class TimelineCollector {
             }
         }
         nodeData.forEach(this::recordGaps);
+        recordPermanentGaps(nodeData);
         List<CommandAuditEntry> allCommands = commands();
         List<StoredOperation> operations = operations(allCommands);
         List<CommandAuditEntry> commands = allCommands.stream()
@@ -110,8 +119,21 @@ final class TimelineCollector {
                         .collect(Collectors.toSet()),
                 requests(nodeData),
                 commands,
+                commands.stream()
+                        .filter(TimelineCollector::isRunning)
+                        .map(CommandAuditEntry::id)
+                        .collect(Collectors.toSet()),
                 operations,
                 prometheus.map(this::alerts).orElse(List.of()));
+    }
+
+    /** Checks the start time as well as the PID, because PIDs are reused. */
+    private static boolean isRunning(CommandAuditEntry command) {
+        return command.exitCode() == null
+                && ProcessHandle.of(command.pid())
+                        .flatMap(process -> process.info().startInstant())
+                        .filter(Instant.parse(command.time()).plusSeconds(1)::isAfter)
+                        .isPresent();
     }
 
     private NodeData collect(NodeStatus node) {
@@ -161,6 +183,38 @@ final class TimelineCollector {
                     "only the newest " + TimelineEntry.pluralize(REQUESTS_MAX, "line")
                             + " were read; specify a shorter period"));
         }
+    }
+
+    private void recordPermanentGaps(List<NodeData> nodeData) {
+        for (LostHistory lost :
+                LostHistory.of(nodeData.stream().map(NodeData::hours).toList(), timeRange.since())) {
+            permanentGaps.add(new TimelineGap(
+                    lost.node(),
+                    "history",
+                    lost.reason() + "; events, deletions and requests that were recorded only there are not shown"));
+        }
+        nodeData.stream()
+                .filter(this::hasLostAuditLog)
+                .forEach(
+                        node -> permanentGaps.add(
+                                new TimelineGap(
+                                        node.hours().id(),
+                                        "audit trail",
+                                        "no entries precede the restore or recovery, which may have set them aside with the old data")));
+    }
+
+    /** A node that runs as a service keeps its history when its data directory, with the audit log, is set aside. */
+    private boolean hasLostAuditLog(NodeData node) {
+        NodeHistory history = node.hours();
+        return node.failure() == null
+                && history.events().stream()
+                        .flatMap(event -> history.epochStart(event).stream())
+                        .filter(opened -> opened.isAfter(timeRange.since()))
+                        .map(opened -> opened.plus(history.clockAhead()))
+                        .anyMatch(opened -> history.events().get(0).time().isBefore(opened)
+                                && node.auditEntries().stream()
+                                        .noneMatch(entry ->
+                                                Instant.parse(entry.time()).isBefore(opened)));
     }
 
     private static List<TimelineAuditEntry> requests(List<NodeData> nodeData) {

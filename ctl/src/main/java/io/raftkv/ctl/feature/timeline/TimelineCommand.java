@@ -6,7 +6,6 @@ import io.raftkv.ctl.base.output.TimeRange;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.PrometheusOptions;
-import io.raftkv.ctl.service.history.NodeHistory;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -62,8 +61,6 @@ public final class TimelineCommand extends CtlCommand {
         invocation.print(
                 new TimelineFormatter(invocation.context().name(), timeRange, zone, sources, timelineCollector.gaps())
                         .render(entries));
-        boolean complete =
-                timelineCollector.gaps().stream().allMatch(gap -> gap.reason().equals(NodeHistory.TOO_OLD));
-        return complete ? ExitCode.OK : ExitCode.PARTIAL;
+        return timelineCollector.isComplete() ? ExitCode.OK : ExitCode.PARTIAL;
     }
 }

@@ -27,10 +27,8 @@ record TimelineEntry(
         String gist,
         long amount,
         int count) {
-    /** Sorts an interval's counts after the events in that interval, which may have caused them. */
-    static final Comparator<TimelineEntry> ORDER = Comparator.comparing(
-                    (TimelineEntry entry) -> entry.time.plus(entry.grain))
-            .thenComparing(TimelineEntry::kind);
+    static final Comparator<TimelineEntry> ORDER =
+            Comparator.comparing(TimelineEntry::time).thenComparing(TimelineEntry::kind);
 
     static TimelineEntry at(
             Instant time,
@@ -55,6 +53,10 @@ record TimelineEntry(
 
     TimelineEntry withAmount(long newAmount, Duration step) {
         return new TimelineEntry(time, until, step, kind, weight, node, text, gist, newAmount, count);
+    }
+
+    TimelineEntry withCount(int newCount) {
+        return new TimelineEntry(time, until, grain, kind, weight, node, text, gist, amount, newCount);
     }
 
     boolean overlaps(TimeRange timeRange) {

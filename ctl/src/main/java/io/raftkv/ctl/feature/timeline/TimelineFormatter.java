@@ -63,6 +63,14 @@ record TimelineFormatter(
 
     CommandReport render(List<TimelineEntry> entries) {
         List<String> notes = notes();
+        if (entries.stream().anyMatch(entry -> entry.kind() == TimelineCategory.DELETION)) {
+            notes.add(
+                    "key names and writes are not audited; to see which keys were deleted or restored: raftkvctl kv history --prefix PREFIX");
+        }
+        if (entries.stream().anyMatch(entry -> !entry.grain().isZero())) {
+            notes.add(
+                    "lines without seconds come from counters, so their order within that minute or hour is not known");
+        }
         Map<String, Long> clocks = new TreeMap<>();
         sources.hours().stream()
                 .filter(history -> history.missing().isEmpty())

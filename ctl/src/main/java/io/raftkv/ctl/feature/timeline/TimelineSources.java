@@ -3,8 +3,10 @@ package io.raftkv.ctl.feature.timeline;
 import io.raftkv.api.history.HistoryResolution;
 import io.raftkv.ctl.base.journal.StoredOperation;
 import io.raftkv.ctl.service.audit.CommandAuditEntry;
+import io.raftkv.ctl.service.audit.MassDeletion;
 import io.raftkv.ctl.service.history.FiredAlert;
 import io.raftkv.ctl.service.history.NodeHistory;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
@@ -17,6 +19,7 @@ import java.util.Set;
  * @param down the IDs of the nodes that are currently unreachable or not responding to the leader
  * @param requests the deduplicated requests, oldest first
  * @param commands this user's deduplicated commands for this cluster
+ * @param running the IDs of the commands whose processes are still running
  * @param operations this user's operations that no finished command refers to
  */
 record TimelineSources(
@@ -26,6 +29,7 @@ record TimelineSources(
         Set<String> down,
         List<TimelineAuditEntry> requests,
         List<CommandAuditEntry> commands,
+        Set<String> running,
         List<StoredOperation> operations,
         List<FiredAlert> alerts) {
 
@@ -34,5 +38,17 @@ record TimelineSources(
         return HistoryResolution.HOUR
                 .startOf(now.minus(HistoryResolution.MINUTE.retention()))
                 .plus(HistoryResolution.HOUR.length());
+    }
+
+    Duration clockAhead(String node) {
+        return hours.stream()
+                .filter(history -> history.id().equals(node))
+                .findFirst()
+                .map(NodeHistory::clockAhead)
+                .orElse(Duration.ZERO);
+    }
+
+    List<MassDeletion> deletions() {
+        return MassDeletion.of(requests.stream().map(TimelineAuditEntry::entry).toList(), this::clockAhead);
     }
 }

@@ -6,13 +6,16 @@ import io.raftkv.api.history.HistoryMetric;
 import io.raftkv.api.history.HistoryResolution;
 import io.raftkv.api.history.HistorySample;
 import io.raftkv.ctl.base.output.TimeRange;
+import io.raftkv.ctl.service.audit.MassDeletion;
 import io.raftkv.ctl.service.history.NodeHistory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -24,7 +27,6 @@ final class TrafficAnalyzer {
 
     private static final int OUTAGE_REQUESTS_MIN = 10;
     private static final int BASELINE_FACTOR = 3;
-    private static final int MASS_KEYS_MIN = 100;
 
     /** The lower threshold for a mass deletion that removes at least half of all keys. */
     private static final int HALF_KEYS_MIN = 10;
@@ -151,10 +153,20 @@ final class TrafficAnalyzer {
         return pluralize(refusals, "request") + " rejected" + (errors == 0 ? "" : ", " + number(errors) + " failed");
     }
 
-    List<TimelineEntry> deletions() {
+    /**
+     * Returns entries for mass deletions. The counters are used only for deletions that the audit logs do not explain.
+     *
+     * @param grouped whether to omit audited deletions that are within the cluster's usual rate
+     */
+    Set<TimelineEntry> deletions(List<MassDeletion> audited, boolean grouped) {
         long baselineDeletes = baseline(slot -> slot.deletes);
         long baselineDrop = baseline(Slot::keyDrop);
-        List<TimelineEntry> entries = new ArrayList<>();
+        Set<TimelineEntry> entries = new LinkedHashSet<>();
+        audited.stream()
+                .filter(deletion -> !grouped || isUnusual(deletion, baselineDeletes))
+                .map(TrafficAnalyzer::auditedEntry)
+                .filter(entry -> entry.overlaps(timeRange))
+                .forEach(entries::add);
         for (List<Slot> run :
                 runs(slot -> isFarAbove(slot.deletes, baselineDeletes) || isFarAbove(slot.keyDrop(), baselineDrop))) {
             long deletes = sum(run, slot -> slot.deletes);
@@ -162,7 +174,15 @@ final class TrafficAnalyzer {
             long excess = Math.max(deletes - baselineDeletes * run.size(), keyDrop - baselineDrop * run.size());
             long before = run.get(0).keysBefore;
             long after = run.get(run.size() - 1).keys;
-            if (excess < MASS_KEYS_MIN && (before <= 0 || 2 * keyDrop < before)) {
+            if (excess < MassDeletion.LARGE_KEYS_MIN && (before <= 0 || 2 * keyDrop < before)) {
+                continue;
+            }
+            List<MassDeletion> causes = during(run, audited);
+            causes.forEach(deletion -> entries.add(auditedEntry(deletion)));
+            long explained = causes.stream()
+                    .mapToLong(deletion -> deletion.totals().deletedKeys())
+                    .sum();
+            if (explained > 0 && !isFarAbove(excess - explained, baselineDeletes)) {
                 continue;
             }
             String text = 2 * deletes >= keyDrop
@@ -177,13 +197,51 @@ final class TrafficAnalyzer {
                             TimelineSeverity.WARNING,
                             "many keys were removed",
                             Math.max(deletes, keyDrop))
-                    .withText(text)
+                    .withText(text
+                            + (2 * deletes < keyDrop
+                                    ? ""
+                                    : explained == 0
+                                            ? "; the audit logs do not identify the client"
+                                            : "; the audit logs identify the client for " + number(explained)
+                                                    + " of them"))
                     .append(
                             before < 0 || after < 0
                                     ? ""
                                     : "; the key count went from " + number(before) + " to " + number(after)));
         }
         return entries;
+    }
+
+    private boolean isUnusual(MassDeletion deletion, long baseline) {
+        long keys = deletion.totals().deletedKeys();
+        long intervals = Math.max(1, deletion.length().dividedBy(historyResolution.length()));
+        return keys >= MassDeletion.LARGE_KEYS_MIN && isFarAbove(keys / intervals, baseline);
+    }
+
+    /** Returns the deletions within a run. A burst may extend into the adjacent intervals with a few keys. */
+    private List<MassDeletion> during(List<Slot> run, List<MassDeletion> audited) {
+        Duration interval = historyResolution.length();
+        Instant start = run.get(0).time;
+        Instant end = run.get(run.size() - 1).time.plus(interval);
+        TimeRange firstRequests = new TimeRange(start.minus(interval), end.plusSeconds(1));
+        TimeRange lastRequests = new TimeRange(start, end.plus(interval));
+        return audited.stream()
+                .filter(deletion -> firstRequests.contains(deletion.totals().first())
+                        && lastRequests.contains(deletion.totals().last()))
+                .toList();
+    }
+
+    private static TimelineEntry auditedEntry(MassDeletion deletion) {
+        return TimelineEntry.at(
+                        deletion.totals().first(),
+                        TimelineCategory.DELETION,
+                        TimelineSeverity.WARNING,
+                        null,
+                        deletion.client() + " deleted many keys")
+                .withText(deletion.describe() + " in "
+                        + pluralize(deletion.totals().requests(), "request"))
+                .withEnd(deletion.totals().last())
+                .withAmount(deletion.totals().deletedKeys(), Duration.ZERO);
     }
 
     private static boolean isFarAbove(long keys, long baseline) {

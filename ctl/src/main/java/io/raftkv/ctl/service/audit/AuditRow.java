@@ -33,6 +33,10 @@ public record AuditRow(
         String requestId,
         Integer suppressed) {
     public static final String LOCAL = "local";
+    /** The operation with which {@code kv history} labels its download of a node's WAL. */
+    public static final String KEY_HISTORY_OPERATION = "kv-history";
+    /** The request with which a continuous backup reports its progress. */
+    public static final String BACKUP_POSITION = "PUT /admin/backup/position";
 
     private static final int FIRST_ERROR_STATUS = 400;
 

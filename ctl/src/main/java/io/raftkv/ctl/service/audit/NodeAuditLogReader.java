@@ -36,7 +36,7 @@ public final class NodeAuditLogReader {
             Instant until,
             int limit) {
         if (!node.isUp() || node.http() == null) {
-            throw new CtlException(ExitCode.FAILURE, "it is down");
+            throw new CtlException(ExitCode.FAILURE, "it " + node.describeOutage());
         }
         Duration patience = timeout.compareTo(NODE_TIMEOUT) < 0 ? timeout : NODE_TIMEOUT;
         return read(agents.agentOf(status, node).withTimeout(patience), since, until, limit);

@@ -111,6 +111,10 @@ public final class FindingStartTimeEstimator {
             case "DATA_DIFFERS" -> firstSinceStart(id, HistoryEvent.DATA_DIFFERS);
             case "SNAPSHOT_DAMAGED" -> firstSinceStart(id, HistoryEvent.SNAPSHOT_DAMAGED);
             case "SNAPSHOTS_FAIL" -> last(id, HistoryEvent.SNAPSHOT_FAILED).map(ClockAdjustedEvent::time);
+            case "SLOW_DISK" ->
+                last(id, HistoryEvent.FSYNC_SLOW, HistoryEvent.FSYNC_NORMAL, HistoryEvent.STARTED)
+                        .filter(event -> event.is(HistoryEvent.FSYNC_SLOW))
+                        .map(ClockAdjustedEvent::time);
             case "DISK_RESERVE" -> lowDiskSince(id);
             case "DISK" -> lastHealthy(id, FindingStartTimeEstimator::hasDiskSpace);
             case "LAG" -> laggingSince(id);

@@ -55,7 +55,7 @@ public final class HistoryClient {
             return readFromHosts
                     .flatMap(access ->
                             context.node(node.id()).map(entry -> fetchFromFiles(access, entry, nodeHistoryQuery)))
-                    .orElseGet(() -> NodeHistory.unavailable(node.id(), "the node is down"));
+                    .orElseGet(() -> NodeHistory.unavailable(node.id(), "the node " + node.describeOutage()));
         } catch (CtlException e) {
             boolean tooOld = e instanceof AgentException agentError
                     ? agentError.errorCode() == ErrorCode.UNKNOWN_PATH

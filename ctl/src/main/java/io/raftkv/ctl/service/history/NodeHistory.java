@@ -44,4 +44,16 @@ public record NodeHistory(
     public static NodeHistory unavailable(String id, String reason) {
         return new NodeHistory(id, List.of(), List.of(), Optional.empty(), Duration.ZERO, Optional.of(reason));
     }
+
+    /** Returns an event's time on this machine's clock. */
+    public Instant localTime(HistoryEvent event) {
+        return event.time().minus(clockAhead);
+    }
+
+    /** Returns when the epoch of a start event was opened. A restore or recovery uses the Unix time as the epoch. */
+    public Optional<Instant> epochStart(HistoryEvent event) {
+        return Optional.ofNullable(event.details().get("epoch"))
+                .filter(epoch -> epoch.matches("\\d{1,12}"))
+                .map(epoch -> Instant.ofEpochSecond(Long.parseLong(epoch)).minus(clockAhead));
+    }
 }

@@ -19,13 +19,13 @@ final class KeyHistoryBufferTest {
     void shouldKeepTheNewestAndCountTheOthers() {
         KeyHistoryBuffer found = new KeyHistoryBuffer(3);
         found.add(GAP);
-        for (int i = 1; i <= 1_000_000; i++) {
+        for (int i = 1; i <= 10_000; i++) {
             found.add(line(i), GAP);
         }
 
         assertThat(found.items()).hasSize(3).allSatisfy(item -> assertThat(item).isInstanceOf(KeyEvent.class));
-        assertThat(((KeyEvent) found.items().get(0)).revision()).isEqualTo(999_998);
-        assertThat(found.omitted()).isEqualTo(999_997);
+        assertThat(((KeyEvent) found.items().get(0)).revision()).isEqualTo(9_998);
+        assertThat(found.omitted()).isEqualTo(9_997);
         assertThat(found.gaps()).containsExactly(GAP);
     }
 

@@ -10,6 +10,7 @@ import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ClusterVerdict;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.output.TimeRange;
+import io.raftkv.ctl.service.audit.MassDeletion;
 import io.raftkv.ctl.service.credentials.SecurityMode;
 import io.raftkv.ctl.service.history.FiredAlert;
 import io.raftkv.ctl.service.history.NodeHistory;
@@ -43,6 +44,7 @@ final class ClusterReportFixture {
     final Map<String, List<HistoryEvent>> events = new HashMap<>();
     final List<ClusterFinding> findings = new ArrayList<>();
     final List<ReportedAuditEntry> requests = new ArrayList<>();
+    final List<MassDeletion> deletions = new ArrayList<>();
     final List<CompletedCommand> commands = new ArrayList<>();
     final Map<ChecklistItem, SignOff> signOffs = new EnumMap<>(ChecklistItem.class);
     PartialResult<FiredAlert> alerts = PartialResult.of(List.of());
@@ -135,6 +137,7 @@ final class ClusterReportFixture {
                 ClusterMetricsHistory.of(HistoryResolution.HOUR, pasts.found()),
                 alerts,
                 PartialResult.of(requests),
+                new AggregatedRequests(deletions, List.of()),
                 PartialResult.of(commands),
                 PartialResult.of(NODES.stream()
                         .map(id -> new NodeSnapshotSummary(id, Optional.of(snapshot), 4120))

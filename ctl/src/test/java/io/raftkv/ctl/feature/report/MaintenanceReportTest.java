@@ -8,11 +8,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.HealthProblem;
+import io.raftkv.api.access.AuditSummary;
 import io.raftkv.api.history.HistoryEvent;
 import io.raftkv.api.history.HistoryMetric;
 import io.raftkv.api.history.HistoryResolution;
 import io.raftkv.ctl.base.cluster.ClusterFinding;
 import io.raftkv.ctl.base.cluster.FindingSeverity;
+import io.raftkv.ctl.service.audit.MassDeletion;
 import io.raftkv.ctl.service.credentials.SecurityMode;
 import io.raftkv.ctl.service.history.FiredAlert;
 import io.raftkv.ctl.service.history.NodeHistory;
@@ -231,5 +233,40 @@ final class MaintenanceReportTest {
 
         assertThat(due()).isEmpty();
         assertThat(verdict(ChecklistItem.SECURITY)).isEqualTo(ChecklistVerdict.NOTE);
+    }
+
+    @Test
+    void shouldCountAQuorumLossAsOneIncidentAndNotAsARehearsal() {
+        cluster.event("node1", ago(3), HistoryEvent.NO_LEADER, "silent", "node8,node9,");
+        cluster.event("node1", ago(2), HistoryEvent.STARTED, "epoch", "" + ago(2).getEpochSecond());
+        cluster.commands.add(new CompletedCommand(ago(2), "recover quorum", true));
+
+        assertThat(due()).containsExactly(ChecklistItem.ERRORS);
+        assertThat(verdict(ChecklistItem.RECOVERY)).isEqualTo(ChecklistVerdict.LATER);
+        assertThat(cluster.item(ChecklistItem.RUNBOOKS).figure())
+                .startsWith("1 incident recorded: the cluster lost quorum");
+        assertThat(cluster.item(ChecklistItem.AUDIT).notSeen())
+                .singleElement()
+                .asString()
+                .startsWith("node8, node9: history and audit log before");
+    }
+
+    @Test
+    void shouldGiveVerdictsThatFollowFromTheSummaryOnAYoungCluster() {
+        cluster.age = Duration.ofHours(1);
+        cluster.spoiler = (node, time, stats) -> stats.put(HistoryMetric.PUT_P99_MICROS, 475_000L);
+        cluster.event("node2", ago(1), HistoryEvent.DISK_SPACE_LOW);
+
+        assertThat(verdict(ChecklistItem.SPEED)).isEqualTo(ChecklistVerdict.UNKNOWN);
+        assertThat(cluster.item(ChecklistItem.DISK).figure()).startsWith("node2 fell below its disk reserve on");
+    }
+
+    @Test
+    void shouldNoteAMassDeletionButNotASteadyWorkload() {
+        cluster.deletions.add(new MassDeletion("queue", "10.0.0.1", new AuditSummary(ago(9), ago(1), 9000, 9000)));
+        cluster.deletions.add(new MassDeletion("billing", "10.0.0.9", new AuditSummary(ago(2), ago(2), 1, 200)));
+
+        assertThat(cluster.item(ChecklistItem.AUDIT).reasons())
+                .containsExactly("billing at 10.0.0.9 deleted 200 keys on 2026-04-10 07:20");
     }
 }

@@ -18,6 +18,8 @@ import io.raftkv.ctl.testing.FakeHosts;
 import io.raftkv.ctl.testing.NoOpStep;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -84,6 +86,18 @@ final class SupportBundleCommandTest {
                 .contains("aaaa", "\"name\":\"node1: unpack ***\",\"state\":\"failed\"")
                 .doesNotContain("bbbb");
         bundle.assertWithout("payroll-of-eva");
+    }
+
+    @Test
+    void shouldSuggestALongerTimeoutIfPartsTimedOut() throws Exception {
+        try (FakeCluster cluster = FakeCluster.of(1);
+                ServerSocket unresponsive = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            CtlRun run = CtlRun.with(home)
+                    .endpoints(cluster.endpoints() + ",http://127.0.0.1:" + unresponsive.getLocalPort())
+                    .run("support", "bundle", out.toString(), "--timeout", "300ms");
+
+            assertThat(run.out()).contains("repeat the command with --timeout 3m");
+        }
     }
 
     private void leaveFailedOperation(String context, String id) throws IOException {

@@ -123,6 +123,28 @@ final class TimelineFixture {
         return this;
     }
 
+    TimelineFixture summary(String first, String last, String action, int count, int deletedKeys) {
+        return request(
+                last,
+                null,
+                null,
+                action,
+                200,
+                "first",
+                at(first).toString(),
+                "last",
+                at(last).toString(),
+                "requests",
+                "" + count,
+                "deleted_keys",
+                "" + deletedKeys);
+    }
+
+    TimelineFixture withoutHistory(String node) {
+        events.get(node).clear();
+        return this;
+    }
+
     TimelineFixture command(String since, String until, String operation, int exitCode, String words) {
         commands.add(new CommandAuditEntry(
                 1,
@@ -163,7 +185,7 @@ final class TimelineFixture {
                     Optional.empty()));
         });
         requests.sort(Comparator.comparing(TimelineAuditEntry::time));
-        return new TimelineSources(at("12:00"), hours, byMinute, down, requests, commands, List.of(), alerts);
+        return new TimelineSources(at("12:00"), hours, byMinute, down, requests, commands, Set.of(), List.of(), alerts);
     }
 
     List<String> reported() {

@@ -138,6 +138,15 @@ class FindingStartTimeEstimatorTest {
                 .isEqualTo("2026-03-27 09:00");
     }
 
+    @Test
+    void shouldDateASlowDiskUntilItRecovers() {
+        reported("node1", event("07:57:00", HistoryEvent.FSYNC_SLOW));
+        assertThat(since("SLOW_DISK", "node1")).contains(at("07:57:00"));
+
+        reported("node1", event("07:59:00", HistoryEvent.FSYNC_NORMAL));
+        assertThat(since("SLOW_DISK", "node1")).isEmpty();
+    }
+
     /** On the day on which Europe changes to summer time. */
     private static Instant at(String time) {
         return Instant.parse("2026-03-29T" + time + "Z");

@@ -1,0 +1,61 @@
+package io.raftkv.history;
+
+import io.raftkv.api.history.HistoryEvent;
+import io.raftkv.node.member.PeerStats;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * Detects periods without a leader and the removal of members. Followers record these events too, because the leader's
+ * history may be lost with the leader. Not thread-safe.
+ */
+final class ClusterEventDetector {
+    private List<String> members = List.of();
+    /** {@code null} while the node has a leader. */
+    private Instant leaderlessSince;
+    /** The number of bytes received from each member as of {@link #leaderlessSince}. */
+    private final Map<String, Long> receivedBytes = new HashMap<>();
+
+    private boolean reported;
+
+    /** @param peers the other members */
+    List<HistoryEvent> detect(Instant now, boolean hasLeader, List<PeerStats> peers) {
+        List<HistoryEvent> events = new ArrayList<>();
+        List<String> current = peers.stream().map(PeerStats::id).toList();
+        // A member is listed under its host name until its ID is known, so a changed name alone is not a removal.
+        if (hasLeader && current.size() < members.size()) {
+            members.stream()
+                    .filter(id -> !current.contains(id))
+                    .forEach(id -> events.add(HistoryEvent.of(now, HistoryEvent.MEMBER_REMOVED, "member", id)));
+        }
+        if (hasLeader) {
+            if (reported) {
+                events.add(HistoryEvent.of(now, HistoryEvent.LEADER_FOUND));
+            }
+            members = current;
+            leaderlessSince = null;
+            reported = false;
+        } else if (leaderlessSince == null || peers.isEmpty()) {
+            leaderlessSince = now;
+            receivedBytes.clear();
+            peers.forEach(peer -> receivedBytes.put(peer.id(), peer.receivedBytes()));
+        } else if (!reported && EventDetector.hasLasted(leaderlessSince, now)) {
+            events.add(HistoryEvent.of(leaderlessSince, HistoryEvent.NO_LEADER, "silent", silent(peers)));
+            reported = true;
+        }
+        return events;
+    }
+
+    /** Lists the members that have not responded. A voter without a leader regularly requests the other voters' votes. */
+    private String silent(List<PeerStats> peers) {
+        return peers.stream()
+                .filter(peer -> peer.receivedBytes() == receivedBytes.getOrDefault(peer.id(), 0L))
+                .map(peer -> peer.id() + ",")
+                .sorted()
+                .collect(Collectors.joining());
+    }
+}

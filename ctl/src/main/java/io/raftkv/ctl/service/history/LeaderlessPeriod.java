@@ -1,0 +1,96 @@
+package io.raftkv.ctl.service.history;
+
+import io.raftkv.api.history.HistoryEvent;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * A period during which one node had no leader. Times are converted to this machine's clock.
+ *
+ * @param until {@code null} if no end was recorded
+ * @param silent the members that did not respond to the node
+ * @param quorumLost whether members had failed, and only a quorum recovery or restore ended the period
+ */
+public record LeaderlessPeriod(String node, Instant since, Instant until, List<String> silent, boolean quorumLost) {
+    /** A node that reports no leader this soon after a restart has not had a leader in between. */
+    private static final Duration STARTUP_TIME = Duration.ofSeconds(30);
+    /** A node records a requested stop within this time of giving up leadership. */
+    private static final Duration SHUTDOWN_TIME = Duration.ofSeconds(5);
+
+    /** Returns the periods of all nodes, oldest first. A quorum loss that several nodes recorded is listed once. */
+    public static List<LeaderlessPeriod> of(List<NodeHistory> histories) {
+        List<LeaderlessPeriod> periods = new ArrayList<>();
+        Instant recovered = Instant.MIN;
+        for (LeaderlessPeriod period : histories.stream()
+                .flatMap(history -> of(history, histories).stream())
+                .sorted(Comparator.comparing(LeaderlessPeriod::since))
+                .toList()) {
+            if (!period.since.isBefore(recovered)) {
+                periods.add(period);
+                recovered = period.quorumLost ? period.until : recovered;
+            }
+        }
+        return periods;
+    }
+
+    private static List<LeaderlessPeriod> of(NodeHistory history, List<NodeHistory> all) {
+        List<LeaderlessPeriod> periods = new ArrayList<>();
+        LeaderlessPeriod open = null;
+        Instant restarted = Instant.MIN;
+        for (HistoryEvent event : history.events()) {
+            Instant time = history.localTime(event);
+            if (event.code().equals(HistoryEvent.NO_LEADER)) {
+                Instant since =
+                        time.isBefore(restarted.plus(STARTUP_TIME)) ? periods.remove(periods.size() - 1).since : time;
+                open = new LeaderlessPeriod(history.id(), since, null, silent(event), false);
+                restarted = Instant.MIN;
+            } else if (open != null
+                    && List.of(HistoryEvent.LEADER_FOUND, HistoryEvent.STARTED, HistoryEvent.FENCED)
+                            .contains(event.code())) {
+                boolean quorumLost =
+                        history.epochStart(event).filter(open.since::isBefore).isPresent() && open.hasFailedMember(all);
+                periods.add(new LeaderlessPeriod(open.node, open.since, time, open.silent, quorumLost));
+                restarted = event.code().equals(HistoryEvent.STARTED) && !quorumLost ? time : Instant.MIN;
+                open = null;
+            }
+        }
+        if (open != null) {
+            periods.add(open);
+        }
+        return periods;
+    }
+
+    private static List<String> silent(HistoryEvent event) {
+        List<String> ids = List.of(event.details().getOrDefault("silent", "").split(",", -1));
+        return ids.subList(0, ids.size() - 1);
+    }
+
+    private boolean hasFailedMember(List<NodeHistory> all) {
+        return silent.stream().anyMatch(id -> !wasStopped(id, since.plus(SHUTDOWN_TIME), all));
+    }
+
+    /** Returns whether a member was down because it was stopped on request, as it is during a planned restore. */
+    private static boolean wasStopped(String id, Instant time, List<NodeHistory> all) {
+        return all.stream()
+                .filter(history -> history.id().equals(id))
+                .flatMap(history -> history.events().stream()
+                        .filter(event -> history.localTime(event).isBefore(time)))
+                .map(HistoryEvent::code)
+                .filter(
+                        List.of(HistoryEvent.STARTED, HistoryEvent.STOPPED, HistoryEvent.FAILED, HistoryEvent.VANISHED)
+                                ::contains)
+                .reduce((earlier, later) -> later)
+                .filter(HistoryEvent.STOPPED::equals)
+                .isPresent();
+    }
+
+    public String describe() {
+        String members = String.join(", ", silent);
+        return quorumLost
+                ? "the cluster lost quorum (" + members + " went down or became unreachable)"
+                : node + " had no leader" + (silent.isEmpty() ? "" : " and no contact with " + members);
+    }
+}

@@ -1,0 +1,152 @@
+package io.raftkv.ctl.feature.timeline;
+
+import static io.raftkv.ctl.feature.timeline.TimelineFixture.at;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.api.history.HistoryEvent;
+import io.raftkv.api.history.HistoryMetric;
+import io.raftkv.ctl.service.audit.AuditRow;
+import io.raftkv.ctl.service.history.LostHistory;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class IncidentTimelineTest {
+    private final TimelineFixture cluster = new TimelineFixture();
+
+    private void recover(String time) {
+        cluster.event(time + ":01", "node1", HistoryEvent.STOPPED)
+                .event(
+                        time + ":05",
+                        "node1",
+                        HistoryEvent.STARTED,
+                        "epoch",
+                        "" + at(time + ":03").getEpochSecond())
+                .event(time + ":06", "node1", HistoryEvent.LEADER_WON)
+                .command(time, time + ":09", "9f2c", 0, "recover quorum");
+    }
+
+    @Test
+    void shouldListAnAttributedDeletionOnceAndBeforeItsRepair() {
+        cluster.ordinaryLoad()
+                .count("06:30", "06:31", "node1", HistoryMetric.DELETES, 200)
+                .summary("06:30:07", "06:30:08", "POST /batch", 3, 150)
+                .summary("06:30:08", "06:30:09", "POST /batch", 1, 50)
+                .summary("06:00", "07:00", "POST /batch", 240, 240)
+                .command("06:30:30", "06:30:40", null, 0, "restore keys")
+                .request("06:30:20", "eva@ops1", AuditRow.KEY_HISTORY_OPERATION, AdminAction.BACKUP, 200)
+                .request("06:30:32", "eva@ops1", null, AdminAction.BACKUP, 200);
+
+        assertThat(cluster.reported())
+                .containsExactly(
+                        "06:30:07-06:30:09 anonymous at 192.0.2.7 deleted 200 keys in 4 requests",
+                        "06:30:19-06:30:20 eva@ops1: kv history (data export)",
+                        "06:30:30-06:30:40 eva@ops1: restore keys");
+    }
+
+    @Test
+    void shouldKeepDeletionsThatTheAuditLogsDoNotExplain() {
+        cluster.count("06:30", "06:31", "node1", HistoryMetric.DELETES, 200)
+                .summary("06:30:07", "06:30:08", "POST /batch", 1, 20);
+
+        assertThat(cluster.reported()).first().asString().contains("200 keys deleted", "the client for 20 of them");
+    }
+
+    @Test
+    void shouldShowQuorumLossWithoutInventingALeaderlessPeriodForLostHistory() {
+        cluster.withoutHistory("node2")
+                .withoutHistory("node3")
+                .event("01:00", "node1", HistoryEvent.LEADER_LOST)
+                .event("02:00:10", "node1", HistoryEvent.NO_LEADER, "silent", "node2,node3,trunc")
+                .count("02:00", "02:01", "node1", HistoryMetric.REFUSALS, 20);
+        recover("02:05");
+
+        assertThat(cluster.reported())
+                .containsExactly(
+                        "01:00 node1 lost leadership",
+                        "02:00:10-02:05:05 the cluster lost quorum (node2, node3 went down or became unreachable); node1 resumed service in a new epoch",
+                        "02:00-02:01 clients: 20 requests rejected (100% of all requests)",
+                        "02:05-02:05:09 eva@ops1: recover quorum (operation 9f2c); restarted node1; node1 became leader");
+        assertThat(LostHistory.of(cluster.sources().hours(), at("00:00")))
+                .extracting(LostHistory::node)
+                .containsExactly("node2", "node3");
+        assertThat(LostHistory.of(cluster.sources().hours(), at("03:00"))).isEmpty();
+    }
+
+    @Test
+    void shouldNotCallAPlannedShutdownAQuorumLoss() {
+        cluster.event("02:00", "node2", HistoryEvent.STOPPED)
+                .event("02:00", "node3", HistoryEvent.STOPPED)
+                .event("02:00:02", "node1", HistoryEvent.NO_LEADER, "silent", "node2,node3,");
+        recover("02:01");
+
+        assertThat(cluster.reported()).noneMatch(line -> line.contains("lost quorum"));
+    }
+
+    @Test
+    void shouldShowWhenADiskWasSlow() {
+        cluster.event("01:00:07", "node1", HistoryEvent.FSYNC_SLOW, "threshold_ms", "100")
+                .event("01:03:07", "node1", HistoryEvent.FSYNC_NORMAL);
+
+        assertThat(cluster.reported())
+                .containsExactly("01:00:07-01:03:07 node1 had a slow disk: most WAL fsyncs took over 100 ms");
+    }
+
+    @Test
+    void shouldNotCallAFirstStartAnOutage() {
+        cluster.withoutHistory("node2")
+                .withoutHistory("node3")
+                .event("01:00", "node1", HistoryEvent.MEMBER_SILENT, "member", "node2", "reached", "false")
+                .event("01:00:06", "node2", HistoryEvent.STARTED)
+                .event("02:00", "node3", HistoryEvent.STARTED)
+                .event("02:00:01", "node1", HistoryEvent.MEMBER_SILENT, "member", "node3", "reached", "false")
+                .event("02:00:08", "node1", HistoryEvent.MEMBER_BACK, "member", "node3");
+
+        assertThat(cluster.reported()).containsExactly("01:00:06 node2 started", "02:00 node3 started");
+    }
+
+    @Test
+    void shouldNotCallAFencedNodeStoppedWhileItRan() {
+        cluster.event("01:00", "node3", HistoryEvent.FENCED)
+                .event("01:00:01", "node1", HistoryEvent.MEMBER_SILENT, "member", "node3")
+                .event("01:01", "node3", HistoryEvent.STOPPED)
+                .event("01:02", "node3", HistoryEvent.STARTED);
+
+        assertThat(cluster.reported())
+                .containsExactly(
+                        "01:00 node3 was fenced",
+                        "01:00:01-01:01 node3 stopped responding to the leader while it was running",
+                        "01:01-01:02 node3 was stopped; it started again");
+    }
+
+    @Test
+    void shouldShowOneLineForAllRoundsOfARotation() {
+        cluster.command("01:00", "01:02", "a2", 3, "access rotate");
+        for (int round = 1; round <= 2; round++) {
+            cluster.request("01:00:" + round + "1", "eva@ops1", "a" + round, AdminAction.ACQUIRE_LEASE, 200)
+                    .request(
+                            "02:00:" + round + "1",
+                            "bob@ops2",
+                            "b" + round,
+                            AdminAction.ACQUIRE_LEASE,
+                            200,
+                            "operation",
+                            "Rotate the JWT secret of prod: round " + round);
+        }
+
+        assertThat(cluster.reported())
+                .containsExactly(
+                        "01:00-01:02 eva@ops1: access rotate (operations a1, a2), paused until clients are updated",
+                        "02:00:10-02:00:21 bob@ops2: Rotate the JWT secret of prod (operations b1, b2)");
+    }
+
+    @Test
+    void shouldShowOneLineForAContinuousBackup() {
+        for (String action : List.of(AdminAction.BACKUP, AuditRow.BACKUP_POSITION)) {
+            cluster.request("01:00:01", null, null, action, 200)
+                    .summary("01:00:10", "02:00", action, 360, 0)
+                    .summary("02:00:10", "03:00", action, 360, 0);
+        }
+
+        assertThat(cluster.reported()).containsExactly("01:00-03:00 anonymous at 192.0.2.7: backup, 721 times");
+    }
+}
