@@ -342,8 +342,7 @@ public final class AgentAuditLog {
         }
 
         private static boolean exportsData(Route route) {
-            return route.template().startsWith("/admin/backup")
-                    || route.template().startsWith("/admin/snapshot/");
+            return route.template().equals("/admin/backup") || route.template().startsWith("/admin/snapshot/");
         }
     }
 

@@ -113,6 +113,22 @@ final class BackupRouteTest {
     }
 
     @Test
+    void shouldSummarizeRepeatedIncrementalBackupsInTheAuditLog() throws IOException {
+        server.node.backup = () -> new FakeBackup(1);
+        for (int i = 0; i < 5; i++) {
+            raw("/admin/backup?parent=b-1&cluster_id=" + new UUID(0, 2) + "&epoch=7&after_term=3&after_index=" + i);
+            awaitMetric("raftkv_backup_streams_running 0.0");
+        }
+        raw("/admin/backup");
+
+        try (RawClient client = server.client()) {
+            assertThat(client.get("/admin/audit").json().path("entries"))
+                    .extracting(entry -> entry.at("/target/requests").asInt(1))
+                    .containsExactly(4, 1, 1);
+        }
+    }
+
+    @Test
     void shouldStartFromOldestStateOnRequest() throws IOException {
         server.node.backup = () -> new FakeBackup(1);
         assertThat(open("/admin/backup?from=oldest&consistency=stale").getResponseCode())

@@ -93,6 +93,7 @@ final class LabIncidentIT {
                         "- node1 had a slow disk",
                         "- billing at 198.18.79.13 deleted 200 keys",
                         "not checked: node2, node3: history and audit log before",
+                        "- no recovery kit has been created",
                         "later Recovery rehearsal",
                         "2 incidents recorded")
                 .doesNotContain("orders/");
@@ -112,7 +113,6 @@ final class LabIncidentIT {
         String diagnosis = operator.ctl("doctor").output();
         lab.require("exec", "node3", "touch /root/stop");
         assertThat(load.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
-        System.out.println(diagnosis);
         softly.assertThat(diagnosis).containsPattern("(?s)fsync latency is.{0,200}since:? +\\d\\d:\\d\\d");
         lab.require("exec", "node1", "rm /etc/raftkv/bad.slow");
         writeUntil(HistoryEvent.FSYNC_NORMAL);
@@ -125,7 +125,6 @@ final class LabIncidentIT {
         assertThat(ctl("kv list -o name")).doesNotContain("orders/");
 
         String history = ctl("kv history --prefix orders/ --limit 5");
-        System.out.println(history);
         scripted(
                 find("restore keys --prefix .*", history) + " --yes",
                 "eva@.*: restore keys --prefix orders/ --to-time \\S+");
@@ -151,7 +150,6 @@ final class LabIncidentIT {
                 DETECTION_DELAY);
         Await.that("node1 has no leader", TIMEOUT, () -> hasRecorded(HistoryEvent.NO_LEADER));
         String duringOutage = operator.end(ExitCode.PARTIAL, "timeline");
-        System.out.println(duringOutage);
         softly.assertThat(duringOutage).contains("ongoing  node1 had no leader and no contact with node2, node3");
 
         String consent = find("--accept-data-loss=[0-9a-f-]+", ctl("recover quorum --dry-run"));

@@ -34,6 +34,8 @@ import io.raftkv.ctl.service.history.HistoryClient;
 import io.raftkv.ctl.service.history.NodeHistory;
 import io.raftkv.ctl.service.history.NodeHistoryQuery;
 import io.raftkv.ctl.service.history.PrometheusAlertReader;
+import io.raftkv.ctl.service.kit.KitState;
+import io.raftkv.ctl.service.kit.KitStatus;
 import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.time.Duration;
@@ -108,7 +110,16 @@ final class ReportCollector {
                 queryAgents(ReportCollector::security),
                 tokens(),
                 repositories,
+                kit(),
                 signOffs);
+    }
+
+    private KitStatus kit() {
+        return status.nodes().stream()
+                .filter(node -> node.isUp() && node.http() != null)
+                .max(Comparator.comparing(node -> node.id().equals(status.leader())))
+                .map(node -> KitStatus.of(invocation.agentOf(status, node)))
+                .orElse(new KitStatus(KitState.UNKNOWN, "no node reported the state of the recovery kit"));
     }
 
     static String describe(Exception problem) {

@@ -10,6 +10,7 @@ import io.raftkv.ctl.service.history.FiredAlert;
 import io.raftkv.ctl.service.history.LeaderlessPeriod;
 import io.raftkv.ctl.service.history.LostHistory;
 import io.raftkv.ctl.service.history.NodeHistory;
+import io.raftkv.ctl.service.kit.KitStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -46,6 +47,7 @@ record ReportData(
         PartialResult<NodeSecuritySummary> security,
         PartialResult<TokenUsageSummary> tokens,
         PartialResult<ClusterBackupSummary> repositories,
+        KitStatus kit,
         Map<ChecklistItem, SignOff> signOffs) {
 
     Instant now() {

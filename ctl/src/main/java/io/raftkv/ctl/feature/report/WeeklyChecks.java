@@ -1,6 +1,7 @@
 package io.raftkv.ctl.feature.report;
 
 import io.raftkv.api.history.HistoryMetric;
+import io.raftkv.ctl.service.kit.KitStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -101,6 +102,13 @@ final class WeeklyChecks extends MaintenanceChecks {
         ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.BACKUPS);
         item.unchecked(reportData.repositories().gaps());
         reportData.repositories().found().forEach(clusterBackupSummary -> backups(item, clusterBackupSummary));
+        String kit = ReportValueFormat.redact(reportData.kit().description());
+        switch (reportData.kit().state()) {
+            case CURRENT -> item.summary(kit);
+            case MISSING -> item.note(kit, KitStatus.REMEDY);
+            case OUTDATED -> item.due(kit, KitStatus.REMEDY);
+            case UNKNOWN -> item.unchecked(List.of(kit));
+        }
         return item.build();
     }
 

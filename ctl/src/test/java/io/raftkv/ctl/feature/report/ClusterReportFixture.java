@@ -14,6 +14,8 @@ import io.raftkv.ctl.service.audit.MassDeletion;
 import io.raftkv.ctl.service.credentials.SecurityMode;
 import io.raftkv.ctl.service.history.FiredAlert;
 import io.raftkv.ctl.service.history.NodeHistory;
+import io.raftkv.ctl.service.kit.KitState;
+import io.raftkv.ctl.service.kit.KitStatus;
 import io.raftkv.ctl.service.schedule.ScheduleCoverage;
 import java.io.IOException;
 import java.time.Duration;
@@ -51,6 +53,7 @@ final class ClusterReportFixture {
     PartialResult<TokenUsageSummary> tokens = PartialResult.of(List.of(token("ada", 40, 325)));
     PartialResult<ClusterBackupSummary> shelves = shelf(ago(5), Optional.of(daysAgo(9)), Optional.empty());
     SecurityMode securityMode = SecurityMode.SECURED;
+    KitStatus kit = new KitStatus(KitState.CURRENT, "the recovery kit is current");
     Instant certificateEnd = daysAgo(-300);
     /** A fresh 24-hour certificate, which is never due and must not hide the other certificate. */
     final CertificateExpiry shortLived = new CertificateExpiry("member.pem", ago(1), ago(-23));
@@ -150,6 +153,7 @@ final class ClusterReportFixture {
                         .toList()),
                 tokens,
                 shelves,
+                kit,
                 signOffs);
     }
 

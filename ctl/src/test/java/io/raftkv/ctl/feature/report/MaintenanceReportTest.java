@@ -18,6 +18,8 @@ import io.raftkv.ctl.service.audit.MassDeletion;
 import io.raftkv.ctl.service.credentials.SecurityMode;
 import io.raftkv.ctl.service.history.FiredAlert;
 import io.raftkv.ctl.service.history.NodeHistory;
+import io.raftkv.ctl.service.kit.KitState;
+import io.raftkv.ctl.service.kit.KitStatus;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -268,5 +270,15 @@ final class MaintenanceReportTest {
 
         assertThat(cluster.item(ChecklistItem.AUDIT).reasons())
                 .containsExactly("billing at 10.0.0.9 deleted 200 keys on 2026-04-10 07:20");
+    }
+
+    @Test
+    void shouldNoteAMissingKitAndMakeAnOutdatedKitDue() {
+        cluster.kit = new KitStatus(KitState.MISSING, "no kit");
+        assertThat(verdict(ChecklistItem.BACKUPS)).isEqualTo(ChecklistVerdict.NOTE);
+
+        cluster.kit = new KitStatus(KitState.OUTDATED, "old kit");
+        assertThat(due()).containsExactly(ChecklistItem.BACKUPS);
+        assertThat(cluster.item(ChecklistItem.BACKUPS).actions()).containsExactly(KitStatus.REMEDY);
     }
 }
