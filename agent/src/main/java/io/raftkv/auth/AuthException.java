@@ -1,5 +1,7 @@
 package io.raftkv.auth;
 
+import java.util.List;
+
 /**
  * Signals that authentication or authorization failed. The message is returned to the client and never contains the
  * credentials.
@@ -11,11 +13,17 @@ public final class AuthException extends Exception {
     private static final long serialVersionUID = 1L;
 
     private final AuthFailureReason failure;
+    private final String credentialName;
 
     public AuthException(AuthFailureReason failure, String message) {
+        this(failure, message, null);
+    }
+
+    private AuthException(AuthFailureReason failure, String message, String credentialName) {
         // No stack trace: an unauthenticated client can trigger thousands of these per second.
         super(message, null, false, false);
         this.failure = failure;
+        this.credentialName = credentialName;
     }
 
     static AuthException invalidToken() {
@@ -28,5 +36,17 @@ public final class AuthException extends Exception {
 
     public AuthFailureReason failure() {
         return failure;
+    }
+
+    /** @param name the name of the revoked or expired credential, or {@code null} if it is unknown */
+    AuthException attributedTo(String name) {
+        return new AuthException(failure, getMessage(), name);
+    }
+
+    /** Returns the caller to log, which has no permissions. Its name must not be sent to the client. */
+    public Caller rejectedCaller() {
+        return credentialName == null
+                ? Caller.ANONYMOUS
+                : new Caller(credentialName, CallerKind.NONE, List.of(), null, false);
     }
 }

@@ -5,6 +5,7 @@ import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Role;
 import io.raftkv.api.access.Grant;
 import io.raftkv.api.access.SecretHash;
+import io.raftkv.api.access.SecretOrigin;
 import io.raftkv.api.access.StoredToken;
 import io.raftkv.api.access.TokenSecretFormat;
 import java.nio.charset.StandardCharsets;
@@ -82,7 +83,7 @@ public final class Authenticator {
         }
         VerifiedJwt jwt = jwts.get().verify(credential);
         if (jwt.issuedMillis() <= tokenStore.revokedBefore(jwt.caller().name())) {
-            throw AuthException.invalidToken();
+            throw AuthException.invalidToken().attributedTo(jwt.caller().name());
         }
         return jwt.caller();
     }
@@ -96,17 +97,19 @@ public final class Authenticator {
                         "this node has not caught up since it started and may not have this token yet."
                                 + " If there is no leader, use: raftkvctl login --host");
             }
-            throw AuthException.invalidToken();
+            throw AuthException.invalidToken()
+                    .attributedTo(
+                            tokenStore.origin(sha256).map(SecretOrigin::token).orElse(null));
         }
         StoredToken token = found.get();
         long now = clock.millis();
         SecretHash secret = token.secrets().get(token.secrets().get(0).sha256().equals(sha256) ? 0 : 1);
         boolean superseded = secret.untilMs() != null;
         if (superseded && now >= secret.untilMs()) {
-            throw AuthException.invalidToken();
+            throw AuthException.invalidToken().attributedTo(token.name());
         }
-        if (token.expiresMs() != null && now >= token.expiresMs()) {
-            throw AuthException.expired();
+        if (token.hasExpired(now)) {
+            throw AuthException.expired().attributedTo(token.name());
         }
         tokenStore.recordUse(token.name(), now);
         boolean secretExpiresFirst = superseded && (token.expiresMs() == null || secret.untilMs() < token.expiresMs());
@@ -115,7 +118,8 @@ public final class Authenticator {
                 CallerKind.TOKEN,
                 token.grants(),
                 secretExpiresFirst ? secret.untilMs() : token.expiresMs(),
-                superseded);
+                superseded,
+                sha256);
     }
 
     /** Returns whether this node has caught up since it started. */

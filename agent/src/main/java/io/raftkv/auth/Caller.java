@@ -10,8 +10,10 @@ import java.util.List;
  * @param name the token's name or the JWT's {@code sub}, for the audit log
  * @param expiresMillis {@code null} if the credential never expires
  * @param superseded whether the caller used the older of two secrets
+ * @param secretHash the hash of the secret that the caller used; {@code null} unless it belongs to a stored token
  */
-public record Caller(String name, CallerKind kind, List<Grant> grants, Long expiresMillis, boolean superseded) {
+public record Caller(
+        String name, CallerKind kind, List<Grant> grants, Long expiresMillis, boolean superseded, String secretHash) {
     /** A caller without credentials. */
     public static final Caller ANONYMOUS = new Caller("anonymous", CallerKind.NONE, List.of(), null, false);
 
@@ -27,6 +29,10 @@ public record Caller(String name, CallerKind kind, List<Grant> grants, Long expi
 
     public Caller {
         grants = List.copyOf(grants);
+    }
+
+    public Caller(String name, CallerKind kind, List<Grant> grants, Long expiresMillis, boolean superseded) {
+        this(name, kind, grants, expiresMillis, superseded, null);
     }
 
     /** Returns whether the caller has the role for all keys. */

@@ -1,5 +1,6 @@
 package io.raftkv.auth;
 
+import io.raftkv.api.access.SecretOrigin;
 import io.raftkv.api.access.StoredToken;
 import java.util.Optional;
 
@@ -13,6 +14,11 @@ public interface TokenLookup {
 
     /** Returns the token that has a secret with this hash, even if it has expired. */
     Optional<StoredToken> find(String sha256);
+
+    /** Returns the origin of a current or recently removed secret. An origin never grants access. */
+    default Optional<SecretOrigin> origin(String sha256) {
+        return Optional.empty();
+    }
 
     /** Returns the issue time up to which the subject's JWTs are revoked, or {@link Long#MIN_VALUE} if none are. */
     default long revokedBefore(String subject) {

@@ -130,6 +130,7 @@ public final class AccessControl {
             return authenticator.authenticate(authorization);
         } catch (AuthException rejected) {
             failureLimiter.admit(network);
+            exchange.caller(rejected.rejectedCaller());
             throw rejected;
         }
     }

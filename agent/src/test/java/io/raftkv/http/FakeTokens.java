@@ -8,6 +8,7 @@ import io.raftkv.api.access.StoredToken;
 import io.raftkv.api.access.TokenChangeResponse;
 import io.raftkv.api.access.TokenSecretFormat;
 import io.raftkv.api.access.TokensResponse;
+import io.raftkv.auth.Caller;
 import io.raftkv.auth.TokenLookup;
 import io.raftkv.node.token.TokenService;
 import java.util.List;
@@ -58,12 +59,12 @@ public final class FakeTokens implements TokenService, TokenLookup {
     }
 
     @Override
-    public CompletableFuture<TokenChangeResponse> create(CreateTokenRequest request, String caller) {
+    public CompletableFuture<TokenChangeResponse> create(CreateTokenRequest request, Caller caller) {
         return revoke(request.name());
     }
 
     @Override
-    public CompletableFuture<TokenChangeResponse> rotate(RotateTokenRequest request) {
+    public CompletableFuture<TokenChangeResponse> rotate(RotateTokenRequest request, Caller caller) {
         return revoke(request.name());
     }
 

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 import io.raftkv.api.Role;
 import io.raftkv.api.access.Grant;
+import io.raftkv.api.access.RotateTokenRequest;
+import io.raftkv.api.access.TokenSecretFormat;
 import io.raftkv.auth.Tokens;
 import io.raftkv.it.cluster.Await;
 import io.raftkv.it.cluster.FreePorts;
@@ -87,6 +89,27 @@ final class TokensIT {
 
         TOKENS.change("DELETE /admin/tokens?name=app", null);
         assertThat(statuses(fourth)).containsExactly(401);
+    }
+
+    @Test
+    void shouldEndAnOverlapAndNameRejectedSecretsOnlyInTheAuditLog() throws IOException {
+        String first = create("audited");
+        String second = TOKENS.rotate("audited", 3_600_000);
+        TOKENS.change("PUT /admin/tokens", new RotateTokenRequest("audited", TokenSecretFormat.hash(second), 0L, null));
+        TestNode node = CLUSTER.awaitLeader();
+        assertThat(send(node, first, "GET /whoami", null).status()).isEqualTo(401);
+        assertThat(statuses(second)).containsExactly(200);
+
+        TOKENS.change("DELETE /admin/tokens?name=audited", null);
+
+        Await.that("the audit log names the revoked token", SOON, () -> {
+            assertThat(send(node, second, "GET /admin/config", null).text())
+                    .contains("the token is not valid")
+                    .doesNotContain("audited");
+            return send(node, ADMIN, "GET /admin/audit", null).json().findParents("status").stream()
+                    .map(Object::toString)
+                    .anyMatch(line -> line.contains("GET /admin/config") && line.contains("audited"));
+        });
     }
 
     @Test

@@ -44,13 +44,13 @@ public final class TokenEndpoints {
     void create(Exchange exchange) {
         CreateTokenRequest request = exchange.json(CreateTokenRequest.class);
         requireAccessControl(exchange);
-        change(exchange, () -> tokens.create(request, exchange.caller().name()));
+        change(exchange, () -> tokens.create(request, exchange.caller()));
     }
 
     void rotate(Exchange exchange) {
         RotateTokenRequest request = exchange.json(RotateTokenRequest.class);
         requireAccessControl(exchange);
-        change(exchange, () -> tokens.rotate(request));
+        change(exchange, () -> tokens.rotate(request, exchange.caller()));
     }
 
     void revoke(Exchange exchange) {

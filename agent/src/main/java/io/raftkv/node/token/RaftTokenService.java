@@ -12,6 +12,7 @@ import io.raftkv.api.access.StoredToken;
 import io.raftkv.api.access.TokenApi;
 import io.raftkv.api.access.TokenChangeResponse;
 import io.raftkv.api.access.TokensResponse;
+import io.raftkv.auth.Caller;
 import io.raftkv.command.Mutation;
 import io.raftkv.node.cluster.FormatCompatibilityChecker;
 import io.raftkv.node.cluster.LeaderExecutor;
@@ -31,6 +32,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,6 +53,7 @@ public final class RaftTokenService implements TokenService {
     private final ServingGate gate;
     private final LongSupplier revision;
     private final Clock clock;
+    private final SecretOriginRecorder origins;
 
     /** @param revision the revision of this node's state */
     public RaftTokenService(
@@ -70,6 +73,7 @@ public final class RaftTokenService implements TokenService {
         this.gate = gate;
         this.revision = revision;
         this.clock = clock;
+        this.origins = new SecretOriginRecorder(tokenStore, clock);
     }
 
     @Override
@@ -78,7 +82,7 @@ public final class RaftTokenService implements TokenService {
     }
 
     @Override
-    public CompletableFuture<TokenChangeResponse> create(CreateTokenRequest request, String caller) {
+    public CompletableFuture<TokenChangeResponse> create(CreateTokenRequest request, Caller caller) {
         String name = name(request.name());
         SecretHash secret = secret(request.sha256());
         List<Grant> grants = grants(request.grants());
@@ -89,7 +93,7 @@ public final class RaftTokenService implements TokenService {
                 if (isCurrentSecret(current.get(), secret)
                         && current.get().grants().equals(grants)
                         && Objects.equals(current.get().expiresMs(), request.expiresMs())) {
-                    return Optional.empty();
+                    return List.of();
                 }
                 throw conflict("there is already a token '" + name
                         + "'. Remedy: choose another name, or rotate the existing token: raftkvctl token"
@@ -98,13 +102,22 @@ public final class RaftTokenService implements TokenService {
             requireUnused(secret);
             requireSupportAndCapacity();
             String cluster = self.clusterId().toString();
-            return Optional.of(ReplicatedTokenStore.put(new StoredToken(
-                    name, cluster, grants, clock.millis(), caller, request.expiresMs(), List.of(secret), null)));
+            return List.of(
+                    origins.issue(name, secret, caller),
+                    ReplicatedTokenStore.put(new StoredToken(
+                            name,
+                            cluster,
+                            grants,
+                            clock.millis(),
+                            caller.name(),
+                            request.expiresMs(),
+                            List.of(secret),
+                            null)));
         });
     }
 
     @Override
-    public CompletableFuture<TokenChangeResponse> rotate(RotateTokenRequest request) {
+    public CompletableFuture<TokenChangeResponse> rotate(RotateTokenRequest request, Caller caller) {
         String name = name(request.name());
         SecretHash secret = secret(request.sha256());
         Long overlap = request.overlapMs();
@@ -115,7 +128,7 @@ public final class RaftTokenService implements TokenService {
         return change("rotated", name, () -> {
             StoredToken token = requireToken(name);
             if (isCurrentSecret(token, secret)) {
-                return Optional.empty();
+                return overlap == 0 ? endOverlap(token) : List.of();
             }
             requireUnused(secret);
             List<SecretHash> secrets = new ArrayList<>(List.of(secret));
@@ -126,16 +139,39 @@ public final class RaftTokenService implements TokenService {
             if (until > secret.sinceMs()) {
                 secrets.add(new SecretHash(before.sha256(), before.sinceMs(), until));
             }
-            return Optional.of(ReplicatedTokenStore.put(token.withSecrets(secrets, request.expiresMs())));
+            List<SecretHash> removed =
+                    token.secrets().subList(secrets.size() - 1, token.secrets().size());
+            return retiring(
+                    token,
+                    removed,
+                    origins.issue(name, secret, caller),
+                    ReplicatedTokenStore.put(token.withSecrets(secrets, request.expiresMs())));
         });
+    }
+
+    private List<Mutation> endOverlap(StoredToken token) {
+        List<SecretHash> secrets = token.secrets();
+        return secrets.size() == 1
+                ? List.of()
+                : retiring(
+                        token,
+                        secrets.subList(1, secrets.size()),
+                        ReplicatedTokenStore.put(token.withSecrets(secrets.subList(0, 1), token.expiresMs())));
+    }
+
+    /** Returns a change to a token, preceded by the records of the secrets that the change removes. */
+    private List<Mutation> retiring(StoredToken token, List<SecretHash> removed, Mutation... change) {
+        return Stream.concat(origins.retire(token, removed).stream(), Stream.of(change))
+                .toList();
     }
 
     @Override
     public CompletableFuture<TokenChangeResponse> revoke(String name) {
-        return change(
-                "revoked",
-                name(name),
-                () -> Optional.of(ReplicatedTokenStore.delete(requireToken(name).name())));
+        return change("revoked", name(name), () -> {
+            StoredToken token = requireToken(name);
+            // The record is deleted, because older members would ignore a flag on it.
+            return retiring(token, token.secrets(), ReplicatedTokenStore.delete(name));
+        });
     }
 
     @Override
@@ -148,21 +184,22 @@ public final class RaftTokenService implements TokenService {
         return change("denied", subject, () -> {
             requireSupportAndCapacity();
             long before = Math.max(clock.millis(), tokenStore.revokedBefore(subject));
-            return Optional.of(ReplicatedTokenStore.put(new JwtRevocation(subject, before)));
+            return List.of(ReplicatedTokenStore.put(new JwtRevocation(subject, before)));
         });
     }
 
-    /** @param decision supplies the mutation to write, or empty if the change was already made */
+    /** @param decision supplies the mutations to write, or none if the change was already made */
     private CompletableFuture<TokenChangeResponse> change(
-            String action, String name, Supplier<Optional<Mutation>> decision) {
+            String action, String name, Supplier<List<Mutation>> decision) {
         return executor.submitAsLeader(gate, changes, () -> {
             if (gate.isClosed(NotServingReason.STARTING)) { // the entry that opens an epoch may replace all tokens
                 throw new ApiException(ErrorCode.NOT_READY, "this node is starting");
             }
-            decision.get().ifPresent(mutation -> {
-                changes.write(List.of(), mutation);
+            List<Mutation> mutations = decision.get();
+            if (!mutations.isEmpty()) {
+                changes.write(List.of(), mutations.toArray(Mutation[]::new));
                 log.info("token {} name=\"{}\"", action, name);
-            });
+            }
             return new TokenChangeResponse(name, revision.getAsLong());
         });
     }

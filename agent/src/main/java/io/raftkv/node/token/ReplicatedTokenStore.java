@@ -1,6 +1,7 @@
 package io.raftkv.node.token;
 
 import io.raftkv.api.access.JwtRevocation;
+import io.raftkv.api.access.SecretOrigin;
 import io.raftkv.api.access.StoredToken;
 import io.raftkv.api.access.TokensResponse;
 import io.raftkv.auth.TokenLookup;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /**
  * Indexes the tokens and JWT revocations in this node's applied state. Reads never block, and only the apply thread
@@ -27,6 +29,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class ReplicatedTokenStore implements SystemRecordCache, TokenLookup {
     private static final String TOKEN_PREFIX = "token/";
     private static final String DENIAL_PREFIX = "denied/";
+    private static final String ORIGIN_PREFIX = "origin/";
     /** Limits writes of a token's last-used time, which all threads read. */
     private static final long LAST_USED_RESOLUTION_MILLIS =
             Duration.ofMinutes(1).toMillis();
@@ -47,8 +50,9 @@ public final class ReplicatedTokenStore implements SystemRecordCache, TokenLooku
         private final Map<String, StoredToken> byName = new ConcurrentHashMap<>();
         private final Map<String, StoredToken> byHash = new ConcurrentHashMap<>();
         private final Map<String, JwtRevocation> denials = new ConcurrentHashMap<>();
+        private final Map<String, SecretOrigin> origins = new ConcurrentHashMap<>();
 
-        /** @return whether the key is a token or revocation record */
+        /** @return whether the key is a token, revocation or origin record */
         boolean apply(Bytes key, StoredValue value) {
             String text = key.toUtf8();
             if (text.startsWith(TOKEN_PREFIX)) {
@@ -59,6 +63,13 @@ public final class ReplicatedTokenStore implements SystemRecordCache, TokenLooku
                         (name, previous) -> value == null
                                 ? null
                                 : SystemRecordCache.decode(value, JwtRevocation.class)
+                                        .value());
+            } else if (text.startsWith(ORIGIN_PREFIX)) {
+                origins.compute(
+                        text.substring(ORIGIN_PREFIX.length()),
+                        (hash, previous) -> value == null
+                                ? null
+                                : SystemRecordCache.decode(value, SecretOrigin.class)
                                         .value());
             } else {
                 return false;
@@ -91,7 +102,7 @@ public final class ReplicatedTokenStore implements SystemRecordCache, TokenLooku
     @Override
     public void load(KeySpaceReader reader) {
         Records loaded = new Records();
-        for (String prefix : List.of(TOKEN_PREFIX, DENIAL_PREFIX)) {
+        for (String prefix : List.of(TOKEN_PREFIX, DENIAL_PREFIX, ORIGIN_PREFIX)) {
             reader.scan(KeyNamespace.SYSTEM, KeyRange.prefix(Bytes.utf8(prefix)), false, (key, value) -> {
                 loaded.apply(key, value);
                 return true;
@@ -148,6 +159,15 @@ public final class ReplicatedTokenStore implements SystemRecordCache, TokenLooku
         return size() > 0;
     }
 
+    @Override
+    public Optional<SecretOrigin> origin(String sha256) {
+        return Optional.ofNullable(records.origins.get(sha256));
+    }
+
+    List<SecretOrigin> origins() {
+        return List.copyOf(records.origins.values());
+    }
+
     int size() {
         return records.byName.size() + records.denials.size();
     }
@@ -172,7 +192,8 @@ public final class ReplicatedTokenStore implements SystemRecordCache, TokenLooku
                         .toList(),
                 now.denials.values().stream()
                         .sorted(Comparator.comparing(JwtRevocation::name))
-                        .toList());
+                        .toList(),
+                withHashes ? origins() : null);
     }
 
     /**
@@ -195,6 +216,10 @@ public final class ReplicatedTokenStore implements SystemRecordCache, TokenLooku
         carried.ifPresent(live -> {
             live.tokens().forEach(token -> mutations.add(put(token.withCluster(clusterId))));
             live.denied().forEach(jwtRevocation -> mutations.add(put(jwtRevocation)));
+            Stream.ofNullable(live.origins())
+                    .flatMap(List::stream)
+                    .filter(origin -> !origin.equals(now.origins.get(origin.sha256())))
+                    .forEach(origin -> mutations.add(put(origin)));
         });
         return mutations;
     }
@@ -206,6 +231,14 @@ public final class ReplicatedTokenStore implements SystemRecordCache, TokenLooku
     static Mutation put(JwtRevocation jwtRevocation) {
         return new Mutation.Put(
                 Bytes.utf8(DENIAL_PREFIX + jwtRevocation.name()), SystemRecordCache.encode(jwtRevocation));
+    }
+
+    static Mutation put(SecretOrigin origin) {
+        return new Mutation.Put(Bytes.utf8(ORIGIN_PREFIX + origin.sha256()), SystemRecordCache.encode(origin));
+    }
+
+    static Mutation delete(SecretOrigin origin) {
+        return new Mutation.Delete(Bytes.utf8(ORIGIN_PREFIX + origin.sha256()));
     }
 
     static Mutation delete(String name) {

@@ -4,6 +4,7 @@ import io.raftkv.api.access.CreateTokenRequest;
 import io.raftkv.api.access.RotateTokenRequest;
 import io.raftkv.api.access.TokenChangeResponse;
 import io.raftkv.api.access.TokensResponse;
+import io.raftkv.auth.Caller;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -16,10 +17,10 @@ public interface TokenService {
     TokensResponse list(boolean withHashes);
 
     /** Creates a token. Idempotent; fails with CONFLICT if another token has the same name. */
-    CompletableFuture<TokenChangeResponse> create(CreateTokenRequest request, String caller);
+    CompletableFuture<TokenChangeResponse> create(CreateTokenRequest request, Caller caller);
 
-    /** Gives a token a new secret. Idempotent. */
-    CompletableFuture<TokenChangeResponse> rotate(RotateTokenRequest request);
+    /** Gives a token a new secret. Idempotent. Passing the current secret with no overlap ends a running overlap. */
+    CompletableFuture<TokenChangeResponse> rotate(RotateTokenRequest request, Caller caller);
 
     CompletableFuture<TokenChangeResponse> revoke(String name);
 

@@ -1,5 +1,6 @@
 package io.raftkv.api.access;
 
+import io.raftkv.api.Role;
 import java.util.List;
 
 /**
@@ -31,5 +32,13 @@ public record StoredToken(
     public StoredToken forResponse(boolean withHashes, Long usedMs) {
         return new StoredToken(
                 name, cluster, grants, createdMs, createdBy, expiresMs, withHashes ? secrets : null, usedMs);
+    }
+
+    public boolean hasExpired(long nowMillis) {
+        return expiresMs != null && nowMillis >= expiresMs;
+    }
+
+    public boolean grantsAdmin() {
+        return grants.contains(Grant.of(Role.ADMIN));
     }
 }
