@@ -2,6 +2,7 @@ package io.raftkv.ctl.feature.backup;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupInvalidException;
+import io.raftkv.backup.BackupKey;
 import io.raftkv.backup.BackupProgressListener;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.output.Cell;
@@ -12,6 +13,7 @@ import io.raftkv.ctl.base.output.TextStyle;
 import io.raftkv.ctl.cli.BackupIdCompletions;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.KeyFileOption;
 import io.raftkv.ctl.cli.RepositoryNameCompletions;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.cli.StepProgressDisplay;
@@ -57,7 +59,8 @@ import picocli.CommandLine.Parameters;
             "Use this command to keep a copy at another site. Each copy is verified before it is added"
                     + " to the destination. Backups that already exist there are skipped, so you can resume an"
                     + " interrupted copy by running the command again.",
-            "Encrypted backups stay encrypted. Both repositories must use the same encryption key.",
+            "Encrypted backups stay encrypted. If the destination has a different key, they are re-encrypted,"
+                    + " which requires both keys.",
             "If several clusters share the repository, the newest backup of each cluster is copied by default. A"
                     + " cluster ID in the context limits the copy to that cluster."
         },
@@ -90,6 +93,16 @@ public final class BackupCopyCommand extends CtlCommand {
     private RepositoryOption repository;
 
     @Mixin
+    private KeyFileOption keyFile;
+
+    @Option(
+            names = "--to-key-file",
+            paramLabel = "FILE",
+            description =
+                    "The destination's key file, for re-encryption (default: its 'key_file' in the context file).")
+    private Path toKeyFile;
+
+    @Mixin
     private MetricsDirOption metrics;
 
     private record Copied(String from, String to, List<String> copied, List<String> present, long bytes) {}
@@ -116,7 +129,18 @@ public final class BackupCopyCommand extends CtlCommand {
             throws IOException {
         NamedRepository sourceLocation = repository.location(invocation);
         Repository source = RepositoryOption.open(invocation, sourceLocation);
-        requireSameKey(sourceLocation, source, destinationLocation, destination);
+        requireDistinct(sourceLocation, source, destinationLocation, destination);
+        String destinationKeyId = destination.marker().keyId();
+        // Repositories that share a key also share its predecessors, so a copy between them needs no key.
+        Optional<ReencryptingCopier> reencrypting = Optional.empty();
+        if (toKeyFile != null || !Objects.equals(source.marker().keyId(), destinationKeyId)) {
+            Optional<Path> file = Optional.ofNullable(toKeyFile).or(destinationLocation::keyFile);
+            reencrypting = Optional.of(ReencryptingCopier.of(
+                    source,
+                    keyFile.key(invocation, sourceLocation.keyFile()),
+                    destination,
+                    file.isPresent() ? Optional.of(BackupKey.read(file.get())) : Optional.empty()));
+        }
         Output output = invocation.output();
         List<CatalogEntry> copied = new ArrayList<>();
         List<CatalogEntry> present = new ArrayList<>();
@@ -125,12 +149,15 @@ public final class BackupCopyCommand extends CtlCommand {
                 StepProgressDisplay progress = new StepProgressDisplay(output)) {
             destination.renewMarker(output::warn);
             destination.cleanUpAbandoned(addLock);
-            Set<String> known = destination.availableEntries().stream()
-                    .map(CatalogEntry::sha256)
-                    .collect(Collectors.toSet());
+            List<CatalogEntry> known = destination.availableEntries();
             for (CatalogEntry entry : backupsToCopy) {
-                if (known.contains(entry.sha256())) {
+                if (known.stream().anyMatch(entry::describesSameBackup)) {
                     present.add(entry);
+                } else if (reencrypting.isPresent() && !Objects.equals(entry.keyId(), destinationKeyId)) {
+                    keyFile.requireEncryptedEntry(sourceLocation, entry);
+                    reencrypting.get().copy(entry, addLock, progress, output);
+                    source.release(entry);
+                    copied.add(entry);
                 } else {
                     try (InputStream bytes = open(source, entry, output)) {
                         copy(bytes, entry, destination, addLock, progress);
@@ -194,11 +221,7 @@ public final class BackupCopyCommand extends CtlCommand {
         });
     }
 
-    /**
-     * Checks that the repositories are distinct and use the same key. Archives are copied unchanged, and each
-     * repository has a single key.
-     */
-    static void requireSameKey(
+    private static void requireDistinct(
             NamedRepository sourceLocation,
             Repository source,
             NamedRepository destinationLocation,
@@ -208,6 +231,15 @@ public final class BackupCopyCommand extends CtlCommand {
                     ExitCode.USAGE,
                     sourceLocation.name() + " and " + destinationLocation.name() + " are the same repository");
         }
+    }
+
+    /** Checks that the repositories are distinct and use the same key, because a scheduled copy is given no keys. */
+    static void requireSameKey(
+            NamedRepository sourceLocation,
+            Repository source,
+            NamedRepository destinationLocation,
+            Repository destination) {
+        requireDistinct(sourceLocation, source, destinationLocation, destination);
         if (!Objects.equals(source.marker().keyId(), destination.marker().keyId())) {
             throw new CtlException(
                     ExitCode.KEY_NEEDED,

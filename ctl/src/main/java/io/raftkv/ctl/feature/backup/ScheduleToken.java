@@ -14,6 +14,7 @@ import io.raftkv.ctl.base.journal.OperatorIdentity;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.service.credentials.ScheduleTokenFiles;
 import io.raftkv.ctl.service.repository.RepositoryIdentity;
 import io.raftkv.ctl.service.schedule.BackupSchedule;
 import io.raftkv.ctl.service.schedule.InstalledScheduleFinder;
@@ -34,7 +35,7 @@ import java.util.regex.Pattern;
  * @param name the token's name, which is also the name of the file with its secret
  */
 record ScheduleToken(String name) {
-    private static final Path DIRECTORY = Path.of("/etc/raftkvctl/schedules");
+    private static final Path DIRECTORY = ScheduleTokenFiles.DIRECTORY;
     private static final Path MACHINE_ID = Path.of("/etc/machine-id");
     private static final Pattern TOKEN_FILE_OPTION =
             Pattern.compile(" --token-file " + DIRECTORY + "/(backup-[A-Za-z0-9._@-]+) ");

@@ -17,8 +17,17 @@ public record RotationRecords(AgentClient client) {
 
     /** Records a rotation. A failure causes only a warning, because the rotation itself has succeeded. */
     public void record(RotatedSecret secret, Output output) {
+        put(secret, Map.of(), output);
+    }
+
+    /** Records a rotation of the backup key, with the ID that a current recovery kit must contain. */
+    public void recordBackupKey(String keyId, Output output) {
+        put(RotatedSecret.BACKUP_KEY, Map.of("key_id", keyId), output);
+    }
+
+    private void put(RotatedSecret secret, Map<String, String> details, Output output) {
         try {
-            new RecordClient(client).put(PREFIX + secret.recordName(), Map.of());
+            new RecordClient(client).put(PREFIX + secret.recordName(), details);
         } catch (CtlException e) {
             output.warn("the rotation of the " + secret.description() + " was not recorded in the cluster, so"
                     + " 'raftkvctl report' will not show that the recovery kit is outdated: " + e.getMessage());

@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BinaryOperator;
@@ -143,6 +144,18 @@ public record CatalogEntry(
      */
     boolean isPlainTar() {
         return PLAIN_TAR.equals(createdBy);
+    }
+
+    /** Returns whether both entries describe the same backup, which may have been re-encrypted. */
+    public boolean describesSameBackup(CatalogEntry other) {
+        return sha256.equals(other.sha256)
+                || ((keyId != null || other.keyId != null)
+                        && id.equals(other.id)
+                        && clusterId.equals(other.clusterId)
+                        && epoch == other.epoch
+                        && last.equals(other.last)
+                        && snapshot.equals(other.snapshot)
+                        && Objects.equals(parent, other.parent));
     }
 
     public Optional<String> parentId() {

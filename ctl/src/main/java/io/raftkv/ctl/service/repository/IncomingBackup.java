@@ -56,7 +56,8 @@ public final class IncomingBackup implements AutoCloseable {
      *
      * @throws CtlException {@link ExitCode#LOCKED} if another process is copying the backup
      */
-    static IncomingBackup copyOf(Repository repository, RepositoryLock lock, CatalogEntry entry) throws IOException {
+    static IncomingBackup copyOf(Repository repository, RepositoryLock lock, CatalogEntry entry, boolean encrypted)
+            throws IOException {
         BackupId id = entry.backupId();
         requireFree(repository, entry);
         byte[] marker = lock.holder().forBackup(id, entry.parent()).encode();
@@ -65,7 +66,7 @@ public final class IncomingBackup implements AutoCloseable {
                     ExitCode.LOCKED, id + " is already being copied to " + repository.location(), "try again later");
         }
         lock.keepAlive(markerName(id), marker);
-        return new IncomingBackup(repository, lock, id, entry.keyId() != null);
+        return new IncomingBackup(repository, lock, id, encrypted);
     }
 
     /**
@@ -76,7 +77,7 @@ public final class IncomingBackup implements AutoCloseable {
         Optional<CatalogEntry> known = repository.catalog().entries().stream()
                 .filter(entry -> entry.id().equals(original.id()))
                 .findFirst();
-        if (known.isPresent() && !known.get().sha256().equals(original.sha256())) {
+        if (known.isPresent() && !known.get().describesSameBackup(original)) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     repository.location() + " already has another backup with the ID " + original.id(),

@@ -469,7 +469,24 @@ public final class Repository {
 
     /** Starts copying a backup from another repository. */
     public IncomingBackup beginCopy(RepositoryLock lock, CatalogEntry original) throws IOException {
-        return IncomingBackup.copyOf(this, lock, original);
+        return IncomingBackup.copyOf(this, lock, original, original.keyId() != null);
+    }
+
+    /** Starts a copy that the caller encrypts with this repository's key. */
+    public IncomingBackup beginEncryptedCopy(RepositoryLock lock, CatalogEntry original) throws IOException {
+        return IncomingBackup.copyOf(this, lock, original, true);
+    }
+
+    /** Sets the key that new archives must be encrypted with. Existing archives keep their key. */
+    void changeKey(RepositoryLock lock, String keyId) throws IOException {
+        RepositoryMarker changed = new RepositoryMarker(
+                marker.formatVersion(), marker.repositoryId(), keyId, marker.createdMillis(), marker.lockForMillis());
+        lock.requireHeld();
+        storage.put(RepositoryMarker.FILE_NAME, changed.encode());
+        marker = changed;
+        if (lockFor().isPresent()) {
+            lock(List.of(RepositoryMarker.FILE_NAME));
+        }
     }
 
     /** Removes the leftovers of dead backup writers. */
