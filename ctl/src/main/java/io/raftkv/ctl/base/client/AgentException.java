@@ -4,15 +4,35 @@ import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.RequestEffect;
 import io.raftkv.ctl.base.output.CtlException;
+import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 
 /** Signals that an agent returned an error response. */
 public final class AgentException extends CtlException {
     private static final long serialVersionUID = 1L;
 
+    /** Matches the agent's advice for HTTP clients. The groups are the problem, the verb and a permitted prefix. */
+    private static final Pattern PREFIX_ADVICE =
+            Pattern.compile("(.*this token may (list|watch) only below .*): add prefix=(.+)");
+
     private final ErrorCode errorCode;
 
     AgentException(ErrorCode errorCode, String message) {
-        super(ExitCode.of(errorCode), message, remedyFor(errorCode));
+        this(
+                errorCode,
+                message,
+                PREFIX_ADVICE
+                        .matcher(errorCode == ErrorCode.FORBIDDEN ? String.valueOf(message) : "")
+                        .results()
+                        .findFirst());
+    }
+
+    private AgentException(ErrorCode errorCode, String message, Optional<MatchResult> advice) {
+        super(
+                ExitCode.of(errorCode),
+                advice.map(match -> match.group(1)).orElse(message),
+                advice.map(AgentException::prefixRemedy).orElse(remedyFor(errorCode)));
         this.errorCode = errorCode;
     }
 
@@ -55,12 +75,18 @@ public final class AgentException extends CtlException {
                 };
     }
 
+    private static String prefixRemedy(MatchResult advice) {
+        String prefix = advice.group(3);
+        return "raftkvctl kv " + advice.group(2) + " "
+                + (prefix.matches("[\\w./:@-]+") ? prefix : "'" + prefix.replace("'", "'\\''") + "'");
+    }
+
     /** Returns the remedy, or {@code null} if the agent's message is sufficient. */
     private static String remedyFor(ErrorCode code) {
         return switch (code) {
             case UNAUTHENTICATED ->
                 "raftkvctl login, or provide a token with --token-file FILE or RAFTKVCTL_TOKEN_FILE";
-            case FORBIDDEN -> "use a token whose role permits this request";
+            case FORBIDDEN -> "use a token whose role or key prefixes permit this request";
             case TOKEN_NOT_FOUND -> "raftkvctl token list; for a JWT, add --jwt";
             case NO_LEADER -> "raftkvctl status   # shows which members are down";
             case NO_SPACE ->

@@ -29,7 +29,8 @@ final class TlsHandshakeException extends TransportException {
     @Override
     String remedy() {
         return unknownAuthority
-                ? "specify the cluster's CA certificate: --ca FILE"
+                ? "specify the cluster's CA certificate: --ca FILE; or, if the CA was rotated, update your"
+                        + " context: raftkvctl login --host NODE"
                 : "check --ca, --cert and --key, that the certificate matches this address, and that"
                         + " the agent has TLS enabled";
     }

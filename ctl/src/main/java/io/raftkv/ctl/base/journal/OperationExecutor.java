@@ -96,10 +96,15 @@ public final class OperationExecutor {
     private void execute(int number, Step step) throws IOException {
         listener.checking(number, step.name());
         if (checkDoneOrRequireReady(number, step)) {
-            if (journal.operation().steps().get(number - 1).progress() != StepPhase.DONE) {
+            boolean recorded = journal.operation().steps().get(number - 1).progress() == StepPhase.DONE;
+            if (!recorded) {
                 journal.append(new JournalRecord.Done(number, true, clock.millis()));
             }
-            listener.alreadyDone(number, step.name());
+            if (!recorded && step.hasPriorEffect()) {
+                listener.done(number, step.name()); // this command performed the step before the journal existed
+            } else {
+                listener.alreadyDone(number, step.name());
+            }
             return;
         }
         permit.require(number, step);

@@ -160,7 +160,7 @@ public final class CaRotationOperation implements OperationKind {
             report.line("clients with the old file keep working until the old CA expires");
         }
         return report.line("anyone with the old CA's key can impersonate a node to clients that still trust the old CA")
-                .line("keep a new copy of ", caFile().getParent(), " in a safe place")
+                .line("store the new CA in a safe place: raftkvctl kit create FILE")
                 .name(caFile().toString());
     }
 }

@@ -69,7 +69,9 @@ final class CaRotationPlanner {
                 && (createsCa || !clientsReady)) { // clients cannot be ready for a CA that does not exist yet
             caRotationStage = CaRotationStage.CERTIFICATES;
         }
-        if (caRotationStage == CaRotationStage.END && !crossSigned) {
+        if (caRotationStage == CaRotationStage.END
+                && !crossSigned
+                && !invocation.contextTls().usesTrustedCopy()) {
             requireContextTrustsNewCa();
         }
         if (caRotationStage == CaRotationStage.END && clientCertificates) {

@@ -193,7 +193,8 @@ final class CaRotationSteps {
         }
 
         @Override
-        public void execute(ProgressListener listener) {
+        public void execute(ProgressListener listener) throws IOException {
+            invocation.contextTls().updateTrustedCopy(authority().own().certificate(), List.of());
             TlsDirectory tlsDirectory = directoryOf(id);
             if (!hasNewCertificate(id)) {
                 CertificateAuthority authority = authority();
@@ -306,6 +307,7 @@ final class CaRotationSteps {
 
         @Override
         public void execute(ProgressListener listener) throws IOException {
+            invocation.contextTls().updateTrustedCopy(authority().own().certificate(), caRotation.former());
             caRotation.finish();
         }
 

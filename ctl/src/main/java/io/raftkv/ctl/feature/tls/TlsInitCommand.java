@@ -155,7 +155,7 @@ final class TlsInitCommand extends CtlCommand {
                         ", valid until ",
                         CertificateDateConverter.toLocalDate(initResult.notAfterMs()))
                 .line("clients need ", initResult.certificate())
-                .line("keep ", initResult.key(), " secret, and store a copy of its directory in a safe place")
+                .line("keep ", initResult.key(), " secret, and store a copy in a safe place: raftkvctl kit create FILE")
                 .name(initResult.certificate().toString());
     }
 }

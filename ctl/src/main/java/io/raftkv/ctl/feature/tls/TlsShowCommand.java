@@ -3,6 +3,7 @@ package io.raftkv.ctl.feature.tls;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.access.CertificateInUse;
 import io.raftkv.api.access.CertificateValidity;
+import io.raftkv.api.cluster.NodesResponse;
 import io.raftkv.config.ConfigFile;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.CertificateExpiry;
@@ -61,7 +62,9 @@ final class TlsShowCommand extends CtlCommand {
         Map<String, String> urls = new TreeMap<>();
         invocation.context().nodes().forEach(node -> urls.put(node.id(), node.http()));
         try {
-            agents.nodes().nodes().stream()
+            NodesResponse members = agents.nodes();
+            members.removed().forEach(removed -> urls.remove(removed.id()));
+            members.nodes().stream()
                     .filter(member -> member.http() != null)
                     .forEach(member -> urls.putIfAbsent(member.id(), member.http()));
         } catch (CtlException e) {

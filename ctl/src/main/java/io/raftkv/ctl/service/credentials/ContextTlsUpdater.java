@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Switches a stored context between HTTP and HTTPS to match its cluster. CA certificates are fetched over SSH, never
@@ -91,24 +92,87 @@ public final class ContextTlsUpdater {
      */
     private Path resolveCaFile(RemoteFile nodeCaFile) throws IOException {
         List<X509Certificate> trusted = PemFiles.certificates(Path.of(nodeCaFile.path()), nodeCaFile.bytes());
-        Path own = new NodeCertificateProvisioner(
-                        selected::store, hosts, output, selected.current().name())
-                .caFile();
+        Path own = ownCaFile();
         if (Files.exists(own) && !Collections.disjoint(PemFiles.certificates(own), trusted)) {
             return own;
         }
-        Path copy = selected.store()
+        return writeTrustedCopy(trusted);
+    }
+
+    private Path ownCaFile() {
+        return CertificateAuthority.directory(
+                        selected.store(), selected.current().name())
+                .resolve(CertificateAuthority.CERTIFICATE);
+    }
+
+    private Path trustedCopy() {
+        return selected.store()
                 .writable()
                 .path()
                 .toAbsolutePath()
                 .resolveSibling("trusted")
                 .resolve(selected.current().name() + ".pem");
+    }
+
+    private Path writeTrustedCopy(List<X509Certificate> trusted) throws IOException {
+        Path copy = trustedCopy();
         Files.createDirectories(copy.getParent());
         String text = trusted.stream().map(PemFiles::text).collect(Collectors.joining());
         try (StagedSecretFile next = StagedSecretFile.prepare(copy, text.strip())) {
             next.commit();
         }
         return copy;
+    }
+
+    private boolean trusts(Path file) {
+        return selected.current()
+                .tls()
+                .ca()
+                .filter(used -> used.toAbsolutePath().normalize().equals(file.normalize()))
+                .isPresent();
+    }
+
+    /** Returns whether the context's CA file is the copy that a login created, which raftkvctl keeps up to date. */
+    public boolean usesTrustedCopy() {
+        return trusts(trustedCopy());
+    }
+
+    /** Adds a CA to the context's copy of the CA file and removes others. Does nothing if the copy is not in use. */
+    public void updateTrustedCopy(X509Certificate added, List<X509Certificate> removed) throws IOException {
+        if (usesTrustedCopy()) {
+            writeTrustedCopy(Stream.concat(Stream.of(added), PemFiles.certificates(trustedCopy()).stream())
+                    .distinct()
+                    .filter(each -> !removed.contains(each))
+                    .toList());
+        }
+    }
+
+    /**
+     * Updates the context's trusted CAs from a node, unless the operator supplied the CA file. A replaced CA keeps working
+     * through cross-signing, so a successful connection does not show that the context is up to date.
+     */
+    void refreshTrust(NodeEntry node) throws IOException {
+        if (!usesTrustedCopy() && !trusts(ownCaFile())) {
+            return;
+        }
+        TlsDirectory directory = new TlsDirectory(hosts, node);
+        ConfigFile settings = directory.configuration();
+        if (!settings.value("tls.certificate")
+                        .equals(Optional.of(directory.nodeFile().path()))
+                || !settings.value("tls.ca")
+                        .equals(Optional.of(directory.caFile().path()))) {
+            return;
+        }
+        Path ca = resolveCaFile(directory.caFile());
+        // Schedules and applications may refer to the copy, so a context that uses it continues to do so.
+        if (usesTrustedCopy()) {
+            writeTrustedCopy(directory.certificates(directory.caFile()));
+        } else if (!trusts(ca)) {
+            Context stored = selected.stored();
+            save(stored.withTls(new ClientTlsFiles(
+                    Optional.of(ca), stored.tls().certificate(), stored.tls().key())));
+            output.info("context " + stored.name() + " now trusts " + ca);
+        }
     }
 
     /**

@@ -12,7 +12,6 @@ import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.AgentException;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.context.StagedSecretFile;
-import io.raftkv.ctl.base.host.AgentInstaller;
 import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.journal.OperatorIdentity;
 import io.raftkv.ctl.base.output.CtlException;
@@ -90,7 +89,9 @@ public final class LoginService {
      * switched to HTTPS first.
      */
     public WhoAmIResponse viaHost(NodeEntry node) throws IOException {
-        new ContextTlsUpdater(selected, hosts, output, timeout).enableTls(node);
+        ContextTlsUpdater tls = new ContextTlsUpdater(selected, hosts, output, timeout);
+        tls.enableTls(node);
+        tls.refreshTrust(node);
         return store(signJwtOnHost(selected.current().node(node.id()).orElse(node)), true);
     }
 
@@ -120,12 +121,16 @@ public final class LoginService {
     }
 
     private String signJwtOnHost(NodeEntry node) {
-        AgentInstaller agent = hosts.service(node).software();
+        return hosts.service(node).software().signToken(personalTokenName(), FALLBACK_JWT_TTL);
+    }
+
+    /** Returns the name of the token that {@link #viaHost} obtains, such as {@code alice@ops1}. */
+    public String personalTokenName() {
         OperatorIdentity self = OperatorIdentity.of(environment);
         String name = ((self.sudoUser() == null ? self.user() : self.sudoUser()) + "@" + self.host())
                 .replaceAll("[^A-Za-z0-9._@-]", "_")
                 .replaceFirst("^[^A-Za-z0-9]+", "");
-        return agent.signToken(name.substring(0, Math.min(name.length(), NAME_CHARS_MAX)), FALLBACK_JWT_TTL);
+        return name.substring(0, Math.min(name.length(), NAME_CHARS_MAX));
     }
 
     /**
