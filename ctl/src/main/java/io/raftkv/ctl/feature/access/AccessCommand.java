@@ -10,12 +10,13 @@ import picocli.CommandLine.Command;
 /** Groups the {@code raftkvctl access} subcommands. */
 @Command(
         name = "access",
-        description = "Enable or disable TLS and authentication, or rotate the JWT secret.",
+        description = "Manage TLS and authentication, the JWT secret and offboarding.",
         subcommands = {
             AccessShowCommand.class,
             AccessEnableCommand.class,
             AccessDisableCommand.class,
             AccessRotateCommand.class,
+            AccessOffboardCommand.class,
             AccessEnableCommand.LegacyAlias.class,
             AccessDisableCommand.LegacyAlias.class
         })

@@ -3,6 +3,8 @@ package io.raftkv.ctl.feature.access;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.service.credentials.RotatedSecret;
+import io.raftkv.ctl.service.credentials.RotationRecords;
 import io.raftkv.ctl.service.credentials.SecurityMode;
 import io.raftkv.ctl.service.credentials.SecurityStage;
 import java.io.IOException;
@@ -42,6 +44,9 @@ record AccessMigration(
                     invocation,
                     cluster,
                     cluster.securityModes().stream().map(rolloutPhase::applyTo).toList());
+        }
+        if (!rounds.isEmpty()) { // an earlier recovery kit would rebuild the cluster without this protection
+            new RotationRecords(invocation.client()).record(RotatedSecret.JWT_SECRET, invocation.output());
         }
         return cluster;
     }

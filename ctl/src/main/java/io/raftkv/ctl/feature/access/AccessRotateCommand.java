@@ -56,23 +56,12 @@ final class AccessRotateCommand extends CtlCommand {
         List<String> files =
                 Parallel.map(cluster.ids(), node -> rotation.fileOf(node).text());
         int number = nextNumber(files);
-        List<SecretRotationPhase> phases = Stream.of(SecretRotationPhase.values())
-                .filter(secretRotationPhase -> finish || secretRotationPhase != SecretRotationPhase.FORGET)
-                .filter(secretRotationPhase ->
-                        !files.stream().allMatch(text -> secretRotationPhase.isAppliedIn(text, number)))
-                .toList();
+        List<SecretRotationPhase> phases = pendingPhases(files, number, finish);
         if (!phases.isEmpty()
                 && !RestartRoundCoordinator.confirm(invocation, change, cluster, plan(invocation, cluster, phases))) {
             return ExitCode.OK;
         }
-        for (SecretRotationPhase secretRotationPhase : phases) {
-            if (secretRotationPhase == SecretRotationPhase.FORGET
-                    && cluster.securityModes().stream().noneMatch(node -> node.tokens() == SecurityStage.OPEN)) {
-                AdminTokenProvisioner.ensureAdministrator(
-                        invocation, cluster.ids().get(0));
-            }
-            rotation.execute(ClusterSecurity.fetchForChange(invocation), secretRotationPhase, number);
-        }
+        execute(invocation, cluster, phases, number);
         String name = invocation.context().name();
         CommandReport report =
                 CommandReport.of("SecretRotated", new Rotated(name, finish)).name(name);
@@ -90,6 +79,38 @@ final class AccessRotateCommand extends CtlCommand {
         }
         invocation.print(report);
         return finish ? ExitCode.OK : ExitCode.PARTIAL;
+    }
+
+    /** Returns the phases that at least one of the nodes' secrets files has not completed. */
+    static List<SecretRotationPhase> pendingPhases(List<String> files, int number, boolean finish) {
+        return Stream.of(SecretRotationPhase.values())
+                .filter(secretRotationPhase -> finish || secretRotationPhase != SecretRotationPhase.FORGET)
+                .filter(secretRotationPhase ->
+                        !files.stream().allMatch(text -> secretRotationPhase.isAppliedIn(text, number)))
+                .toList();
+    }
+
+    static void execute(Invocation invocation, ClusterSecurity cluster, List<SecretRotationPhase> phases, int number)
+            throws IOException {
+        SecretRotationOperation rotation = new SecretRotationOperation(invocation);
+        for (SecretRotationPhase secretRotationPhase : phases) {
+            if (secretRotationPhase == SecretRotationPhase.FORGET
+                    && cluster.securityModes().stream().noneMatch(node -> node.tokens() == SecurityStage.OPEN)) {
+                AdminTokenProvisioner.ensureAdministrator(
+                        invocation, cluster.ids().get(0));
+            }
+            rotation.execute(ClusterSecurity.fetchForChange(invocation), secretRotationPhase, number);
+        }
+    }
+
+    /** Returns the highest sequence number of any secret in the files. */
+    static int highestNumber(List<String> files) {
+        return files.stream()
+                .flatMap(text -> Stream.of(SECRET, SECOND_SECRET).map(name -> ServiceEnvFile.valueIn(text, name)))
+                .flatMap(Optional::stream)
+                .mapToInt(JwtSecretProvisioner::number)
+                .max()
+                .orElse(0);
     }
 
     private static void requireSecretInFile(Invocation invocation, MemberSecurity member) {
@@ -110,7 +131,7 @@ final class AccessRotateCommand extends CtlCommand {
         }
     }
 
-    private static boolean hasOwnClusterToken(MemberSecurity member) {
+    static boolean hasOwnClusterToken(MemberSecurity member) {
         return member.setting("auth.cluster_token")
                 .filter(setting -> !setting.source().equals("default"))
                 .isPresent();
@@ -118,12 +139,7 @@ final class AccessRotateCommand extends CtlCommand {
 
     /** Returns the new secret's sequence number: that of the rotation in progress, or else the next unused number. */
     static int nextNumber(List<String> files) {
-        int highest = files.stream()
-                .flatMap(text -> Stream.of(SECRET, SECOND_SECRET).map(name -> ServiceEnvFile.valueIn(text, name)))
-                .flatMap(Optional::stream)
-                .mapToInt(JwtSecretProvisioner::number)
-                .max()
-                .orElse(0);
+        int highest = highestNumber(files);
         List<String> filesWithTwoSecrets = files.stream()
                 .filter(text -> ServiceEnvFile.valueIn(text, SECOND_SECRET).isPresent())
                 .toList();

@@ -5,6 +5,7 @@ import io.raftkv.api.Role;
 import io.raftkv.api.access.CreateTokenRequest;
 import io.raftkv.api.access.Grant;
 import io.raftkv.api.access.RotateTokenRequest;
+import io.raftkv.api.access.StoredToken;
 import io.raftkv.api.access.TokenChangeResponse;
 import io.raftkv.api.access.TokenSecretFormat;
 import io.raftkv.ctl.base.context.StagedSecretFile;
@@ -30,6 +31,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -49,7 +51,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class TokenCommand extends GroupCommand {
     /** Rejects a secret that was passed as a token name, because names are sent to the cluster and recorded. */
-    private static String requireNotSecret(String name) {
+    static String requireNotSecret(String name) {
         if (TokenSecretFormat.hasValidChecksum(name) || name.matches("eyJ[^.]*\\.[^.]+\\..*")) {
             throw new CtlException(
                     ExitCode.USAGE,
@@ -291,7 +293,8 @@ public final class TokenCommand extends GroupCommand {
         @Mixin
         private ChangeOptions change;
 
-        private record Revoked(String name, boolean jwt, List<String> inForce, List<String> behind) {}
+        private record Revoked(
+                String name, boolean jwt, List<String> inForce, List<String> behind, List<String> issuedTokens) {}
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
@@ -300,6 +303,8 @@ public final class TokenCommand extends GroupCommand {
             if (invocation.client().whoAmI().name().equals(name)) {
                 consequences.add("this may be your own token; to regain access: raftkvctl login --host NODE");
             }
+            List<StoredToken> issued = issuedTokens(invocation);
+            describe(issued).ifPresent(consequences::add);
             Plan plan = new Plan(
                     "Revoke " + target + " in " + invocation.context().name(),
                     List.of("revoke it on all nodes"),
@@ -313,10 +318,37 @@ public final class TokenCommand extends GroupCommand {
                     () -> invocation.client().revokeToken(name, jwt));
             invocation.print(CommandReport.of(
                             "TokenRevoked",
-                            new Revoked(name, jwt, tokenPropagation.inForce(), tokenPropagation.behind()))
+                            new Revoked(
+                                    name,
+                                    jwt,
+                                    tokenPropagation.inForce(),
+                                    tokenPropagation.behind(),
+                                    issued.stream().map(StoredToken::name).toList()))
                     .line(target, " is revoked; ", tokenPropagation.description())
                     .name(name));
+            describe(issued).ifPresent(invocation::warn);
             return tokenPropagation.warnAboutLaggingNodes(invocation.output(), true);
+        }
+
+        /** Returns the tokens that the credential issued. A failed lookup must not prevent the revocation. */
+        private List<StoredToken> issuedTokens(Invocation invocation) {
+            try {
+                return new TokenOrigins(invocation.client().tokens(true))
+                        .issuedBy(name, System.currentTimeMillis()).stream()
+                                .filter(token -> jwt || !token.name().equals(name))
+                                .toList();
+            } catch (CtlException e) {
+                invocation.warn("cannot list the tokens that " + name + " issued: " + e.getMessage());
+                return List.of();
+            }
+        }
+
+        private Optional<String> describe(List<StoredToken> issued) {
+            return issued.stream()
+                    .map(token -> token.name() + " (" + GrantFormat.describe(token.grants()) + ")")
+                    .reduce((list, next) -> list + ", " + next)
+                    .map(list -> name + " issued these tokens, directly or indirectly, and they stay valid: " + list
+                            + ". If a person is leaving: raftkvctl runbook show offboarding");
         }
     }
 }

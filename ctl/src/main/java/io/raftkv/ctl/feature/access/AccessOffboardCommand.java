@@ -1,0 +1,69 @@
+package io.raftkv.ctl.feature.access;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.PassphraseOption;
+import io.raftkv.ctl.service.backup.WritableDirectoryCheck;
+import io.raftkv.ctl.service.credentials.SecurityStage;
+import java.io.IOException;
+import java.nio.file.Files;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** Implements {@code raftkvctl access offboard}, which replaces every credential that a departing person may have. */
+@Command(
+        name = "offboard",
+        description = {
+            "Replace every credential that a departing administrator may have.",
+            "The command covers the person's tokens, tokens that the person issued, tokens of unknown origin,"
+                    + " schedule tokens, the JWT secret, the CA and the backup key. By default, personal and admin"
+                    + " tokens are revoked, and other tokens are rotated. Remove the person's SSH access first.",
+            "The first run keeps the applications' old secrets valid and exits with code 3. Distribute the new"
+                    + " credentials, then run the command with --finish on the same machine.",
+            "If the command is interrupted, repeat it. An interrupted restart needs 'raftkvctl op resume' first."
+        },
+        footer = {
+            "raftkvctl access offboard bob --kit new.kit --dry-run",
+            "raftkvctl access offboard bob --kit new.kit --rotate deploy",
+            "# After the applications have the new tokens and CA file",
+            "raftkvctl access offboard bob --kit new.kit --finish"
+        })
+final class AccessOffboardCommand extends CtlCommand {
+    @Mixin
+    private OffboardingOptions options;
+
+    @Mixin
+    private PassphraseOption passphrase;
+
+    @Mixin
+    private ChangeOptions change;
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        options.validate();
+        ClusterSecurity cluster = ClusterSecurity.fetchForChange(invocation);
+        if (cluster.securityModes().stream().anyMatch(mode -> mode.tokens() != SecurityStage.CLOSED)) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    invocation.context().name() + " accepts requests without a token, so nobody can be locked out",
+                    "raftkvctl access enable");
+        }
+        Offboarding offboarding = new Offboarding(invocation, cluster, options);
+        WritableDirectoryCheck.requireWritable(options.kit().toAbsolutePath().getParent());
+        if (offboarding.isFirstRun() && Files.exists(options.kit())) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    options.kit() + " already exists, and no offboarding of " + options.person()
+                            + " is in progress on this machine",
+                    "to start an offboarding, choose a new file and a passphrase that the person does not know");
+        }
+        if (!RestartRoundCoordinator.confirm(invocation, change, cluster, offboarding.plan())) {
+            return ExitCode.OK;
+        }
+        invocation.info("the recovery kit needs a passphrase that " + options.person() + " does not know");
+        return offboarding.execute(passphrase.readNew(invocation));
+    }
+}

@@ -1,0 +1,9 @@
+package io.raftkv.ctl.feature.access;
+
+/** The way in which offboarding invalidates a token's compromised secret. */
+enum TokenAction {
+    REVOKE,
+    ROTATE,
+    /** Only the previous secret is compromised. */
+    END_OVERLAP
+}
