@@ -1,6 +1,7 @@
 package io.raftkv.ctl.base.cluster;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.client.RequestSender;
 import io.raftkv.ctl.base.output.CtlException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,7 +57,12 @@ public record SourceNode(NodeStatus node, String why) {
         return new CtlException(
                 ExitCode.REFUSED,
                 "no suitable source node: " + reasons(status),
-                "raftkvctl status; to choose a node: --node ID");
+                status.nodes().stream()
+                        .map(NodeStatus::refusal)
+                        .filter(refusal -> refusal != null && RequestSender.isCertificateRejected(refusal))
+                        .findFirst()
+                        .flatMap(CtlException::remedy)
+                        .orElse("raftkvctl status; to choose a node: --node ID"));
     }
 
     /** Lists each node's address and the reason that the node is unsuitable. */
