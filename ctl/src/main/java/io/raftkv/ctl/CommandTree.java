@@ -1,7 +1,5 @@
 package io.raftkv.ctl;
 
-import io.raftkv.ctl.feature.backup.BackupCopyCommand;
-import io.raftkv.ctl.feature.tls.TlsRenewCommand;
 import io.raftkv.ctl.base.context.TildeExpander;
 import io.raftkv.ctl.base.output.Console;
 import io.raftkv.ctl.base.output.OutputFormat;
@@ -19,6 +17,7 @@ import io.raftkv.ctl.feature.access.TokenCommand;
 import io.raftkv.ctl.feature.access.WhoAmICommand;
 import io.raftkv.ctl.feature.audit.AuditCommand;
 import io.raftkv.ctl.feature.backup.BackupCommand;
+import io.raftkv.ctl.feature.backup.BackupCopyCommand;
 import io.raftkv.ctl.feature.backup.BackupCreateCommand;
 import io.raftkv.ctl.feature.backup.RepoCommand;
 import io.raftkv.ctl.feature.bench.BenchCommand;
@@ -36,6 +35,7 @@ import io.raftkv.ctl.feature.kv.SourceStoreKind;
 import io.raftkv.ctl.feature.lock.LockCommand;
 import io.raftkv.ctl.feature.member.ClusterCommand;
 import io.raftkv.ctl.feature.member.ClusterLifecycleOperation;
+import io.raftkv.ctl.feature.member.HostClusterProvisioner;
 import io.raftkv.ctl.feature.member.JoinCommand;
 import io.raftkv.ctl.feature.member.LeaderCommand;
 import io.raftkv.ctl.feature.member.MemberChangeOperation;
@@ -51,6 +51,7 @@ import io.raftkv.ctl.feature.operation.OpCommand;
 import io.raftkv.ctl.feature.playground.PlaygroundCommand;
 import io.raftkv.ctl.feature.playground.PlaygroundHostService;
 import io.raftkv.ctl.feature.report.ReportCommand;
+import io.raftkv.ctl.feature.restore.RebuildOperation;
 import io.raftkv.ctl.feature.restore.RecoverCommand;
 import io.raftkv.ctl.feature.restore.RecoverOperation;
 import io.raftkv.ctl.feature.restore.RestoreCommand;
@@ -65,6 +66,7 @@ import io.raftkv.ctl.feature.support.SupportCommand;
 import io.raftkv.ctl.feature.timeline.TimelineCommand;
 import io.raftkv.ctl.feature.tls.CaRotationOperation;
 import io.raftkv.ctl.feature.tls.TlsCommand;
+import io.raftkv.ctl.feature.tls.TlsRenewCommand;
 import io.raftkv.ctl.feature.upgrade.UpgradeCommand;
 import io.raftkv.ctl.feature.upgrade.UpgradeOperation;
 import java.nio.file.Path;
@@ -95,6 +97,7 @@ final class CommandTree {
                     new RestoreOperation(invocation),
                     new RollingRestartOperation(invocation),
                     new RecoverOperation(invocation),
+                    new RebuildOperation(invocation, new HostClusterProvisioner(invocation)),
                     new MemberChangeOperation(invocation),
                     new ClusterLifecycleOperation(invocation),
                     new UpgradeOperation(invocation),
@@ -107,7 +110,12 @@ final class CommandTree {
                     StatusCommand::new,
                     "doctor",
                     DoctorCommand::new,
-                    "backup create", BackupCreateCommand::new, "backup copy", BackupCopyCommand::new, "tls renew", TlsRenewCommand::new));
+                    "backup create",
+                    BackupCreateCommand::new,
+                    "backup copy",
+                    BackupCopyCommand::new,
+                    "tls renew",
+                    TlsRenewCommand::new));
 
     private CommandTree() {}
 

@@ -18,6 +18,7 @@ final class EnvironmentVariableHelp {
         variables.put("RAFTKVCTL_TOKEN_FILE", "Default for --token-file.");
         variables.put("RAFTKVCTL_REPO", "Default for --repo.");
         variables.put("RAFTKVCTL_KEY_FILE", "Default for --key-file.");
+        variables.put("RAFTKVCTL_PASSPHRASE_FILE", "Default for --passphrase-file.");
         variables.put("RAFTKVCTL_SSH", "The SSH client used to connect to hosts.");
         variables.put("RAFTKVCTL_SSH_CONFIG", "The SSH client's configuration file.");
         variables.put(

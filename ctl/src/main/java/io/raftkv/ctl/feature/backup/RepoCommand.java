@@ -5,6 +5,7 @@ import io.raftkv.backup.BackupKey;
 import io.raftkv.ctl.base.context.ContextFile;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.context.RepositoryAddress;
+import io.raftkv.ctl.base.host.PosixQuoting;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
@@ -48,7 +49,7 @@ public final class RepoCommand extends GroupCommand {
             },
             footer = {
                 "raftkvctl repo init /mnt/backup/raftkv --name main",
-                "raftkvctl repo init /mnt/backup/raftkv --encrypt --key-file /etc/raftkvctl/backup.key",
+                "raftkvctl repo init /mnt/backup/raftkv --encrypt --key-file ~/.config/raftkvctl/backup.key",
                 "raftkvctl repo init 's3://example-backups/raftkv?profile=raftkv' --name offsite --lock-for 30d"
             })
     static final class RepoInitCommand extends CtlCommand {
@@ -93,6 +94,14 @@ public final class RepoCommand extends GroupCommand {
             Optional<Path> keyPath = keyPath(address);
             NamedRepository named = name == null ? null : named(address, keyPath);
             boolean newKey = keyPath.isPresent() && !Files.exists(keyPath.get());
+            address.directory()
+                    .ifPresent(directory -> requireWritable(
+                            directory, "sudo install -d -o \"$USER\" " + PosixQuoting.argument(directory.toString())));
+            if (newKey) {
+                requireWritable(
+                        keyPath.get(),
+                        "choose a directory that you can write: --key-file ~/.config/raftkvctl/backup.key");
+            }
             Optional<BackupKey> key = keyPath.isEmpty() ? Optional.empty() : Optional.of(key(keyPath.get()));
             Repository created = Repository.init(
                     RepositoryOption.storage(invocation, address), key.map(BackupKey::id), lock, Instant.now());
@@ -122,6 +131,20 @@ public final class RepoCommand extends GroupCommand {
                         + " it (raftkvctl repo key show prints the key)");
             }
             return ExitCode.OK;
+        }
+
+        /** Checks a path before anything is created, so that a failure leaves neither a key nor a repository behind. */
+        private static void requireWritable(Path path, String remedy) {
+            Path existing = path;
+            while (!Files.exists(existing)) {
+                existing = existing.getParent();
+            }
+            if (!Files.isWritable(existing)) {
+                throw new CtlException(
+                        ExitCode.NOT_WRITABLE,
+                        "cannot create " + path + ": you cannot write to " + existing + "; nothing was changed",
+                        remedy);
+            }
         }
 
         private Optional<Duration> lockFor() {

@@ -9,8 +9,8 @@ import java.util.List;
  * @param mark the identifier of the binary that was copied to the host
  * @param version the binary's version, or its package name
  * @param before the identifier of the previously installed binary, or {@code null} if none
- * @param source the member to copy the configuration from, or {@code null} to use the package's default
- * @param file the path of that configuration file
+ * @param source the member to copy the configuration from, or {@code null} to use a file on the new host
+ * @param file the path of that configuration file, or {@code null} for the package's default
  * @param edits the changes to apply to the configuration
  */
 record AgentInstallSpec(

@@ -123,8 +123,8 @@ public final class ClusterLifecycleOperation extends MemberChangeOperation {
                 Path ca = invocation.certificates(change.cluster()).caFile();
                 report.line("  the cluster is secured: a client needs " + ca
                                 + " and a token from raftkvctl token create")
-                        .line("  keep a copy of " + ca.getParent()
-                                + " in a safe place: it contains the CA's private key");
+                        .line("  the CA's private key exists only in " + ca.getParent()
+                                + "; to keep a copy: raftkvctl kit create FILE");
             }
             return report.line("  next: raftkvctl --context " + change.cluster() + " status")
                     .names(change.joiningIds());

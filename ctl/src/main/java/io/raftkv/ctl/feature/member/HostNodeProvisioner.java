@@ -85,7 +85,9 @@ final class HostNodeProvisioner implements NodeProvisioner {
     public void configure() {
         run(BACK_UP, "save the previous configuration");
         String text;
-        if (installation.source() == null) {
+        if (installation.source() == null && installation.file() != null) {
+            text = new RemoteFile(host, installation.file()).text();
+        } else if (installation.source() == null) {
             RemoteFile packaged = new RemoteFile(host, PACKAGED);
             text = packaged.decode(packaged.bytesIfExists().orElse(new byte[0]));
         } else {

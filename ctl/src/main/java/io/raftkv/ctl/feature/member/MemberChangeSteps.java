@@ -69,9 +69,7 @@ record MemberChangeSteps(
             ManagedNode node = cluster.node(joiningNode.place().entry());
             DataLocation location = location(node, joiningNode.aside());
             steps.add(install(node, joiningNode.outfit()));
-            (credentials.isEmpty() ? steps : later)
-                    .add(new ConfigureStep(
-                            id + ": configure it", node, location, setups.apply(joiningNode), !bootstrap));
+            (credentials.isEmpty() ? steps : later).add(configure(joiningNode));
             starts.add(new StartStep(
                     "start " + id + (bootstrap ? ": it founds the cluster" : ": it joins"), cluster, node, location));
         }
@@ -79,6 +77,46 @@ record MemberChangeSteps(
         steps.addAll(starts);
         steps.add(new AwaitVotersStep("wait until every node has a vote", cluster, change.joiningIds()));
         return steps;
+    }
+
+    /** Returns the step that configures a node of a new cluster. */
+    Step configure(JoiningNode joiningNode) {
+        ManagedNode node = cluster.node(joiningNode.place().entry());
+        return new ConfigureStep(
+                node.id() + ": configure it",
+                node,
+                location(node, joiningNode.aside()),
+                setups.apply(joiningNode),
+                joiningNode.instance() != null);
+    }
+
+    /** Returns an installation step that also disables the service of a preinstalled package. */
+    Step installDisabled(JoiningNode joiningNode) {
+        ManagedNode node = cluster.node(joiningNode.place().entry());
+        return new DisabledInstallStep(install(node, joiningNode.outfit()), node.service(), setups.apply(joiningNode));
+    }
+
+    /** Installs the agent and ensures that a reboot cannot start it, which would bootstrap an empty cluster. */
+    private record DisabledInstallStep(Step install, HostService service, NodeProvisioner setup) implements Step {
+        @Override
+        public String name() {
+            return install.name();
+        }
+
+        @Override
+        public boolean isComplete() throws IOException {
+            return install.isComplete() && (setup.isConfigured() || !service.startsAtBoot());
+        }
+
+        @Override
+        public void execute(ProgressListener listener) throws IOException {
+            install.execute(listener);
+        }
+
+        @Override
+        public UndoResult undo(ProgressListener listener) throws IOException {
+            return install.undo(listener);
+        }
     }
 
     /** Returns the steps that destroy a cluster. No data is moved until all nodes have stopped. */

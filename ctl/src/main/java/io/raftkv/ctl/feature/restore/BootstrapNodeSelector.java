@@ -11,6 +11,8 @@ import java.util.Set;
  * before the cluster is stopped.
  */
 final class BootstrapNodeSelector {
+    static final String NEW_HOSTS = "if the hosts are new, use raftkvctl recover cluster (runbook page total-loss)";
+
     private BootstrapNodeSelector() {}
 
     /**
@@ -52,7 +54,8 @@ final class BootstrapNodeSelector {
         return new CtlException(
                 ExitCode.REFUSED,
                 reason + "; nothing was changed",
-                "on " + node.joiner().node() + ", in " + node.joiner().file() + ": " + line
+                (node.isAlone() ? NEW_HOSTS + "; otherwise " : "") + "on "
+                        + node.joiner().node() + ", in " + node.joiner().file() + ": " + line
                         + "; then run this command again");
     }
 }

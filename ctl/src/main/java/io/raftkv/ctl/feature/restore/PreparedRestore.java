@@ -4,6 +4,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupKey;
 import io.raftkv.backup.RestorePointSearch;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.ContextDrift;
 import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
@@ -20,6 +21,7 @@ import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cli.OperationProgressPrinter;
 import io.raftkv.ctl.cli.OperationRunner;
 import io.raftkv.ctl.service.config.NodeStartupConfig;
+import io.raftkv.ctl.service.credentials.SecurityMode;
 import io.raftkv.ctl.service.repository.Repository;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.util.ErrorMessages;
@@ -32,7 +34,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
@@ -59,18 +60,19 @@ record PreparedRestore(
      */
     static PreparedRestore prepare(Invocation invocation, RestoreOptions options, boolean verify) throws IOException {
         invocation.allowAnyCluster();
-        NodeGroup nodes =
-                options.dataDirectory() == null ? new RestoreNodeSelector(invocation).select(options.nodes()) : null;
+        ClusterStatus status = invocation.clusterProbe().collect();
+        RestoreNodeSelector selector = new RestoreNodeSelector(invocation, status.drift());
+        NodeGroup nodes = options.dataDirectory() == null ? selector.select(options.nodes()) : null;
         if (nodes == null) {
             requireNotRunning(invocation, options.dataDirectory());
         }
-        ClusterStatus status = invocation.clusterProbe().collect();
+
         RestoreSelection selection =
                 RestoreSelection.of(invocation, options.point(), Optional.ofNullable(status.clusterId()));
         Closeable lock = lock(invocation, selection);
         try {
             RestorePreview subject = subject(invocation, selection, verify);
-            return prepare(invocation, options, nodes, status, selection, subject, lock);
+            return prepare(invocation, options, nodes, selector.unsecured, status, selection, subject, lock);
         } catch (IOException | RuntimeException e) {
             lock.close();
             throw e;
@@ -81,28 +83,20 @@ record PreparedRestore(
             Invocation invocation,
             RestoreOptions options,
             NodeGroup nodes,
+            boolean unsecured,
             ClusterStatus status,
             RestoreSelection selection,
             RestorePreview subject,
             Closeable lock)
             throws IOException {
-        List<String> archives = subject.archives().stream().map(Path::toString).toList();
-        RestoreParameters parameters = new RestoreParameters(
-                archives.get(archives.size() - 1),
-                archives.subList(0, archives.size() - 1),
-                selection.keyFile().map(Path::toString).orElse(null),
-                subject.point(),
-                options.newClusterId().map(UUID::toString).orElse(null),
+        RestoreParameters parameters = RestoreParameters.of(
+                selection,
+                subject,
+                options.newClusterId(),
                 nodes == null ? null : invocation.context().name(),
                 nodes == null
                         ? List.of(destination(null, NodeFileAccess.LOCAL, options.dataDirectory(), false))
-                        : destinations(nodes),
-                subject.contentBytes(),
-                selection
-                        .repository()
-                        .filter(repository -> repository.directory().isEmpty())
-                        .map(Repository::location)
-                        .orElse(null));
+                        : destinations(nodes));
         OperationRunner operationRunner = new OperationRunner(invocation);
         String id = operationRunner.store().newId();
         RestoreOperation kind = new RestoreOperation(invocation);
@@ -115,6 +109,13 @@ record PreparedRestore(
         List<String> notes = new ArrayList<>(selection.notes());
         notes.addAll(replaced.notes());
         String source = subject.point().clusterId();
+        if (nodes != null) {
+            notes.add(
+                    unsecured
+                            ? TokenPreserver.UNSECURED
+                            : new TokenPreserver(invocation, nodes)
+                                    .consequence(source, parameters.newCluster().isPresent()));
+        }
         // If no node responds, these may be new machines while the source cluster is still running.
         if (parameters.newCluster().isEmpty() && !source.equals(status.clusterId())) {
             notes.add("if the backup's source cluster, " + source
@@ -131,7 +132,7 @@ record PreparedRestore(
                 lock);
     }
 
-    private static RestorePreview subject(Invocation invocation, RestoreSelection selection, boolean verify)
+    static RestorePreview subject(Invocation invocation, RestoreSelection selection, boolean verify)
             throws IOException {
         Optional<BackupKey> key = RestoreOperation.key(selection.keyFile());
         Optional<RestorePreview> fromCatalog = RestorePreview.fromCatalog(selection, key);
@@ -153,7 +154,7 @@ record PreparedRestore(
      * Locks a writable local repository. A repository may be read-only after a disaster, but then this machine cannot
      * prune it either. A remote repository's archives are downloaded before anything is stopped.
      */
-    private static Closeable lock(Invocation invocation, RestoreSelection selection) throws IOException {
+    static Closeable lock(Invocation invocation, RestoreSelection selection) throws IOException {
         Optional<Repository> repository = selection
                 .repository()
                 .filter(each -> each.directory().map(Files::isWritable).orElse(false));
@@ -183,7 +184,7 @@ record PreparedRestore(
         return destinations;
     }
 
-    private static RestoreDestination destination(String node, NodeFileAccess files, Path data, boolean running)
+    static RestoreDestination destination(String node, NodeFileAccess files, Path data, boolean running)
             throws IOException {
         Optional<Path> aside = files.setAsidePath(data);
         return new RestoreDestination(
@@ -236,7 +237,13 @@ record PreparedRestore(
         private final Invocation invocation;
         private final Context context;
 
-        RestoreNodeSelector(Invocation invocation) {
+        private final ContextDrift drift;
+
+        /** Whether a selected node is configured to serve clients without a token. */
+        private boolean unsecured;
+
+        RestoreNodeSelector(Invocation invocation, ContextDrift drift) {
+            this.drift = drift;
             this.invocation = invocation;
             this.context = invocation.context();
         }
@@ -259,14 +266,19 @@ record PreparedRestore(
             List<NodeEntry> chosen = selection.node() != null
                     ? List.of(NodeArgument.entry(context, selection.node()))
                     : context.nodes().stream()
-                            .filter(node -> !selection.without().contains(node.id()))
+                            .filter(node -> !selection.without().contains(node.id()) && !drift.isRemoved(node.id()))
                             .toList();
             if (chosen.isEmpty()) {
                 throw new CtlException(ExitCode.USAGE, "there would be no node left to restore");
             }
+            if (!drift.missing().isEmpty()) {
+                invocation.warn("these members are not in the inventory and are neither stopped nor restored: "
+                        + String.join(", ", drift.missing()) + "; to include them: "
+                        + ContextDrift.remedy(context.name()));
+            }
             requireReachable(chosen);
             context.nodes().stream()
-                    .filter(node -> !chosen.contains(node))
+                    .filter(node -> !chosen.contains(node) && !drift.isRemoved(node.id()))
                     .forEach(other -> requireNotLiveMember(other, chosen));
             Set<String> excluded = context.nodes().stream()
                     .filter(node -> !chosen.contains(node))
@@ -286,6 +298,15 @@ record PreparedRestore(
                 } catch (HostException e) {
                     if (node.ssh().isEmpty()) {
                         throw notManageable(node, e);
+                    }
+                    if (e.problem() == HostProblem.SERVICE_UNKNOWN) {
+                        throw new HostException(
+                                e.problem(),
+                                e.getMessage(),
+                                BootstrapNodeSelector.NEW_HOSTS
+                                        + e.remedy()
+                                                .map(other -> "; otherwise " + other)
+                                                .orElse(""));
                     }
                     if (e.problem() != HostProblem.HOST_UNREACHABLE && e.problem() != HostProblem.HOST_TIMEOUT) {
                         throw e;
@@ -356,6 +377,8 @@ record PreparedRestore(
                                 "raftkvctl context add " + context.name() + " --replace, with data_dir=" + directory
                                         + " for that node");
                     });
+            unsecured |= !described.isTrue("auth.enabled").orElseGet(invocation::hasToken)
+                    || described.next().value(SecurityMode.ANONYMOUS).equals(Optional.of("admin"));
             return new BootstrapCandidate(
                     described.joiner(), described.isTrue("raft.enabled"), described.isTrue("raft.bootstrap"));
         }

@@ -20,11 +20,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "recover",
         description = {
-            "Recover a cluster that has permanently lost quorum (last resort).",
-            "Recovery requires at least one surviving member. If there is none, restore a backup with 'raftkvctl"
-                    + " restore'."
+            "Recover from permanent quorum loss or the loss of all nodes.",
+            "Use 'quorum' if at least one member survives, and 'cluster' if only a backup is left."
         },
-        subcommands = RecoverQuorumCommand.class)
+        subcommands = {RecoverQuorumCommand.class, RecoverClusterCommand.class})
 public final class RecoverCommand extends GroupCommand {
     /** Implements {@code raftkvctl recover quorum}. */
     @Command(

@@ -39,7 +39,12 @@ public final class RestoreOperation implements OperationKind {
     }
 
     private record Restored(
-            long index, String stamp, List<String> restored, List<String> setAside, List<RestoredLock> locks) {}
+            long index,
+            String stamp,
+            List<String> restored,
+            List<String> setAside,
+            List<RestoredLock> locks,
+            List<RestoredToken> tokens) {}
 
     @Override
     public String name() {
@@ -69,16 +74,10 @@ public final class RestoreOperation implements OperationKind {
      */
     Procedure procedure(RestoreParameters parameters, String id, Optional<RestorePoint> verified, List<String> notes)
             throws IOException {
-        // Read the key lazily, so that rolling back, or resuming after unpacking, works without it.
-        Unpacker unpacker = (current, directory, listener) -> unpacker(parameters, verified, key(keyFile(parameters)))
-                .unpack(withLocalArchives(current), directory, listener);
-        RestoreSteps restore = new RestoreSteps(parameters, id, unpacker, verifier(parameters));
+        RestoreSteps restore = steps(parameters, id, verified);
         boolean wholeCluster = parameters.cluster() != null;
         List<Step> steps = wholeCluster ? ofCluster(restore, parameters) : restore.ofDirectory();
-        List<String> consequences = new ArrayList<>(consequences(parameters, notes));
-        if (wholeCluster && invocation.hasToken()) {
-            consequences.add(TokenPreserver.CONSEQUENCE);
-        }
+        List<String> consequences = consequences(parameters, notes);
         String target =
                 wholeCluster ? parameters.cluster() : parameters.places().get(0).data();
         return new Procedure(
@@ -89,6 +88,13 @@ public final class RestoreOperation implements OperationKind {
                 Json.mapper().valueToTree(parameters),
                 steps,
                 consequences);
+    }
+
+    RestoreSteps steps(RestoreParameters parameters, String id, Optional<RestorePoint> verified) {
+        // Read the key lazily, so that rolling back, or resuming after unpacking, works without it.
+        Unpacker unpacker = (current, directory, listener) -> unpacker(parameters, verified, key(keyFile(parameters)))
+                .unpack(withLocalArchives(current), directory, listener);
+        return new RestoreSteps(parameters, id, unpacker, verifier(parameters));
     }
 
     private List<Step> ofCluster(RestoreSteps restore, RestoreParameters parameters) {
@@ -109,7 +115,7 @@ public final class RestoreOperation implements OperationKind {
         return parameters.withArchives(copies);
     }
 
-    private static String archives(RestoreParameters parameters) {
+    static String archives(RestoreParameters parameters) {
         int before = parameters.continued().size();
         return parameters.displayLocation()
                 + (before == 0
@@ -217,8 +223,7 @@ public final class RestoreOperation implements OperationKind {
 
     private List<String> consequences(RestoreParameters parameters, List<String> notes) {
         RestorePointSummary point = parameters.point();
-        List<String> consequences = new ArrayList<>(
-                List.of("KEPT: the state at index " + point.index() + ", " + point.stamp() + ": " + extent(point)));
+        List<String> consequences = new ArrayList<>(List.of(describeKept(point)));
         consequences.addAll(notes);
         if (parameters.cluster() != null) {
             consequences.add("DOWNTIME: the cluster is unavailable from step " + RestoreParameters.STOP_STEP
@@ -242,6 +247,10 @@ public final class RestoreOperation implements OperationKind {
             consequences.add("while the cluster is up, it rejects other operations until the restore has finished");
         }
         return consequences;
+    }
+
+    static String describeKept(RestorePointSummary point) {
+        return "KEPT: the state at index " + point.index() + ", " + point.stamp() + ": " + extent(point);
     }
 
     private static String extent(RestorePointSummary point) {
@@ -268,11 +277,22 @@ public final class RestoreOperation implements OperationKind {
 
     @Override
     public void cleanUp(Operation ended) throws IOException {
-        RestoreParameters parameters = ended.parameters(RestoreParameters.class);
+        cleanUp(ended.parameters(RestoreParameters.class), ended.id());
+    }
+
+    /** Removes the staging directory, and updates the host records, because the backup's records may be outdated. */
+    void cleanUp(RestoreParameters parameters, String id) throws IOException {
         NodeFileAccess files = parameters.cluster() == null
                 ? NodeFileAccess.LOCAL
                 : NodeGroup.of(invocation, parameters.places()).bootstrapNode().files();
-        files.data(parameters.places().get(0).forOperation(ended.id())).move(DataMove.TIDY);
+        files.data(parameters.places().get(0).forOperation(id)).move(DataMove.TIDY);
+        if (parameters.cluster() != null) {
+            invocation
+                    .hostRecords()
+                    .record(parameters.nodes().stream()
+                            .map(node -> NodeArgument.entry(invocation.context(), node))
+                            .toList());
+        }
     }
 
     @Override
@@ -291,16 +311,29 @@ public final class RestoreOperation implements OperationKind {
                 .toList();
         RestoredLocks locks =
                 parameters.cluster() == null ? RestoredLocks.NONE : RestoredLocks.find(invocation::client);
+        List<RestoredToken> tokens = parameters.cluster() != null && invocation.hasToken() ? tokens() : List.of();
         CommandReport report = CommandReport.of(
-                        "Restored", new Restored(point.index(), point.stamp(), restored, aside, locks.locks()))
+                        "Restored", new Restored(point.index(), point.stamp(), restored, aside, locks.locks(), tokens))
                 .line("restored to index ", point.index(), ", ", point.stamp())
                 .names(restored);
         aside.forEach(path -> report.line("  set aside  ", path));
+        RestoredToken.addTo(report, tokens);
         locks.addTo(report);
         return report.line(
                 parameters.cluster() == null
                         ? "  next: start the agent"
                         : "  next: raftkvctl health; delete the data that was set aside once you are sure"
                                 + " that it is no longer needed");
+    }
+
+    /** Only warns on failure, because the restore itself has succeeded. */
+    private List<RestoredToken> tokens() {
+        try {
+            return RestoredToken.list(invocation.client());
+        } catch (CtlException e) {
+            invocation.warn("the restored tokens were not listed (" + e.getMessage()
+                    + "); run raftkvctl login --host NODE, then raftkvctl token list");
+            return List.of();
+        }
     }
 }

@@ -4,6 +4,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.backup.RestorePoint;
 import io.raftkv.backup.RestoreTarget;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.service.repository.Repository;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -39,6 +40,29 @@ record RestoreParameters(
     public RestoreParameters {
         continued = continued == null ? List.of() : List.copyOf(continued);
         places = List.copyOf(places);
+    }
+
+    static RestoreParameters of(
+            RestoreSelection selection,
+            RestorePreview preview,
+            Optional<UUID> newClusterId,
+            String cluster,
+            List<RestoreDestination> places) {
+        List<String> archives = preview.archives().stream().map(Path::toString).toList();
+        return new RestoreParameters(
+                archives.get(archives.size() - 1),
+                archives.subList(0, archives.size() - 1),
+                selection.keyFile().map(Path::toString).orElse(null),
+                preview.point(),
+                newClusterId.map(UUID::toString).orElse(null),
+                cluster,
+                places,
+                preview.contentBytes(),
+                selection
+                        .repository()
+                        .filter(remote -> selection.isRemote())
+                        .map(Repository::location)
+                        .orElse(null));
     }
 
     /** Returns the archives in read order. */

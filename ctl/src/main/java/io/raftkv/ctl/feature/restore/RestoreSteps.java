@@ -68,18 +68,9 @@ record RestoreSteps(
                 .filter(RestoreDestination::ran)
                 .map(RestoreDestination::node)
                 .toList();
-        NewEpochStarter epoch = new NewEpochStarter(
-                nodes,
-                places.stream()
-                        .map(restoreDestination -> restoreDestination.forOperation(operation))
-                        .toList());
-        MovableDataDirectory bootstrapData = epoch.data(NewEpochStarter.BOOTSTRAP_INDEX);
+        NewEpochStarter epoch = epochStarter(nodes);
         List<Step> steps = new ArrayList<>();
-        steps.add(new UnpackStep(
-                bootstrapNode + ": unpack the archive beside its data",
-                this,
-                bootstrapData,
-                () -> requireSpaceOnJoiners(nodes)));
+        steps.add(unpackStep(epoch));
         steps.add(new StopAllNodesStep(
                 "stop " + String.join(", ", all),
                 nodes,
@@ -100,20 +91,48 @@ record RestoreSteps(
         }
         String aside =
                 destination(0).aside().isPresent() ? ": set its data aside, put the archive" : ": put the archive";
-        steps.add(new SwapDataStep(
-                bootstrapNode + aside + " in its place",
-                bootstrapData,
-                () -> {},
-                () -> nodes.bootstrapNode().service().stop(cluster.timeouts().stop())));
+        steps.add(swapStep(bootstrapNode + aside + " in its place", epoch));
         String startStepName = "start " + bootstrapNode + ": it founds a new epoch from the archive";
         steps.add(new StartInNewEpochStep(startStepName, epoch, NewEpochStarter.BOOTSTRAP_INDEX));
         for (int i = 1; i < places.size(); i++) {
-            steps.add(new StartInNewEpochStep("start " + all.get(i) + ": it joins and receives the data", epoch, i));
+            steps.add(joinStep(epoch, i));
         }
         if (places.size() > 1) {
             steps.add(awaitVotersStep(cluster, all));
         }
         return steps;
+    }
+
+    NewEpochStarter epochStarter(NodeGroup nodes) {
+        return new NewEpochStarter(
+                nodes,
+                parameters.places().stream()
+                        .map(place -> place.forOperation(operation))
+                        .toList());
+    }
+
+    Step unpackStep(NewEpochStarter epoch) {
+        return new UnpackStep(
+                parameters.nodes().get(0) + ": unpack the archive beside its data",
+                this,
+                epoch.data(NewEpochStarter.BOOTSTRAP_INDEX),
+                () -> requireSpaceOnJoiners(epoch.nodes()));
+    }
+
+    static Step swapStep(String name, NewEpochStarter epoch) {
+        return new SwapDataStep(
+                name,
+                epoch.data(NewEpochStarter.BOOTSTRAP_INDEX),
+                () -> {},
+                () -> epoch.nodes()
+                        .bootstrapNode()
+                        .service()
+                        .stop(epoch.timeouts().stop()));
+    }
+
+    static StartInNewEpochStep joinStep(NewEpochStarter epoch, int node) {
+        return new StartInNewEpochStep(
+                "start " + epoch.node(node).id() + ": it joins and receives the data", epoch, node);
     }
 
     /** Returns the final step of a restore or recovery, which waits until all nodes are voters and have caught up. */

@@ -21,10 +21,29 @@ import java.util.Optional;
  * its data.
  */
 record TokenPreserver(Invocation invocation, NodeGroup nodes) {
-    static final String CONSEQUENCE =
-            "the current tokens are preserved if a node is still reachable. Otherwise, the backup's"
-                    + " tokens are restored: check raftkvctl token list afterward, and run raftkvctl login --host"
-                    + " NODE if your token is rejected";
+    static final String UNSECURED = "the restored cluster is UNSECURED: any client that can reach it can read and"
+            + " write all data, even if the backup is from a secured cluster";
+
+    /** Describes which tokens will be valid after the restore, for the plan. */
+    String consequence(String restoredCluster, boolean newClusterId) {
+        return consequence(newest().map(TokensResponse::clusterId), restoredCluster, newClusterId);
+    }
+
+    /** @param liveCluster the cluster whose tokens can be read, if any */
+    static String consequence(Optional<String> liveCluster, String restoredCluster, boolean newClusterId) {
+        String login = "; if your token is rejected afterward: raftkvctl login --host NODE";
+        if (liveCluster.isPresent() && (newClusterId || liveCluster.get().equals(restoredCluster))) {
+            return "the current tokens are preserved, and the backup's tokens are discarded";
+        }
+        if (newClusterId) {
+            return "no token remains valid, because the current tokens cannot be read and the cluster ID changes"
+                    + login;
+        }
+        return "the backup's TOKENS RETURN, including any that were revoked after the backup. "
+                + (liveCluster.isPresent()
+                        ? "The current cluster's tokens also stay valid"
+                        : "Newer tokens are lost, because the current tokens cannot be read" + login);
+    }
 
     /**
      * Writes the newest available token list.
@@ -32,26 +51,27 @@ record TokenPreserver(Invocation invocation, NodeGroup nodes) {
      * @param unpacked the bootstrap node's future data directory
      */
     void writeTo(Path unpacked) {
+        newest().ifPresent(newest -> {
+            Host host = invocation
+                    .hosts()
+                    .host(NodeArgument.entry(
+                            invocation.context(), nodes.bootstrapNode().id()));
+            String owner =
+                    new RemoteFile(host, unpacked.toString()).permissions().owner();
+            new RemoteFile(
+                            host,
+                            unpacked.resolve(TokenApi.PRESERVED_TOKENS_FILE).toString())
+                    .write(Json.bytes(newest), new RemoteFilePermissions("600", owner));
+        });
+    }
+
+    private Optional<TokensResponse> newest() {
         if (!invocation.hasToken()) {
-            return;
+            return Optional.empty();
         }
-        Parallel.map(nodes.all(), this::fetchTokens).stream()
+        return Parallel.map(nodes.all(), this::fetchTokens).stream()
                 .flatMap(Optional::stream)
-                .max(Comparator.comparingLong(TokensResponse::revision))
-                .ifPresent(newest -> {
-                    Host host = invocation
-                            .hosts()
-                            .host(NodeArgument.entry(
-                                    invocation.context(), nodes.bootstrapNode().id()));
-                    String owner = new RemoteFile(host, unpacked.toString())
-                            .permissions()
-                            .owner();
-                    new RemoteFile(
-                                    host,
-                                    unpacked.resolve(TokenApi.PRESERVED_TOKENS_FILE)
-                                            .toString())
-                            .write(Json.bytes(newest), new RemoteFilePermissions("600", owner));
-                });
+                .max(Comparator.comparingLong(TokensResponse::revision));
     }
 
     private Optional<TokensResponse> fetchTokens(ManagedNode node) {

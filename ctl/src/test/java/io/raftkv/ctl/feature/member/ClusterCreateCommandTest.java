@@ -20,12 +20,12 @@ final class ClusterCreateCommandTest {
         "10.0.0.1 kv.fra [::1], node1 kv node3"
     })
     void shouldDeriveNodeIdsFromShortestDistinctHostNames(String names, String ids) {
-        assertThat(ClusterCreateCommand.ids(List.of(names.split(" ")))).containsExactly(ids.split(" "));
+        assertThat(HostClusterProvisioner.ids(List.of(names.split(" ")))).containsExactly(ids.split(" "));
     }
 
     @Test
     void shouldRejectDuplicateHost() {
-        assertThatThrownBy(() -> ClusterCreateCommand.ids(List.of("kv.fra", "kv.fra")))
+        assertThatThrownBy(() -> HostClusterProvisioner.ids(List.of("kv.fra", "kv.fra")))
                 .isInstanceOf(CtlException.class);
     }
 

@@ -1,0 +1,254 @@
+package io.raftkv.ctl.feature.restore;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.backup.RestorePoint;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.host.HostService;
+import io.raftkv.ctl.base.journal.LeasePolicy;
+import io.raftkv.ctl.base.journal.Operation;
+import io.raftkv.ctl.base.journal.OperationKind;
+import io.raftkv.ctl.base.journal.Procedure;
+import io.raftkv.ctl.base.journal.ProgressListener;
+import io.raftkv.ctl.base.journal.Step;
+import io.raftkv.ctl.base.journal.UndoResult;
+import io.raftkv.ctl.base.output.CommandReport;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.ClusterProvisioner;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument;
+import io.raftkv.ctl.cli.ProvisioningSteps;
+import io.raftkv.ctl.service.credentials.RotatedSecret;
+import io.raftkv.ctl.service.credentials.RotationRecords;
+import io.raftkv.ctl.service.kit.KitStatus;
+import io.raftkv.ctl.service.kit.RecoveryKit;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Defines the {@code recover cluster} operation, which combines the steps of {@code cluster create} and {@code restore run}. No agent starts before its security settings and the restored data are in place, so clients never reach an empty cluster. There is no automatic rollback.
+ */
+public final class RebuildOperation implements OperationKind {
+    private final Invocation invocation;
+    private final ClusterProvisioner provisioner;
+    private RecoveryKit openedKit;
+
+    public RebuildOperation(Invocation invocation, ClusterProvisioner provisioner) {
+        this.invocation = invocation;
+        this.provisioner = provisioner;
+    }
+
+    private record Rebuilt(
+            String cluster,
+            List<String> nodes,
+            long index,
+            String stamp,
+            boolean secured,
+            List<RestoredToken> tokens,
+            List<RestoredLock> locks,
+            List<String> clientChanges,
+            List<String> warnings) {}
+
+    ClusterProvisioner provisioner() {
+        return provisioner;
+    }
+
+    /** Supplies a kit that is already open, so that the passphrase is read only once. */
+    void useKit(RecoveryKit kit) {
+        openedKit = kit;
+    }
+
+    @Override
+    public String name() {
+        return "rebuild";
+    }
+
+    @Override
+    public Procedure rebuild(Operation operation) {
+        return procedure(operation.parameters(RebuildParameters.class), operation.id(), Optional.empty(), List.of());
+    }
+
+    /** @param verified the archives' contents, if they have already been verified */
+    Procedure procedure(RebuildParameters parameters, String id, Optional<RestorePoint> verified, List<String> notes) {
+        RestoreParameters restore = parameters.restore();
+        ProvisioningSteps hosts = provisioner.steps(parameters.provisioning(), id);
+        RestoreSteps data = new RestoreOperation(invocation).steps(restore, id, verified);
+        NodeGroup nodes = NodeGroup.of(invocation, restore.places());
+        NewEpochStarter epoch = data.epochStarter(nodes);
+
+        List<Step> steps = new ArrayList<>(hosts.install());
+        steps.addAll(kitSteps(parameters, id));
+        steps.addAll(hosts.credentials());
+        steps.add(data.unpackStep(epoch));
+        steps.addAll(hosts.configure());
+        steps.add(RestoreSteps.swapStep(nodes.bootstrapNode().id() + ": move the restored data into place", epoch));
+        steps.add(new EnableAndStartStep(
+                new StartInNewEpochStep(bootstrapStepName(restore), epoch, NewEpochStarter.BOOTSTRAP_INDEX)));
+        if (parameters.requiresTokens()) {
+            steps.add(hosts.login());
+        }
+        steps.add(revokeStep(parameters, id));
+        for (int i = 1; i < nodes.all().size(); i++) {
+            steps.add(new EnableAndStartStep(RestoreSteps.joinStep(epoch, i)));
+        }
+        if (nodes.all().size() > 1) {
+            steps.add(RestoreSteps.awaitVotersStep(nodes.cluster(), nodes.ids()));
+        }
+        return Procedure.ofContext(
+                name(),
+                "Recover " + restore.cluster() + " on " + String.join(", ", nodes.ids()) + " from "
+                        + RestoreOperation.archives(restore),
+                restore.cluster(),
+                restore.point().clusterId(),
+                parameters,
+                steps,
+                notes);
+    }
+
+    private static String bootstrapStepName(RestoreParameters restore) {
+        return "start " + restore.nodes().get(0) + " with the restored data";
+    }
+
+    private List<KitFilesStep> kitSteps(RebuildParameters parameters, String id) {
+        KitReference kit = parameters.kit();
+        return kit == null
+                ? List.of()
+                : kit.nodes().stream()
+                        .map(node -> new KitFilesStep(invocation, id, node, () -> open(kit)))
+                        .toList();
+    }
+
+    private RecoveryKit open(KitReference reference) {
+        try {
+            if (openedKit == null) {
+                openedKit = reference.open(invocation);
+            }
+            return openedKit;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private RevokeAdminsStep revokeStep(RebuildParameters parameters, String id) {
+        NodeEntry bootstrapNode = NodeArgument.entry(
+                invocation.context(), parameters.restore().nodes().get(0));
+        return new RevokeAdminsStep(invocation, id, bootstrapNode.http(), parameters.keptAdmins());
+    }
+
+    @Override
+    public LeasePolicy lease(JsonNode parameters) {
+        return LeasePolicy.NONE;
+    }
+
+    @Override
+    public List<String> rollbackLosses(Operation operation) {
+        RestoreParameters restore =
+                operation.parameters(RebuildParameters.class).restore();
+        boolean started = operation.steps().stream()
+                .anyMatch(step -> step.name().equals(bootstrapStepName(restore)) && step.isBegun());
+        return started
+                ? List.of(
+                        "NO LONGER VISIBLE: everything that clients have written since the recovery; that data is kept in "
+                                + restore.places()
+                                        .get(0)
+                                        .forOperation(operation.id())
+                                        .aborted() + " on " + restore.nodes().get(0))
+                : List.of();
+    }
+
+    @Override
+    public void cleanUp(Operation done) throws IOException {
+        RebuildParameters parameters = done.parameters(RebuildParameters.class);
+        if (parameters.securing()) { // marks any earlier kit as outdated
+            new RotationRecords(invocation.client()).record(RotatedSecret.JWT_SECRET, invocation.output());
+        }
+        new RestoreOperation(invocation).cleanUp(parameters.restore(), done.id());
+        kitSteps(parameters, done.id()).forEach(KitFilesStep::cleanUp);
+        provisioner.cleanUp(parameters.provisioning(), done.id());
+    }
+
+    @Override
+    public CommandReport report(Operation done) {
+        RebuildParameters parameters = done.parameters(RebuildParameters.class);
+        RestoreParameters restore = parameters.restore();
+        RestorePointSummary point = restore.point();
+        List<RestoredToken> tokens = revokeStep(parameters, done.id()).tokens();
+        RestoredLocks locks = RestoredLocks.find(invocation::client);
+        List<String> warnings = warnings(parameters, tokens);
+        CommandReport report = CommandReport.of(
+                        "ClusterRecovered",
+                        new Rebuilt(
+                                restore.cluster(),
+                                restore.nodes(),
+                                point.index(),
+                                point.stamp(),
+                                parameters.requiresTokens(),
+                                tokens,
+                                locks.locks(),
+                                parameters.clientChanges(),
+                                warnings))
+                .names(restore.nodes())
+                .line(
+                        restore.cluster(),
+                        " is running on " + String.join(", ", restore.nodes()),
+                        ", restored to index " + point.index() + ", " + point.stamp());
+        RestoredToken.addTo(report, tokens);
+        locks.addTo(report);
+        parameters.clientChanges().forEach(change -> report.line("  ", change));
+        warnings.forEach(warning -> report.line("  WARNING: ", warning));
+        return report.line(
+                "  next: create a backup and a new kit, and install the backup schedule again: raftkvctl runbook show total-loss");
+    }
+
+    private List<String> warnings(RebuildParameters parameters, List<RestoredToken> tokens) {
+        List<String> warnings = new ArrayList<>();
+        if (!parameters.requiresTokens()) {
+            warnings.add("the cluster is unsecured; to secure it: raftkvctl access enable");
+        }
+        parameters.keptAdmins().stream()
+                .filter(name -> tokens.stream().noneMatch(token -> token.name().equals(name)))
+                .forEach(name -> warnings.add("--keep-admin " + name
+                        + " had no effect: the backup has no such token, or your new token replaced it"));
+        if (parameters.kit() != null && !parameters.securing()) {
+            try {
+                KitStatus.rotatedSince(invocation.client(), parameters.kit().rotations())
+                        .forEach(secret -> warnings.add("the kit is older than the rotation of " + secret
+                                + ", so the retired value may be in use again; repeat that rotation"));
+            } catch (CtlException e) {
+                warnings.add("the kit was not compared with the backup's rotation records: " + e.getMessage());
+            }
+        }
+        return warnings;
+    }
+
+    /** Starts a node and enables its service at boot. */
+    private record EnableAndStartStep(StartInNewEpochStep start) implements Step {
+        @Override
+        public String name() {
+            return start.name();
+        }
+
+        private HostService service() {
+            return start.epoch().node(start.node()).service();
+        }
+
+        @Override
+        public boolean isComplete() {
+            return service().startsAtBoot() && start.isComplete();
+        }
+
+        @Override
+        public void execute(ProgressListener listener) throws IOException {
+            service().setStartsAtBoot(true);
+            start.execute(listener);
+        }
+
+        @Override
+        public UndoResult undo(ProgressListener listener) throws IOException {
+            service().setStartsAtBoot(false);
+            return start.undo(listener);
+        }
+    }
+}

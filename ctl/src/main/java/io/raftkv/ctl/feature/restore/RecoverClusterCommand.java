@@ -1,0 +1,339 @@
+package io.raftkv.ctl.feature.restore;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.client.RequestSender;
+import io.raftkv.ctl.base.cluster.Parallel;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.base.context.ContextFile;
+import io.raftkv.ctl.base.context.ContextStore;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.host.AgentPackage;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.journal.Procedure;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.BackupIdCompletions;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.ClusterProvisioner;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.InitialAccess;
+import io.raftkv.ctl.cli.InitialAccessCompletions;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.OperationRunner;
+import io.raftkv.ctl.cli.OptionValueParser;
+import io.raftkv.ctl.cli.PassphraseOption;
+import io.raftkv.ctl.cli.ProvisioningRequest;
+import io.raftkv.ctl.service.config.ConfigTemplate;
+import io.raftkv.ctl.service.credentials.CertificateAuthority;
+import io.raftkv.ctl.service.credentials.LocalCaRotator;
+import io.raftkv.ctl.service.credentials.NodeCertificateProvisioner;
+import io.raftkv.ctl.service.kit.KitFile;
+import io.raftkv.ctl.service.kit.RecoveryKit;
+import io.raftkv.ctl.service.repository.Repository;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Implements {@code raftkvctl recover cluster}, which rebuilds a lost cluster on new hosts from a backup. */
+@Command(
+        name = "cluster",
+        description = {
+            "Rebuild a lost cluster on new hosts from a backup.",
+            "Installs the agent over SSH and starts it with the restored data. With a recovery kit and the"
+                    + " original host names, applications keep their tokens and their CA file. Import the kit first"
+                    + " with 'raftkvctl kit import'.",
+            "The backup's admin tokens are revoked, and you receive a new token.",
+            "If the command is interrupted, continue with 'raftkvctl op resume' or roll back with 'raftkvctl op"
+                    + " abort'."
+        },
+        footer = {
+            "raftkvctl recover cluster --kit prod.kit --package raftkv-agent.deb",
+            "# Without a kit",
+            "raftkvctl recover cluster kv1 kv2 kv3 --name prod --package agent.deb --repo /backup"
+        })
+final class RecoverClusterCommand extends CtlCommand {
+    @Parameters(
+            arity = "0..9",
+            paramLabel = "HOST",
+            description = "SSH destination: HOST or USER@HOST (default: the context's hosts).")
+    private List<String> hosts = List.of();
+
+    @Option(names = "--kit", paramLabel = "FILE", description = "The cluster's recovery kit.")
+    private Path kitFile;
+
+    @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            description = "Name of the cluster's context (default: the kit's context, or else the selected context).")
+    private String name;
+
+    @Option(
+            names = "--package",
+            required = true,
+            paramLabel = "FILE",
+            description = "The raftkv-agent package to install (.deb or .rpm).")
+    private Path packageFile;
+
+    @Option(
+            names = "--backup",
+            paramLabel = "ID|FILE",
+            completionCandidates = BackupIdCompletions.class,
+            description = "Backup to restore (default: latest). Repeat the option for a chain of files.")
+    private List<String> backups = List.of();
+
+    @Option(
+            names = "--keep-admin",
+            paramLabel = "NAME",
+            split = ",",
+            description = "Restored admin token that must not be revoked.")
+    private List<String> keptAdmins = List.of();
+
+    @Option(
+            names = "--access",
+            paramLabel = "MODE",
+            completionCandidates = InitialAccessCompletions.class,
+            description = "Either 'secured' (default) or 'unsecured'. Required with an unsecured cluster's kit.")
+    private InitialAccess access;
+
+    @Option(
+            names = "--tls-name",
+            paramLabel = "HOST",
+            split = ",",
+            description = "Additional host name for every node's certificate, such as a load balancer's.")
+    private List<String> tlsNames = List.of();
+
+    @Mixin
+    private RestorePointOptions point;
+
+    @Mixin
+    private PassphraseOption passphrase;
+
+    @Mixin
+    private ChangeOptions change;
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        if (invocation
+                .globalOptions()
+                .token(Context.LOCAL, invocation.environment())
+                .isPresent()) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    "this command obtains its own token, because it revokes the restored admin tokens",
+                    "omit --token-file, and unset RAFTKVCTL_TOKEN and RAFTKVCTL_TOKEN_FILE");
+        }
+        AgentPackage agent = AgentPackage.of(packageFile);
+        RebuildOperation kind = invocation.kind(RebuildOperation.class);
+        RebuildTarget target = target(invocation, kind.provisioner());
+        target.kit().ifPresent(kind::useKit);
+        ProvisioningRequest.requireTlsNames(tlsNames, target.requiresTokens());
+        adapter(target).ifPresent(adapter -> adapter.requireUsable(target.nodes()));
+        new OperationRunner(invocation).store().requireFree("context " + target.name());
+        target.previous().ifPresent(previous -> requireLost(invocation, previous));
+
+        Optional<String> lostCluster = target.kit()
+                .map(RecoveryKit::clusterId)
+                .or(() -> target.previous().flatMap(Context::clusterId));
+        invocation.useContext(OptionValueParser.parse(() -> target.context(
+                lostCluster, invocation.certificates(target.name()).caFile())));
+        RestoreSelection selection = RestoreSelection.of(
+                invocation,
+                point.withBackups(backups.isEmpty() ? List.of(Repository.LATEST) : backups),
+                Optional.empty());
+        try (Closeable repositoryLock = PreparedRestore.lock(invocation, selection)) {
+            recover(invocation, kind, target, selection, agent);
+        }
+        return ExitCode.OK;
+    }
+
+    private RebuildTarget target(Invocation invocation, ClusterProvisioner provisioner) throws IOException {
+        Optional<RecoveryKit> kit = kitFile == null
+                ? Optional.empty()
+                : Optional.of(new KitFile(kitFile).read(() -> passphrase.read(invocation)));
+        ContextStore store = invocation.contextStore();
+        String context = Optional.ofNullable(name)
+                .or(invocation.globalOptions()::contextName)
+                .or(() -> kit.map(saved -> saved.context().name()))
+                .orElseGet(() -> store.current().name());
+        if (name != null
+                && invocation
+                        .globalOptions()
+                        .contextName()
+                        .filter(other -> !other.equals(name))
+                        .isPresent()) {
+            throw new CtlException(ExitCode.USAGE, "--name and --context name different contexts");
+        }
+        Optional<Context> previous = find(store, context);
+        if (kit.isPresent()) {
+            Optional<X509Certificate> authority = kit.get().authority();
+            Optional<X509Certificate> local = new LocalCaRotator(CertificateAuthority.directory(store, context))
+                    .known().stream().findFirst();
+            if (previous.isEmpty() || (authority.isPresent() && !authority.equals(local))) {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        previous.isEmpty()
+                                ? "there is no context " + context
+                                : "context " + context + " does not have the kit's CA",
+                        "raftkvctl kit import " + kitFile + " --name " + context
+                                + (local.isPresent()
+                                        ? "; if this machine's CA is newer than the kit, omit --kit"
+                                        : ""));
+            }
+        } else if (previous.isEmpty() && name == null) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    "there is no context for the lost cluster",
+                    "add --kit FILE, or list the hosts and add --name NAME");
+        }
+        return RebuildTarget.of(context, previous, kit, hosts, access, provisioner);
+    }
+
+    private static Optional<Context> find(ContextStore store, String context) {
+        try {
+            return Optional.of(store.require(context));
+        } catch (CtlException absent) {
+            return Optional.empty();
+        }
+    }
+
+    /** Refuses to create a second cluster with the same ID, or to overwrite a running cluster's context. */
+    private static void requireLost(Invocation invocation, Context previous) {
+        List<String> urls = previous.nodes().isEmpty()
+                ? previous.endpoints()
+                : previous.nodes().stream().map(NodeEntry::http).toList();
+        List<Boolean> running = Parallel.map(
+                urls,
+                url -> responds(
+                        Context.of(previous.name(), List.of(url)).withTls(previous.tls()), invocation.timeout()));
+        if (running.contains(true)) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "cluster " + previous.name() + " is not lost: " + urls.get(running.indexOf(true))
+                            + " responds; nothing was changed",
+                    "to keep that node's data: raftkvctl recover quorum; to replace the data: raftkvctl restore run");
+        }
+    }
+
+    private static boolean responds(Context node, Duration timeout) {
+        try (AgentClient agent = AgentClient.of(node, Optional.empty(), timeout)) {
+            agent.health();
+            return true;
+        } catch (CtlException e) {
+            return RequestSender.isCertificateRejected(e);
+        }
+    }
+
+    private Optional<KitNodeAdapter> adapter(RebuildTarget target) {
+        return target.kit().map(kit -> new KitNodeAdapter(kit, target.securing(), tlsNames));
+    }
+
+    private void recover(
+            Invocation invocation,
+            RebuildOperation kind,
+            RebuildTarget target,
+            RestoreSelection selection,
+            AgentPackage agent)
+            throws IOException {
+        OperationRunner runner = new OperationRunner(invocation);
+        String id = runner.store().newId();
+        RestorePreview preview = PreparedRestore.subject(invocation, selection, true);
+        Map<String, ConfigTemplate> templates = new HashMap<>();
+        adapter(target)
+                .ifPresent(adapter ->
+                        target.nodes().forEach(node -> templates.put(node.id(), adapter.template(node, id))));
+        JsonNode provisioning = kind.provisioner()
+                .prepare(new ProvisioningRequest(
+                        target.name(), target.nodes(), agent, target.securing(), tlsNames, templates));
+        Procedure procedure;
+        boolean confirmed = false;
+        try {
+            RebuildParameters parameters = new RebuildParameters(
+                    RestoreParameters.of(
+                            selection, preview, Optional.empty(), target.name(), destinations(invocation, target)),
+                    provisioning,
+                    kitReference(target).orElse(null),
+                    target.requiresTokens(),
+                    target.securing(),
+                    keptAdmins,
+                    target.clientChanges(invocation.certificates()));
+            procedure = kind.procedure(
+                    parameters, id, preview.verified(), notes(invocation, target, selection, parameters));
+            confirmed = new ConfirmationPrompt(invocation, change)
+                    .showConsequences()
+                    .confirm(Plan.of(procedure));
+        } finally {
+            if (!confirmed) {
+                kind.provisioner().cleanUp(provisioning, id);
+            }
+        }
+        if (confirmed) {
+            selection.fetch();
+            saveContext(invocation, target, preview.point().clusterId());
+            invocation.print(kind.report(runner.execute(kind, procedure, id)));
+        }
+    }
+
+    private Optional<KitReference> kitReference(RebuildTarget target) {
+        return adapter(target)
+                .map(adapter -> new KitReference(
+                        kitFile.toAbsolutePath().toString(),
+                        passphrase.file(),
+                        adapter.kit().createdMs(),
+                        adapter.kit().rotations(),
+                        target.nodes().stream().map(adapter::assignment).toList()));
+    }
+
+    /** Returns the data directories. They are empty, but moving data into a mount point needs a set-aside path. */
+    private static List<RestoreDestination> destinations(Invocation invocation, RebuildTarget target)
+            throws IOException {
+        List<RestoreDestination> destinations = new ArrayList<>();
+        for (NodeEntry node : target.nodes()) {
+            RestoreDestination place = PreparedRestore.destination(
+                    node.id(), invocation.cluster().node(node).files(), node.dataDirectory(), false);
+            boolean mounted = place.aside() != null && Path.of(place.aside()).startsWith(place.data());
+            destinations.add(mounted ? place : new RestoreDestination(place.node(), place.data(), null, false));
+        }
+        return destinations;
+    }
+
+    private static List<String> notes(
+            Invocation invocation, RebuildTarget target, RestoreSelection selection, RebuildParameters parameters) {
+        RestorePointSummary restored = parameters.restore().point();
+        List<String> notes = new ArrayList<>(
+                List.of(RestoreOperation.describeKept(restored), "LOST: everything written after that point"));
+        invocation
+                .pinnedCluster()
+                .filter(lost -> !lost.equals(restored.clusterId()))
+                .ifPresent(lost -> notes.add("the backup is from ANOTHER CLUSTER, " + restored.clusterId()
+                        + "; the lost cluster is " + lost));
+        Stream.of(selection.notes(), restored.warnings(), target.notes(), parameters.clientChanges())
+                .forEach(notes::addAll);
+        return notes;
+    }
+
+    /** Saves the context before the operation begins, because a resumed operation needs it to reach the hosts. */
+    private static void saveContext(Invocation invocation, RebuildTarget target, String clusterId) {
+        NodeCertificateProvisioner certificates = invocation.certificates();
+        if (target.securing()) {
+            certificates.ensureAuthority();
+        }
+        Optional<String> pinned = target.previous().flatMap(Context::clusterId).map(lost -> clusterId);
+        ContextFile file = invocation.contextStore().writable().with(target.context(pinned, certificates.caFile()));
+        (file.contexts().size() == 1 ? file.withCurrent(target.name()) : file).save();
+        invocation.requireContext(target.name());
+    }
+}
