@@ -64,7 +64,6 @@ final class LabOffboardingIT {
             }
 
             assertThat(Files.readAllLines(directory.resolve("app.log"))).isSubsetOf("200/0", "201/0");
-            System.out.println(Files.readAllLines(directory.resolve("app.log")).size() + " requests succeeded");
             assertThat(leaverStatuses()).containsOnly("401");
             assertThat(connectToRaftPort("node.pem")).contains("alert");
             bob.end(ExitCode.KEY_NEEDED, line("backup verify latest --read-data"));
@@ -134,7 +133,8 @@ final class LabOffboardingIT {
                         "lan",
                         "cd " + directory + "; for file in " + files + "; do for node in node1 node2 node3; do"
                                 + " curl -s -m 20 -o /dev/null -w '%{http_code}\\n' --cacert app.pem"
-                                + " -H @<(echo \"Authorization: Bearer $(<$file)\") https://$node:8080/whoami; done; done")
+                                + " -H @<(echo \"Authorization: Bearer $(<$file)\") https://$node:8080/whoami;"
+                                + " done; done")
                 .lines()
                 .toList();
     }

@@ -54,7 +54,8 @@ final class JwtSecretOffboarding {
                     .forEach((number, phases) -> lines.add(
                             phases.contains(SecretRotationPhase.FORGET)
                                     ? "LOCKED OUT: every client whose JWT is signed with a secret older than v" + number
-                                    : "a copy of the old JWT secret grants ADMIN access until --finish; if no client uses JWTs, run"
+                                    : "a copy of the old JWT secret grants ADMIN access until --finish;"
+                                            + " if no client uses JWTs, run"
                                             + " raftkvctl access rotate --finish after this command"));
         }
         return lines;

@@ -209,6 +209,6 @@ final class Offboarding {
         return finished
                 ? report.line("after you have distributed the tokens, delete ", directory.path())
                 : report.line(
-                        "then: raftkvctl access offboard ", options.person(), " --kit ", options.kit(), " --finish");
+                        "then: raftkvctl access offboard ", options.person(), " --kit ", options.kit(), " --finish --context ", cluster);
     }
 }

@@ -18,8 +18,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The local directory with an offboarding's state and new token files. The state is not stored in the cluster, where the
- * departing person could change it during an overlap.
+ * The local directory with an offboarding's state and new token files. The state is not stored in the cluster, where
+ * the departing person could change it during an overlap.
  */
 record OffboardingDirectory(Path path) {
     static OffboardingDirectory of(ContextStore store, String context, String person) {

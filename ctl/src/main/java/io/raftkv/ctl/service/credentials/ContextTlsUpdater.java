@@ -148,8 +148,8 @@ public final class ContextTlsUpdater {
     }
 
     /**
-     * Updates the context's trusted CAs from a node, unless the operator supplied the CA file. A replaced CA keeps working
-     * through cross-signing, so a successful connection does not show that the context is up to date.
+     * Updates the context's trusted CAs from a node, unless the operator supplied the CA file. A replaced CA keeps
+     * working through cross-signing, so a successful connection does not show that the context is up to date.
      */
     void refreshTrust(NodeEntry node) throws IOException {
         if (!usesTrustedCopy() && !trusts(ownCaFile())) {

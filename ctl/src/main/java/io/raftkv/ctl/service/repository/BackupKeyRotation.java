@@ -68,7 +68,8 @@ public final class BackupKeyRotation {
             throw new CtlException(
                     ExitCode.KEY_NEEDED,
                     file + " does not contain the key of " + location.name(),
-                    "if another administrator has rotated the key, import the new recovery kit: raftkvctl kit import FILE");
+                    "if another administrator has rotated the key, import the new recovery kit:"
+                            + " raftkvctl kit import FILE");
         }
         if (!Files.isWritable(file.toRealPath().getParent())) {
             throw new CtlException(

@@ -1,4 +1,4 @@
-package io.raftkv.ctl.feature.access;
+package io.raftkv.ctl.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Offboards the person who issued the operator's own token, after the CA directory was lost with that person's laptop. */
+/** Offboards the person who issued the operator's own token, after the CA directory was lost. */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
-final class OffboardingIT {
+final class LabOffboardingLostCaIT {
     private static final String OPTIONS = " --kit ~/new.kit --passphrase-file ~/passphrase --yes --confirm playground";
 
     @TempDir
@@ -47,7 +47,6 @@ final class OffboardingIT {
         CtlRun run = program.ctl(Stream.of(line.split(" "))
                 .map(word -> word.replaceFirst("^~", home.toString()))
                 .toArray(String[]::new));
-        System.out.println("$ " + line + "\n" + run.err() + run.out());
         assertThat(run.code()).as("%s: %s%s", line, run.err(), run.out()).isEqualTo(expected);
         return run.err() + run.out();
     }
@@ -83,6 +82,8 @@ final class OffboardingIT {
                 .doesNotContain("prefix=");
         run(ExitCode.OK, "kv list shop/ --token-file ~/shop");
         run(ExitCode.OK, "backup verify latest");
+        assertThat(run(ExitCode.REFUSED, "backup create --no-overlap --ca ~/lost/ca.pem"))
+                .contains("login --host");
     }
 
     /** The rotation updates the CA file that the login wrote, and a later login updates an outdated CA file. */
@@ -96,8 +97,6 @@ final class OffboardingIT {
         assertThat(trusted).hasSameTextualContentAs(ca.resolve("ca.pem"));
 
         String oldCa = Files.readString(home.resolve("lost/ca.pem"));
-        Files.writeString(trusted, oldCa);
-        assertThat(program.ctl("backup", "create", "--no-overlap").err()).contains("login --host");
         Files.writeString(trusted, oldCa + Files.readString(ca.resolve("ca.pem")));
         run(ExitCode.OK, "login --host node1");
         assertThat(trusted).hasSameTextualContentAs(ca.resolve("ca.pem"));
