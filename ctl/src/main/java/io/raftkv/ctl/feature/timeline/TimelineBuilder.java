@@ -86,7 +86,7 @@ final class TimelineBuilder {
                     || (adminActionIndex
                                     .disruptive(period.since(), period.until())
                                     .isEmpty()
-                            && entries.stream().noneMatch(entry -> explains(entry, period)))) {
+                            && !isExplained(period, entries))) {
                 entries.add(entry(period));
             }
         }
@@ -121,7 +121,7 @@ final class TimelineBuilder {
                 .toList();
     }
 
-    /** Moves each count of failed requests behind the first failure in its interval, which is the likely cause. */
+    /** Moves each count of failed requests behind the last failure in its interval, which is the likely cause. */
     private static List<TimelineEntry> withFailuresAfterCauses(List<TimelineEntry> entries) {
         NavigableSet<Instant> failures = entries.stream()
                 .filter(entry -> entry.grain().isZero() && entry.weight() == TimelineSeverity.FAILURE)
@@ -131,8 +131,8 @@ final class TimelineBuilder {
             Instant end = entry.time().plus(entry.grain());
             return entry.kind() != TimelineCategory.CLIENTS
                     ? entry.time()
-                    : Optional.ofNullable(failures.ceiling(entry.time()))
-                            .filter(end::isAfter)
+                    : Optional.ofNullable(failures.lower(end))
+                            .filter(time -> !time.isBefore(entry.time()))
                             .orElse(end);
         };
         return entries.stream()
@@ -140,11 +140,20 @@ final class TimelineBuilder {
                 .toList();
     }
 
-    /** Returns whether an outage of the cluster or of the node already accounts for the period. */
-    private static boolean explains(TimelineEntry entry, LeaderlessPeriod period) {
-        return entry.weight() == TimelineSeverity.FAILURE
-                && (entry.node() == null || entry.node().equals(period.node()))
-                && entry.overlaps(new TimeRange(period.since(), period.since().plus(DETECTION_DELAY)));
+    /** Returns whether the entries already show the node's outage, or those of the cluster and the silent members. */
+    private static boolean isExplained(LeaderlessPeriod period, List<TimelineEntry> entries) {
+        TimeRange onset = new TimeRange(period.since(), period.since().plus(DETECTION_DELAY));
+        List<TimelineEntry> concurrent =
+                entries.stream().filter(entry -> entry.overlaps(onset)).toList();
+        List<String> affectedNodes = concurrent.stream()
+                .filter(entry -> entry.kind() == TimelineCategory.NODE)
+                .map(TimelineEntry::node)
+                .toList();
+        return concurrent.stream()
+                .filter(entry -> entry.weight() == TimelineSeverity.FAILURE)
+                .anyMatch(entry -> entry.node() == null
+                        ? affectedNodes.containsAll(period.silent())
+                        : entry.node().equals(period.node()));
     }
 
     private static List<TimelineEntry> slowDisks(List<NodeEvent> events) {

@@ -149,4 +149,17 @@ final class IncidentTimelineTest {
 
         assertThat(cluster.reported()).containsExactly("01:00-03:00 anonymous at 192.0.2.7: backup, 721 times");
     }
+
+    @Test
+    void shouldNameTheMembersThatALeaderLostBeforeListingTheFailedRequests() {
+        cluster.event("01:00:05", "node3", HistoryEvent.FILES_GONE)
+                .event("01:00:40", "node1", HistoryEvent.LEADER_LOST)
+                .event("01:00:41", "node1", HistoryEvent.NO_LEADER, "silent", "node2,node3,")
+                .count("01:00", "01:01", "node1", HistoryMetric.REFUSALS, 20);
+
+        assertThat(cluster.reported())
+                .endsWith(
+                        "01:00:41- node1 had no leader and no contact with node2, node3",
+                        "01:00-01:01 clients: 20 requests rejected (100% of all requests)");
+    }
 }
