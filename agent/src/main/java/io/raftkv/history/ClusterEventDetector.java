@@ -50,7 +50,9 @@ final class ClusterEventDetector {
         return events;
     }
 
-    /** Lists the members that have not responded. A voter without a leader regularly requests the other voters' votes. */
+    /**
+     * Lists the members that have not responded. A voter without a leader regularly requests the other voters' votes.
+     */
     private String silent(List<PeerStats> peers) {
         return peers.stream()
                 .filter(peer -> peer.receivedBytes() == receivedBytes.getOrDefault(peer.id(), 0L))

@@ -29,7 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records administrative requests and rejected credentials. Each line is written before the response is sent. Mass deletions and the requests of a continuous backup are counted in memory and written later as an {@link AuditSummary}.
+ * Records administrative requests and rejected credentials. Each line is written before the response is sent. Mass
+ * deletions and the requests of a continuous backup are counted in memory and written later as an {@link AuditSummary}.
  *
  * <p>If a line cannot be written, the request still proceeds, because the usual cause is a full disk that the operator
  * is trying to fix. The line goes to the agent's log instead, and a metric and the health check report the problem

@@ -22,7 +22,7 @@ final class AuditThread implements AutoCloseable {
             1, DaemonThreads.factory("http-audit"), new ThreadPoolExecutor.DiscardPolicy());
     private volatile OptionalLong busySinceNanos = OptionalLong.empty();
 
-    /** @param fsync runs every second and on close */
+    /** @param fsync writes pending summaries and fsyncs; runs every second and on close */
     AuditThread(Runnable fsync) {
         this.fsync = fsync;
         thread.scheduleWithFixedDelay(() -> run(fsync), 1, 1, TimeUnit.SECONDS);

@@ -29,7 +29,10 @@ public record HistoryEvent(long timeMillis, String code, Map<String, String> det
     public static final String LEADER_WON = "LEADER_WON";
     /** The node lost leadership. Details: the {@code term} in which it led. */
     public static final String LEADER_LOST = "LEADER_LOST";
-    /** This node is the leader, and {@code member} has stopped responding. The detail {@code reached} is {@code false} if the member has never responded to this process. */
+    /**
+     * This node is the leader, and {@code member} has stopped responding. The detail {@code reached} is {@code false}
+     * if the member has never responded to this process.
+     */
     public static final String MEMBER_SILENT = "MEMBER_SILENT";
     /** A {@code member} that this process found unresponsive is responding again. */
     public static final String MEMBER_BACK = "MEMBER_BACK";

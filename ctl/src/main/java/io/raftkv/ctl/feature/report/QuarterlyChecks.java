@@ -132,7 +132,9 @@ final class QuarterlyChecks extends MaintenanceChecks {
                 .orElse(0L);
     }
 
-    /** Checks for a recovery rehearsal. Only other clusters count, because a recovery of this cluster is an incident. */
+    /**
+     * Checks for a recovery rehearsal. Only other clusters count, because a recovery of this cluster is an incident.
+     */
     private ChecklistResult recovery() {
         ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.RECOVERY);
         Optional<Instant> rehearsed = lastRun(

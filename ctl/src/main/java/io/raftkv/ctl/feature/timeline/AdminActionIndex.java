@@ -123,14 +123,16 @@ final class AdminActionIndex {
         NavigableMap<Instant, AdminAction> commands =
                 request.action().equals(AdminAction.BACKUP) && request.operator() == null
                         ? backups
-                        : commandsByOperator.getOrDefault(
-                                request.operator() != null ? request.operator() : request.principal(), new TreeMap<>());
+                        : commandsOf(request.operator());
+        // A login sends no operator, but uses the operator's name as the principal.
+        String caller = request.operator() != null ? request.operator() : request.principal();
         Optional<AdminAction> command = latest(
                         commands,
                         time,
                         action -> action.covers(time) && Objects.equals(action.operation(), request.operation()))
                 // A command that runs several operations records only the last ID.
-                .or(() -> latest(commands, time, action -> action.covers(time) && action.operation() != null));
+                .or(() ->
+                        latest(commandsOf(caller), time, action -> action.covers(time) && action.operation() != null));
         if (command.isPresent()) {
             command.get().include(request);
             return;
@@ -158,6 +160,10 @@ final class AdminActionIndex {
         if (acquiresLease || belongs) {
             inProgress.put(correlationKey, action);
         }
+    }
+
+    private NavigableMap<Instant, AdminAction> commandsOf(String operator) {
+        return commandsByOperator.getOrDefault(operator, new TreeMap<>());
     }
 
     private static Optional<AdminAction> latest(

@@ -195,12 +195,11 @@ final class TimelineCollector {
         }
         nodeData.stream()
                 .filter(this::hasLostAuditLog)
-                .forEach(
-                        node -> permanentGaps.add(
-                                new TimelineGap(
-                                        node.hours().id(),
-                                        "audit trail",
-                                        "no entries precede the restore or recovery, which may have set them aside with the old data")));
+                .forEach(node -> permanentGaps.add(new TimelineGap(
+                        node.hours().id(),
+                        "audit trail",
+                        "no entries precede the restore or recovery, which may have"
+                                + " set them aside with the old data")));
     }
 
     /** A node that runs as a service keeps its history when its data directory, with the audit log, is set aside. */
