@@ -595,6 +595,69 @@ paths:
         '200': {$ref: '#/components/responses/Lease'}
         default: {$ref: '#/components/responses/Error'}
 
+  /admin/records:
+    get:
+      operationId: listRecords
+      tags: [cluster]
+      summary: List the records that administrators share
+      security: [{bearer: [admin]}]
+      parameters:
+        - name: prefix
+          in: query
+          description: Return only the names with this prefix.
+          schema: {type: string}
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: The records in this node's state.
+          headers:
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Records'}
+        default: {$ref: '#/components/responses/Error'}
+    put:
+      operationId: putRecord
+      tags: [cluster]
+      summary: Store a record
+      security: [{bearer: [admin]}]
+      parameters:
+        - name: name
+          in: query
+          required: true
+          description: The record's name.
+          schema: {type: string}
+        - $ref: '#/components/parameters/Operation'
+        - $ref: '#/components/parameters/Operator'
+        - $ref: '#/components/parameters/RequestId'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, additionalProperties: true}
+      responses:
+        '204': {$ref: '#/components/responses/Committed'}
+        default: {$ref: '#/components/responses/Error'}
+    delete:
+      operationId: deleteRecord
+      tags: [cluster]
+      summary: Delete a record
+      security: [{bearer: [admin]}]
+      parameters:
+        - name: name
+          in: query
+          required: true
+          description: The record's name.
+          schema: {type: string}
+        - $ref: '#/components/parameters/Operation'
+        - $ref: '#/components/parameters/Operator'
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '204': {$ref: '#/components/responses/Committed'}
+        default: {$ref: '#/components/responses/Error'}
+
   /health:
     get:
       operationId: getHealth
@@ -898,6 +961,64 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/StateHash'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /admin/backup/position:
+    get:
+      operationId: listBackupPositions
+      tags: [maintenance]
+      summary: Show how far the backup repositories are behind
+      security: [{bearer: [backup]}]
+      parameters:
+        - name: after_index
+          in: query
+          description: Also return the lag of a backup that ends at this index.
+          schema: {type: integer, format: int64}
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: The positions and their lag.
+          headers:
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/BackupPositions'}
+        default: {$ref: '#/components/responses/Error'}
+    put:
+      operationId: putBackupPosition
+      tags: [maintenance]
+      summary: Record a repository's position, from which the WAL is retained
+      security: [{bearer: [backup]}]
+      parameters:
+        - $ref: '#/components/parameters/Operation'
+        - $ref: '#/components/parameters/Operator'
+        - $ref: '#/components/parameters/RequestId'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/BackupPosition'}
+      responses:
+        '204': {$ref: '#/components/responses/Committed'}
+        default: {$ref: '#/components/responses/Error'}
+    delete:
+      operationId: deleteBackupPosition
+      tags: [maintenance]
+      summary: Delete a repository's position
+      security: [{bearer: [backup]}]
+      parameters:
+        - name: repository
+          in: query
+          required: true
+          description: The repository's ID.
+          schema: {type: string}
+        - $ref: '#/components/parameters/Operation'
+        - $ref: '#/components/parameters/Operator'
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '204': {$ref: '#/components/responses/Committed'}
         default: {$ref: '#/components/responses/Error'}
 
   /admin/wal:
@@ -1753,6 +1874,12 @@ components:
       content:
         application/json:
           schema: {$ref: '#/components/schemas/ApiError'}
+    Committed:
+      description: The change is committed.
+      headers:
+        X-Request-ID: {$ref: '#/components/headers/RequestId'}
+        X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+        Server-Timing: {$ref: '#/components/headers/Timing'}
     LeaseHeld:
       description: '`LEASE_HELD`: another operation holds the lease.'
       headers:
@@ -2916,6 +3043,47 @@ components:
         name: {type: string}
         revision: {type: integer, format: int64}
 
+    Records:
+      type: object
+      required: [records]
+      properties:
+        records: {type: object, additionalProperties: {$ref: '#/components/schemas/ClusterRecord'}}
+    ClusterRecord:
+      type: object
+      required: [value, updated_ms, updated_by]
+      properties:
+        value: {type: object, additionalProperties: true}
+        updated_ms: {type: integer, format: int64}
+        updated_by: {type: string}
+    BackupPosition:
+      type: object
+      required: [repository, name, cluster_id, epoch, index, stamp_ms, keep_index, interval_ms]
+      properties:
+        repository: {type: string}
+        name: {type: string}
+        cluster_id: {type: string}
+        epoch: {type: integer, format: int64}
+        index: {type: integer, format: int64}
+        stamp_ms: {type: integer, format: int64}
+        keep_index: {type: integer, format: int64}
+        interval_ms: {type: integer, format: int64}
+    BackupPositionStatus:
+      type: object
+      required: [position, lag_ms, retained, behind]
+      properties:
+        position: {$ref: '#/components/schemas/BackupPosition'}
+        lag_ms: {type: integer, format: int64}
+        retained: {type: boolean}
+        behind: {type: boolean}
+    BackupPositions:
+      type: object
+      required: [cluster_id, epoch, applied_index, positions]
+      properties:
+        cluster_id: {type: string}
+        epoch: {type: integer, format: int64}
+        applied_index: {type: integer, format: int64}
+        lag_ms: {type: integer, format: int64}
+        positions: {type: array, items: {$ref: '#/components/schemas/BackupPositionStatus'}}
     LeaseRequest:
       type: object
       additionalProperties: false

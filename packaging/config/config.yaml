@@ -20,6 +20,8 @@ wal:
   segment_size: 64MiB
   compaction_enabled: true
   compaction_margin: 100
+  # backup_max_size: 1GiB
+  # backup_max_age: 72h
 
 cache:
   enabled: true

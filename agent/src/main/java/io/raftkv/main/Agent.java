@@ -159,6 +159,7 @@ final class Agent {
                         node.cluster(),
                         node.leases(),
                         node.records(),
+                        node.backupPositions(),
                         node.tokens(),
                         node.status(),
                         node.watches(),

@@ -166,6 +166,14 @@ public enum MetricsCatalog {
     BACKUP_STREAMS("raftkv_backup_streams_total", COUNTER, "Backups sent to clients, by result.", "result"),
     BACKUP_RUNNING("raftkv_backup_streams_running", GAUGE, "Backups being sent now."),
     BACKUP_BYTES("raftkv_backup_streamed_bytes_total", COUNTER, "Size of all backups that were sent completely."),
+    BACKUP_LAG(
+            "raftkv_backup_lag_seconds",
+            GAUGE,
+            "Age of the oldest change that a continuous backup lacks; 0 if there is none."),
+    BACKUP_BEHIND(
+            "raftkv_backup_repositories_behind",
+            GAUGE,
+            "Continuous backups whose lag exceeds three intervals plus one minute."),
 
     DISK_FREE("raftkv_data_dir_free_bytes", GAUGE, "Free bytes on the file system of the data directory."),
     DISK_SIZE("raftkv_data_dir_size_bytes", GAUGE, "Size of the file system of the data directory."),

@@ -112,7 +112,8 @@ public final class BackupService {
         return prepareFull();
     }
 
-    private void requireReady(ReadConsistency consistency) {
+    /** Fails unless this node can supply a backup with the given consistency. */
+    void requireReady(ReadConsistency consistency) {
         requireTrustedData();
         if (engine.status().role() == EngineRole.INACTIVE) {
             throw gate.rejection()
@@ -204,7 +205,7 @@ public final class BackupService {
             throw cannotContinue(
                     parent,
                     "it ends with entry " + last.index() + ", but this node's log starts at " + wal.firstIndex()
-                            + "; a larger wal.compaction_margin keeps more of the log");
+                            + "; wal.backup_max_size and wal.backup_max_age limit the log that is kept for backups");
         }
         long term = wal.termAt(last.index());
         if (term != last.term()) {

@@ -27,14 +27,21 @@ final class ManualSnapshotCreator {
     private final RaftEngine engine;
     private final ReadBarrier barrier;
     private final Supplier<Optional<String>> logRetentionReason;
+    private final Supplier<Optional<String>> backupRetention;
 
     /**
      * @param requestTimeout how long to wait for the leader's confirmation
      * @param logRetentionReason describes why the log before a snapshot is retained, or is empty if it can be deleted
+     * @param backupRetention describes the part of that log that is retained for backups, if any
      */
-    ManualSnapshotCreator(RaftEngine engine, Duration requestTimeout, Supplier<Optional<String>> logRetentionReason) {
+    ManualSnapshotCreator(
+            RaftEngine engine,
+            Duration requestTimeout,
+            Supplier<Optional<String>> logRetentionReason,
+            Supplier<Optional<String>> backupRetention) {
         this.engine = engine;
         this.logRetentionReason = logRetentionReason;
+        this.backupRetention = backupRetention;
         this.barrier = new ReadBarrier(engine, requestTimeout);
     }
 
@@ -68,7 +75,8 @@ final class ManualSnapshotCreator {
         if (retentionReason.isEmpty()) {
             engine.compactLog();
         }
-        return Stream.concat(Stream.ofNullable(warning), retentionReason.stream())
+        return Stream.of(Optional.ofNullable(warning), retentionReason, backupRetention.get())
+                .flatMap(Optional::stream)
                 .reduce((first, second) -> first + ". " + second)
                 .orElse(null);
     }

@@ -82,6 +82,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -125,6 +126,8 @@ public final class RunningNode implements AutoCloseable {
     private final OperationLeaseService leases;
     private final SnapshotScheduler snapshots;
     private final SpaceReclaimer reclaimer;
+    private final BackupLogRetention backupRetention;
+    private final BackupPositionService backupPositions;
     private final StallMonitor stalls;
     private final HelloSender exchange;
     private final MaintenanceTasks maintenanceTasks;
@@ -232,6 +235,10 @@ public final class RunningNode implements AutoCloseable {
                 listener,
                 dataDirMonitor.engineFailureHandler(onFatalError, fence::stopParticipating));
 
+        LongSupplier appliedIndex = () -> state.header().applied().index();
+        BackupLagMeter backupLag = new BackupLagMeter(parts.wal().wal(), appliedIndex, System::currentTimeMillis);
+        backupRetention = new BackupLogRetention(
+                self, config.wal(), parts.wal().wal(), recordCache, backupLag, reserve, appliedIndex);
         long lastIndexAtStart = parts.wal().wal().lastIndex();
         engine = mayParticipate(client)
                 ? starter.start(options.engine(parts, state, matchIndexStore::matchIndexOf, events))
@@ -269,7 +276,7 @@ public final class RunningNode implements AutoCloseable {
         leaderExecutor.addPeriodicTask(reconciler::reconcile);
         voterDiskMonitor = new VoterDiskMonitor(self, this::storage, engine, view, transfer, System::nanoTime);
         leaderExecutor.addPeriodicTask(voterDiskMonitor::check);
-        reclaimer = new SpaceReclaimer(parts, engine, reserve, gate, onFatalError);
+        reclaimer = new SpaceReclaimer(parts, engine, reserve, backupRetention, gate, onFatalError);
         leaderExecutor.addPeriodicTask(new CompactionNoOpWriter(reclaimer::isCompacting, view, changes));
         stalls = new StallMonitor(config.storage().dataDir(), engine, proposer::hasEntriesInFlight, view::isStalled);
         drainController = new DrainController(self, gate, transfer, leaderExecutor);
@@ -394,6 +401,9 @@ public final class RunningNode implements AutoCloseable {
                 cache,
                 reserve,
                 state::newestSnapshot);
+        BackupService backups =
+                new BackupService(parts, engine, state::header, state::newestSnapshot, gate, leaderTracker, reserve);
+        backupPositions = new LocalBackupPositionService(self, backups, backupRetention, backupLag, appliedIndex);
         status = new LocalNodeService(
                 self,
                 engine,
@@ -403,8 +413,8 @@ public final class RunningNode implements AutoCloseable {
                 divergenceDetector,
                 this::storageProblems,
                 statsCollector,
-                new ManualSnapshotCreator(engine, timeout, () -> logRetentionReason(view)),
-                new BackupService(parts, engine, state::header, state::newestSnapshot, gate, leaderTracker, reserve),
+                new ManualSnapshotCreator(engine, timeout, () -> logRetentionReason(view), backupRetention::describe),
+                backups,
                 drainController,
                 reclaimer,
                 () -> version.withFormats(raisedFormats()));
@@ -420,6 +430,7 @@ public final class RunningNode implements AutoCloseable {
         leaderExecutor.start();
         exchange.start();
         maintenanceTasks.start();
+        backupRetention.start();
         stalls.start(onFatalError);
         if (!parts.throwaway()) {
             expiry.start();
@@ -454,6 +465,10 @@ public final class RunningNode implements AutoCloseable {
 
     public RecordService records() {
         return records;
+    }
+
+    public BackupPositionService backupPositions() {
+        return backupPositions;
     }
 
     public TokenService tokens() {
@@ -527,6 +542,7 @@ public final class RunningNode implements AutoCloseable {
         maintenanceTasks.close();
         stalls.close();
         reclaimer.close();
+        backupRetention.close();
         exchange.close();
         leaderExecutor.close();
         proposer.close();

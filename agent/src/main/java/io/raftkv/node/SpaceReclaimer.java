@@ -32,6 +32,7 @@ final class SpaceReclaimer implements AutoCloseable {
     private final NodeResources parts;
     private final RaftEngine engine;
     private final DiskReserveGuard reserve;
+    private final BackupLogRetention backupRetention;
     private final ServingGate gate;
     private final Consumer<Throwable> onFatalError;
     private final ScheduledExecutorService thread =
@@ -45,11 +46,13 @@ final class SpaceReclaimer implements AutoCloseable {
             NodeResources parts,
             RaftEngine engine,
             DiskReserveGuard reserve,
+            BackupLogRetention backupRetention,
             ServingGate gate,
             Consumer<Throwable> onFatalError) {
         this.parts = parts;
         this.engine = engine;
         this.reserve = reserve;
+        this.backupRetention = backupRetention;
         this.gate = gate;
         this.onFatalError = onFatalError;
     }
@@ -110,6 +113,7 @@ final class SpaceReclaimer implements AutoCloseable {
     private CompactResponse run() {
         long revision = parts.state().header().revision();
         compacting = true;
+        backupRetention.setSuspended(true);
         try {
             CompactResponse result = new DatabaseCompactionRun(parts, engine, reserve).run();
             compactedRevision = revision;
@@ -128,6 +132,7 @@ final class SpaceReclaimer implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new ApiException(ErrorCode.NOT_READY, "this node is stopping");
         } finally {
+            backupRetention.setSuspended(false);
             compacting = false;
         }
     }

@@ -19,7 +19,8 @@ class PackagedConfigurationTest {
     private static final Set<ConfigKey<?>> ONLY_WHEN_ON =
             Set.of(ConfigKeys.TLS_PLAIN, ConfigKeys.RAFT_TLS_PLAIN, ConfigKeys.AUTH_ANONYMOUS);
     /** Version 1.1 would refuse to start with a file that sets it, and the way back to that version is open. */
-    private static final Set<ConfigKey<?>> UNKNOWN_BEFORE = Set.of(ConfigKeys.WATCH_HISTORY);
+    private static final Set<ConfigKey<?>> UNKNOWN_BEFORE =
+            Set.of(ConfigKeys.WATCH_HISTORY, ConfigKeys.BACKUP_MAX_SIZE, ConfigKeys.BACKUP_MAX_AGE);
 
     @Test
     void shouldMatchEveryDefaultInCode() throws Exception {

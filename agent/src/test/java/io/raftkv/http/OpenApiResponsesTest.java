@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.HealthProblem;
+import io.raftkv.api.Json;
 import io.raftkv.api.Role;
 import io.raftkv.api.access.Grant;
+import io.raftkv.api.cluster.BackupPosition;
 import io.raftkv.api.node.HealthResponse;
 import io.raftkv.auth.Tokens;
 import java.io.IOException;
@@ -26,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -118,6 +121,13 @@ final class OpenApiResponsesTest {
         call(200, "POST /cluster/transfer", NODE, lease);
         call(200, "POST /cluster/remove", NODE, lease, "X-Raftkv-Operator: ann", "X-Raftkv-Operation: 9f2c");
         call(200, "DELETE /admin/lease", "", lease);
+        call(204, "PUT /admin/records?name=host/node1", "{'ssh':'node1'}");
+        call(200, "GET /admin/records?prefix=host/", "");
+        call(204, "DELETE /admin/records?name=host/node1", "");
+        UUID id = new UUID(0, 1);
+        call(204, "PUT /admin/backup/position", Json.text(new BackupPosition(id, "main", id, 1, 7, 1000, 7, 10_000)));
+        call(200, "GET /admin/backup/position?after_index=7", "");
+        call(204, "DELETE /admin/backup/position?repository=" + id, "");
     }
 
     private void changeTokens() throws Exception {

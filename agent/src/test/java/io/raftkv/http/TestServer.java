@@ -85,6 +85,7 @@ public final class TestServer implements AutoCloseable {
                         cluster,
                         leases,
                         records,
+                        new FakeBackupPositions(records),
                         tokens,
                         node,
                         kv.watches,
@@ -113,7 +114,8 @@ public final class TestServer implements AutoCloseable {
         return new AgentConfig(
                 new ServerConfig(any, "http://127.0.0.1:8080", names, idleTimeout),
                 new StorageConfig(Path.of("/nowhere"), 10_000, Duration.ofSeconds(30), 3, 0),
-                new WalConfig(true, 100, Duration.ofMillis(10), 1 << 20, 64 << 20, true, 100),
+                new WalConfig(
+                        true, 100, Duration.ofMillis(10), 1 << 20, 64 << 20, true, 100, 1 << 30, Duration.ofHours(72)),
                 new CacheConfig(true, 10_000, Duration.ZERO, 64 << 20),
                 new RaftConfig(
                         false,

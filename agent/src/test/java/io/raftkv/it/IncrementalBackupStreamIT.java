@@ -86,7 +86,7 @@ final class IncrementalBackupStreamIT {
         assertThat(node.post("/admin/snapshot", "").status()).isEqualTo(200);
         write("d", 100);
         assertThat(node.post("/admin/snapshot", "").status()).isEqualTo(200);
-        requireRefused(after(parent), "wal.compaction_margin");
+        requireRefused(after(parent), "wal.backup_max_size");
         write("e", 100);
         BackupManifest past = backUp("?from=oldest", cluster.home().resolve("past.tar.gz"));
         assertThat(past.hasSnapshot()).isTrue();

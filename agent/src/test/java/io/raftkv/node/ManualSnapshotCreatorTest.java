@@ -20,7 +20,7 @@ final class ManualSnapshotCreatorTest {
     void shouldWaitUntilAcknowledgedWritesAreApplied() {
         engine.confirmation = new CompletableFuture<>();
         CompletableFuture<SnapshotResult> request =
-                new ManualSnapshotCreator(engine, Duration.ofMinutes(1), Optional::empty).create();
+                new ManualSnapshotCreator(engine, Duration.ofMinutes(1), Optional::empty, Optional::empty).create();
         assertThat(made).hasValue(0);
 
         engine.confirmation.complete(11L);
@@ -32,14 +32,14 @@ final class ManualSnapshotCreatorTest {
     void shouldSnapshotWithWarningWhenThereIsNoLeader() {
         engine.confirmation = CompletableFuture.failedFuture(
                 new ProposalRejectedException(ProposalRejectionReason.NOT_LEADER, "no leader"));
-        assertThat(new ManualSnapshotCreator(engine, Duration.ofMinutes(1), Optional::empty)
+        assertThat(new ManualSnapshotCreator(engine, Duration.ofMinutes(1), Optional::empty, Optional::empty)
                         .create()
                         .join()
                         .warning())
                 .contains("may lack acknowledged writes");
 
         engine.confirmation = new CompletableFuture<>();
-        assertThat(new ManualSnapshotCreator(engine, Duration.ofMillis(1), Optional::empty)
+        assertThat(new ManualSnapshotCreator(engine, Duration.ofMillis(1), Optional::empty, Optional::empty)
                         .create()
                         .join()
                         .warning())
@@ -50,14 +50,15 @@ final class ManualSnapshotCreatorTest {
     /** Who asks for a snapshot to make room gets the room, unless a member would pay for it. */
     @Test
     void shouldCompactLogOrReportMemberThatRetainsIt() {
-        assertThat(new ManualSnapshotCreator(engine, Duration.ofMinutes(1), Optional::empty)
+        assertThat(new ManualSnapshotCreator(engine, Duration.ofMinutes(1), Optional::empty, Optional::empty)
                         .create()
                         .join()
                         .warning())
                 .isNull();
         assertThat(engine.shortened).isEqualTo(1);
 
-        assertThat(new ManualSnapshotCreator(engine, Duration.ofMinutes(1), () -> Optional.of("retained for node3"))
+        assertThat(new ManualSnapshotCreator(
+                                engine, Duration.ofMinutes(1), () -> Optional.of("retained for node3"), Optional::empty)
                         .create()
                         .join()
                         .warning())

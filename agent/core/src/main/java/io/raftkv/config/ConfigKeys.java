@@ -98,6 +98,16 @@ final class ConfigKeys {
             "100",
             count(0, Long.MAX_VALUE),
             "number of log entries before the newest snapshot that [WAL compaction](#wal-retention) keeps");
+    static final ConfigKey<Long> BACKUP_MAX_SIZE = key(
+            "wal.backup_max_size",
+            "1GiB",
+            size(0, TIB),
+            "maximum size of the WAL that is [kept for incremental backups](#wal-retention)");
+    static final ConfigKey<Duration> BACKUP_MAX_AGE = key(
+            "wal.backup_max_age",
+            "72h",
+            duration(Duration.ZERO, Duration.ofDays(365)),
+            "maximum age of the WAL that is kept for incremental backups");
 
     static final ConfigKey<Boolean> CACHE_ENABLED =
             key("cache.enabled", "true", ValueParsers::bool, "cache values in memory after they are read");
@@ -333,6 +343,7 @@ final class ConfigKeys {
             RESERVE,
             BATCH_BYTES,
             SEGMENT_SIZE,
+            BACKUP_MAX_SIZE,
             CACHE_MAX_BYTES,
             SNAPSHOT_BANDWIDTH,
             MAX_REQUEST_SIZE,

@@ -1,6 +1,8 @@
 package io.raftkv.config;
 
 import static io.raftkv.config.ConfigKeys.*;
+import static io.raftkv.config.ConfigKeys.BACKUP_MAX_AGE;
+import static io.raftkv.config.ConfigKeys.BACKUP_MAX_SIZE;
 
 import java.time.Duration;
 
@@ -12,7 +14,9 @@ public record WalConfig(
         long batchBytes,
         long segmentSizeBytes,
         boolean compactionEnabled,
-        long compactionMargin) {
+        long compactionMargin,
+        long backupMaxBytes,
+        Duration backupMaxAge) {
     static WalConfig of(SettingsParser settings) {
         return new WalConfig(
                 settings.value(BATCH_ENABLED),
@@ -21,6 +25,8 @@ public record WalConfig(
                 settings.value(BATCH_BYTES),
                 settings.value(SEGMENT_SIZE),
                 settings.value(COMPACTION_ENABLED),
-                settings.value(COMPACTION_MARGIN));
+                settings.value(COMPACTION_MARGIN),
+                settings.value(BACKUP_MAX_SIZE),
+                settings.value(BACKUP_MAX_AGE));
     }
 }

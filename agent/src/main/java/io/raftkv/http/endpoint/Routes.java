@@ -198,6 +198,22 @@ public final class Routes {
                 .withMinTimeout(SNAPSHOT_TIMEOUT));
     }
 
+    public static List<Route> backupPositions(BackupPositionEndpoints positions) {
+        String path = "/admin/backup/position";
+        return List.of(
+                Route.of("GET", path, Role.BACKUP, positions::list)
+                        .withParameters("after_index")
+                        .withExecution(IN_POOL),
+                Route.of("PUT", path, Role.BACKUP, positions::put)
+                        .withBody()
+                        .withExecution(IN_POOL)
+                        .writing(),
+                Route.of("DELETE", path, Role.BACKUP, positions::delete)
+                        .withParameters("repository")
+                        .withExecution(IN_POOL)
+                        .writing());
+    }
+
     public static List<Route> node(
             NodeEndpoints node,
             LogLevelEndpoint logLevel,

@@ -1,6 +1,7 @@
 package io.raftkv.http.server;
 
 import io.raftkv.history.HistoryRecorder;
+import io.raftkv.node.BackupPositionService;
 import io.raftkv.node.ConsulServices;
 import io.raftkv.node.KvService;
 import io.raftkv.node.NodeService;
@@ -24,6 +25,7 @@ public record EndpointServices(
         ClusterService cluster,
         LeaseService leases,
         RecordService records,
+        BackupPositionService backupPositions,
         TokenService tokens,
         NodeService node,
         Optional<WatchHub> watches,

@@ -34,6 +34,7 @@ import io.raftkv.http.consul.ConsulRoutes;
 import io.raftkv.http.endpoint.AuditEndpoint;
 import io.raftkv.http.endpoint.AuthorizingKvService;
 import io.raftkv.http.endpoint.BackupEndpoint;
+import io.raftkv.http.endpoint.BackupPositionEndpoints;
 import io.raftkv.http.endpoint.BatchEndpoint;
 import io.raftkv.http.endpoint.ClusterEndpoints;
 import io.raftkv.http.endpoint.ConfigEndpoint;
@@ -58,6 +59,7 @@ import io.raftkv.metrics.Metrics;
 import io.raftkv.metrics.MetricsCatalog;
 import io.raftkv.metrics.StorageMetrics;
 import io.raftkv.metrics.WatchMetrics;
+import io.raftkv.node.BackupPositionService;
 import io.raftkv.node.ConsulServices;
 import io.raftkv.node.KvService;
 import io.raftkv.node.NodeService;
@@ -104,6 +106,7 @@ final class HttpServerAssembler {
     private final ClusterService cluster;
     private final LeaseService leases;
     private final RecordService records;
+    private final BackupPositionService backupPositions;
     private final TokenEndpoints tokens;
     private final NodeService node;
     private final HistoryEndpoint history;
@@ -132,6 +135,7 @@ final class HttpServerAssembler {
         this.cluster = services.cluster();
         this.leases = services.leases();
         this.records = services.records();
+        this.backupPositions = services.backupPositions();
         this.tokens = new TokenEndpoints(services.tokens());
         this.node = services.node();
         this.history = new HistoryEndpoint(services.historyRecorder());
@@ -250,6 +254,7 @@ final class HttpServerAssembler {
         routes.addAll(Routes.cluster(new ClusterEndpoints(cluster)));
         routes.addAll(Routes.lease(new LeaseEndpoints(leases)));
         routes.addAll(Routes.records(new RecordEndpoints(records)));
+        routes.addAll(Routes.backupPositions(new BackupPositionEndpoints(backupPositions, records)));
         routes.addAll(Routes.tokens(tokens));
         routes.addAll(Routes.access(exchange -> exchange.respondJson(200, access())));
         routes.addAll(Routes.drain(drain));
@@ -302,6 +307,7 @@ final class HttpServerAssembler {
 
     private void registerGauges() {
         NodeGauges.register(metrics, node, cluster, !config.cache().ttl().isZero());
+        NodeGauges.registerBackupGauges(metrics, backupPositions);
         metrics.gauge(MetricsCatalog.TOKEN_EXPIRY, tokens::earliestExpirySeconds);
         metrics.gauge(
                 MetricsCatalog.CONSUL_ENABLED, () -> consul.settings().get().isPresent() ? 1 : 0);

@@ -1,9 +1,11 @@
 package io.raftkv.http.server;
 
+import io.raftkv.api.cluster.BackupPositionStatus;
 import io.raftkv.api.node.StatsResponse;
 import io.raftkv.api.node.VersionResponse;
 import io.raftkv.metrics.Metrics;
 import io.raftkv.metrics.MetricsCatalog;
+import io.raftkv.node.BackupPositionService;
 import io.raftkv.node.NodeService;
 import io.raftkv.node.member.ClusterService;
 import io.raftkv.node.member.PeerStats;
@@ -43,6 +45,22 @@ final class NodeGauges {
                 known(version.version()),
                 known(version.revision()),
                 known(version.java()));
+    }
+
+    static void registerBackupGauges(Metrics metrics, BackupPositionService positions) {
+        metrics.gauge(
+                MetricsCatalog.BACKUP_LAG,
+                () -> positions.recent().stream()
+                                .filter(status -> status.position().intervalMs() > 0)
+                                .mapToLong(BackupPositionStatus::lagMs)
+                                .max()
+                                .orElse(0)
+                        / 1e3);
+        metrics.gauge(
+                MetricsCatalog.BACKUP_BEHIND,
+                () -> positions.recent().stream()
+                        .filter(BackupPositionStatus::behind)
+                        .count());
     }
 
     private static String known(String text) {

@@ -52,7 +52,8 @@ public final class ClusterRecordCache implements SystemRecordCache {
         }
     }
 
-    static Bytes key(String name) {
+    /** Returns the system key of the record with this name. */
+    public static Bytes key(String name) {
         return Bytes.utf8(PREFIX + name);
     }
 

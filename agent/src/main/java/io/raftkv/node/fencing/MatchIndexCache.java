@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 
 /** Holds the latest record of the members' match indexes that is known to this node. Thread-safe. */
 public final class MatchIndexCache extends SingleRecordCache<MatchIndexes> {
-    private static final Bytes KEY = Bytes.utf8("reach");
+    public static final Bytes KEY = Bytes.utf8("reach");
     /** Covers more than one second of writes, and therefore at least one record. */
     private static final long MAX_SCANNED_ENTRIES = 50_000;
 

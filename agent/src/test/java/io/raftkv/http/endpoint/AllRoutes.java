@@ -29,6 +29,7 @@ public final class AllRoutes {
         routes.addAll(Routes.cluster(new ClusterEndpoints(null)));
         routes.addAll(Routes.lease(new LeaseEndpoints(null)));
         routes.addAll(Routes.records(new RecordEndpoints(null)));
+        routes.addAll(Routes.backupPositions(new BackupPositionEndpoints(null, null)));
         routes.addAll(Routes.tokens(new TokenEndpoints(null)));
         routes.addAll(Routes.access(exchange -> {}));
         routes.addAll(Routes.audit(new AuditEndpoint("", null)));
