@@ -9,6 +9,7 @@ import picocli.CommandLine.Command;
         description = "Create, verify, test and prune backups.",
         subcommands = {
             BackupCreateCommand.class,
+            BackupFollowCommand.class,
             BackupListCommand.class,
             BackupShowCommand.class,
             BackupVerifyCommand.class,
@@ -16,6 +17,7 @@ import picocli.CommandLine.Command;
             BackupCopyCommand.class,
             BackupStatusCommand.class,
             BackupPruneCommand.class,
+            BackupReleaseCommand.class,
             BackupScheduleCommand.class
         })
 public final class BackupCommand extends GroupCommand {}

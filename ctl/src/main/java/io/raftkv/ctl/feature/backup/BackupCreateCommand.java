@@ -1,6 +1,7 @@
 package io.raftkv.ctl.feature.backup;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.client.BackupPositionClient;
 import io.raftkv.ctl.base.client.BackupRequestOptions;
 import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.cluster.ClusterProbe;
@@ -53,7 +54,8 @@ import picocli.CommandLine.Parameters;
             "With --repo, the backup is added to the repository's catalog. You can omit both TARGET and"
                     + " --repo if the context file defines exactly one repository.",
             "With --incremental, only the changes since the newest backup in the repository are"
-                    + " transferred. A restore finds the required archives automatically.",
+                    + " transferred. A restore finds the required archives automatically. The nodes then keep the log"
+                    + " that the next incremental backup needs.",
             "To back up a stopped node, use --offline.",
             "Exit code 0 means that the backup is written and verified. To replace an existing TARGET, confirm at"
                     + " the prompt or pass --yes."
@@ -186,7 +188,7 @@ public final class BackupCreateCommand extends CtlCommand {
         Context context = invocation.context();
         ClusterStatus status = awaitSource(invocation);
         List<SourceNode> sources = sources(status);
-        Optional<IncrementalRequest> continuing = continuing(status);
+        Optional<IncrementalRequest> continuing = continuing(invocation, status);
         SourceNode source = sources.get(0);
         Plan plan = plan(context, source, destination, continuing);
         return confirmAndCreate(invocation, destination, plan, continuing, () -> origin(invocation, sources, terms));
@@ -344,11 +346,14 @@ public final class BackupCreateCommand extends CtlCommand {
     }
 
     /** Returns the incremental backup request, if any. If the cluster ID is unknown, no parent backup will match. */
-    private Optional<IncrementalRequest> continuing(ClusterStatus status) {
+    private Optional<IncrementalRequest> continuing(Invocation invocation, ClusterStatus status) {
         return incremental
                 .limit()
                 .map(limit -> new IncrementalRequest(
-                        String.valueOf(status.clusterId()), status.epoch() == null ? -1 : status.epoch(), limit));
+                        String.valueOf(status.clusterId()),
+                        status.epoch() == null ? -1 : status.epoch(),
+                        limit,
+                        stale ? Optional.empty() : Optional.of(new BackupPositionClient(invocation.client()))));
     }
 
     private static Plan plan(

@@ -2,6 +2,7 @@ package io.raftkv.ctl.feature.backup;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupInvalidException;
+import io.raftkv.backup.BackupKey;
 import io.raftkv.backup.RestorePoint;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.context.TildeExpander;
@@ -29,6 +30,7 @@ import io.raftkv.ctl.service.backup.TemporaryRestoreDirectory;
 import io.raftkv.ctl.service.backup.UnrestorableException;
 import io.raftkv.ctl.service.repository.BackupId;
 import io.raftkv.ctl.service.repository.Repository;
+import io.raftkv.ctl.service.repository.RepositoryIdentity;
 import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -55,6 +57,7 @@ import picocli.CommandLine.Parameters;
         },
         footer = {
             "raftkvctl backup drill --repo main",
+            "raftkvctl backup drill --repo main --random-time",
             "raftkvctl backup drill b-20261217T020001Z --repo main --sample 1000 --work-dir /mnt/scratch"
         })
 final class BackupDrillCommand extends CtlCommand {
@@ -83,6 +86,11 @@ final class BackupDrillCommand extends CtlCommand {
                     + " earlier drill.")
     private Long seed;
 
+    @Option(
+            names = "--random-time",
+            description = "Restore a random moment in the recovery window instead of the newest backup.")
+    private boolean randomTime;
+
     @Mixin
     private WorkDirectoryOption workDirectory;
 
@@ -102,6 +110,12 @@ final class BackupDrillCommand extends CtlCommand {
     protected ExitCode run(Invocation invocation) throws IOException {
         if (sampleSize < 0) {
             throw new CtlException(ExitCode.USAGE, "--sample must not be negative: " + sampleSize);
+        }
+        if (randomTime && what != null) {
+            throw new CtlException(ExitCode.USAGE, "specify either a backup or --random-time");
+        }
+        if (seed == null) {
+            seed = ThreadLocalRandom.current().nextLong(Integer.MAX_VALUE);
         }
         Path agentBinary = AgentBinaryLocator.find(invocation.environment());
         Path directory = workDirectory.choose(invocation);
@@ -176,8 +190,7 @@ final class BackupDrillCommand extends CtlCommand {
         Output output = invocation.output();
         OfflineAgentRunner offlineAgent =
                 new OfflineAgentRunner(invocation.hosts().thisMachine(), agentBinary.toString(), false);
-        DrillSampling sampling = new DrillSampling(
-                sampleSize, seed == null ? ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE) : seed);
+        DrillSampling sampling = new DrillSampling(sampleSize, seed);
         BackupDrill drill = new BackupDrill(
                 agentBinary,
                 offlineAgent,
@@ -224,13 +237,18 @@ final class BackupDrillCommand extends CtlCommand {
             return DrillTarget.file(archive, keyFile.key(invocation, configured));
         }
         var location = repository.location(invocation);
-        DrillTarget subject = DrillTarget.cataloged(
-                RepositoryOption.open(invocation, location),
-                RepositoryOption.owner(invocation, location),
-                what == null ? Repository.LATEST : what,
-                invocation.pinnedCluster(),
-                keyFile.key(invocation, location.keyFile()),
-                invocation.output());
+        Repository opened = RepositoryOption.open(invocation, location);
+        RepositoryIdentity owner = RepositoryOption.owner(invocation, location);
+        Optional<BackupKey> key = keyFile.key(invocation, location.keyFile());
+        DrillTarget subject = randomTime
+                ? DrillTarget.randomMoment(opened, owner, invocation.pinnedCluster(), key, seed, invocation.output())
+                : DrillTarget.cataloged(
+                        opened,
+                        owner,
+                        what == null ? Repository.LATEST : what,
+                        invocation.pinnedCluster(),
+                        key,
+                        invocation.output());
         subject.entries().forEach(entry -> keyFile.requireEncryptedEntry(location, entry));
         return subject;
     }

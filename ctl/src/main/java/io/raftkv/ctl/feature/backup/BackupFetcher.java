@@ -19,18 +19,4 @@ interface BackupFetcher {
      * @throws ContinuationRefusedException if that log is no longer available or belongs to a different history
      */
     BackupContent prepareIncremental(Continuation parent) throws IOException;
-
-    /** Signals that a node cannot supply an incremental backup. A full backup is still possible. */
-    public final class ContinuationRefusedException extends IOException {
-        private static final long serialVersionUID = 1L;
-
-        /**
-         * Creates the exception.
-         *
-         * @param message the reason, phrased to follow "Creating a full backup: "
-         */
-        ContinuationRefusedException(String message, Throwable cause) {
-            super(message, cause);
-        }
-    }
 }

@@ -121,6 +121,11 @@ final class BackupScheduleCommand extends GroupCommand {
             List<String> steps = new ArrayList<>();
             existingFiles.forEach(file -> steps.add("remove " + file));
             token.ifPresent(own -> steps.add("revoke the token " + own.name() + ", and remove " + own.file()));
+            boolean retainsLog =
+                    schedule.isForThisMachine() && schedule.installed().retainsLog(owner);
+            if (retainsLog) {
+                steps.add("release the log that the nodes keep for this repository");
+            }
             Plan plan = new Plan(
                     "Stop scheduled backups into " + owner.repoArgument(), steps, List.of("existing backups are kept"));
             if (!new ConfirmationPrompt(invocation, change).confirm(plan, null)) {
@@ -128,10 +133,11 @@ final class BackupScheduleCommand extends GroupCommand {
             }
             schedule.requireWritable();
             if (schedule.notifiesSystemd()) {
-                for (BackupSchedule each :
-                        installed.stream().filter(BackupSchedule::hasTimer).toList()) {
-                    BackupScheduleInstallCommand.systemctl(invocation, "disable", "--now", each.timer());
-                }
+                BackupScheduleInstallCommand.disable(invocation, installed);
+            }
+            if (retainsLog) {
+                BackupReleaseCommand.releaseForSchedule(
+                        invocation, schedule.repository().location(invocation), cluster.orElseThrow());
             }
             List<String> removed = new ArrayList<>();
             // Leftover metrics would go stale and keep an alert firing forever.

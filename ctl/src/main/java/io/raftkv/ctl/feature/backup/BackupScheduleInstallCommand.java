@@ -46,10 +46,11 @@ import picocli.CommandLine.Option;
             "Installing a schedule again replaces the old one.",
             "If authentication is enabled, the schedule gets a dedicated token with the 'backup' role, unless you"
                     + " specify --token-file.",
-            "For frequent, small backups, use '--incremental --full-every 1d --at hourly'."
+            "With --continuous, a systemd service runs 'raftkvctl backup follow', so that you can restore any moment."
         },
         footer = {
             "raftkvctl backup schedule install --repo main --keep-last 3 --keep-daily 7 --drill monthly",
+            "raftkvctl backup schedule install --repo main --continuous --keep-daily 7",
             "# Hourly incremental backups, with one full backup per day",
             "raftkvctl backup schedule install --repo main --at hourly --incremental --full-every 1d"
         })
@@ -63,6 +64,12 @@ final class BackupScheduleInstallCommand extends CtlCommand {
             description = "When to run, in systemd OnCalendar= format, e.g. '*-*-* 04:00'. With --cron, use a"
                     + " five-field cron expression (default: every day at 04:00).")
     private String at;
+
+    @Option(names = "--continuous", description = "Back up continuously, with a service instead of a timer.")
+    private boolean continuous;
+
+    @Mixin
+    private IntervalOption interval;
 
     @Option(
             names = "--user",
@@ -109,6 +116,7 @@ final class BackupScheduleInstallCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
+        requireCompatibleOptions(invocation);
         if (!schedule.isForThisMachine()) { // a package must contain no secret, and its cluster may be unreachable
             return install(invocation, ScheduleCredentials.CALLER_TOKEN);
         }
@@ -117,6 +125,24 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         ScheduleToken token = ScheduleToken.installed(installed, owner)
                 .orElse(ScheduleToken.of(invocation, installed.nameFor(owner), schedule.cron()));
         return install(invocation, ScheduleCredentials.choose(invocation, token));
+    }
+
+    private void requireCompatibleOptions(Invocation invocation) {
+        if (!continuous && interval.given().isPresent()) {
+            throw new CtlException(ExitCode.USAGE, "--interval needs --continuous", "for a timer, use --at");
+        }
+        if (continuous && (schedule.cron() || at != null)) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    "--continuous installs a service, so it cannot be used with --at or --cron",
+                    "set the frequency with --interval; without systemd, run raftkvctl backup follow under your supervisor");
+        }
+        if (continuous && copies.target(invocation).isPresent()) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    "--continuous cannot be used with --copy-to",
+                    "install another schedule for the second repository");
+        }
     }
 
     private ExitCode install(Invocation invocation, ScheduleCredentials access) throws IOException {
@@ -134,14 +160,15 @@ final class BackupScheduleInstallCommand extends CtlCommand {
                 .ifPresent(token -> steps.add("create the non-expiring token " + token.name()
                         + " with the backup role, and store it in " + token.file()));
         files.keySet().forEach(name -> steps.add("write " + directory.resolve(name)));
-        List<String> timers = planned.stream()
-                .filter(BackupSchedule::hasTimer)
-                .map(BackupSchedule::timer)
+        List<String> units =
+                planned.stream().flatMap(each -> each.enabledUnit().stream()).toList();
+        List<BackupSchedule> obsolete = obsoleteJobs(invocation, planned);
+        List<String> obsoleteFiles = obsolete.stream()
+                .flatMap(each -> schedule.installed().files(each).stream())
                 .toList();
-        List<String> obsoleteFiles = obsoleteFiles(invocation, planned);
         obsoleteFiles.forEach(name -> steps.add("remove " + directory.resolve(name)));
         if (schedule.notifiesSystemd()) {
-            steps.add("systemctl daemon-reload, enable --now " + String.join(" ", timers));
+            steps.add("systemctl daemon-reload, enable --now " + String.join(" ", units));
         }
         String when = planned.get(0).when();
         Plan plan =
@@ -149,6 +176,9 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         String name =
                 schedule.cron() ? planned.get(0).crontab() : planned.get(0).service();
         requireSameCluster(directory.resolve(name), files.get(name));
+        for (String file : obsoleteFiles) {
+            requireSameCluster(directory.resolve(file), files.get(name));
+        }
         String cluster = BackupSchedule.parseCluster(files.get(name)).orElseThrow();
         RepositoryIdentity owner = schedule.owner(invocation);
         Optional<ScheduleToken> before = ScheduleToken.installed(schedule.installed(), owner);
@@ -168,13 +198,26 @@ final class BackupScheduleInstallCommand extends CtlCommand {
             }
             assignToken(invocation, token, planned.get(0), cluster);
         }
+        boolean wasContinuous = obsolete.stream().anyMatch(each -> each.purpose() == ScheduledJobKind.CONTINUOUS);
+        boolean releasesLog = wasContinuous
+                || (!continuous
+                        && !incremental.isGiven()
+                        && schedule.installed().retainsLog(owner));
         List<String> written = ScheduleFileWriter.write(new LocalDisk(), directory, files);
+        if (schedule.notifiesSystemd()) {
+            disable(invocation, obsolete);
+        }
         ScheduleFileWriter.remove(new LocalDisk(), directory, obsoleteFiles);
         if (schedule.notifiesSystemd()) {
             systemctl(invocation, "daemon-reload");
-            for (String timer : timers) {
-                systemctl(invocation, "enable", "--now", timer);
+            if (continuous) {
+                systemctl(invocation, "try-restart", name); // applies new options to a running service
             }
+            units.forEach(unit -> systemctl(invocation, "enable", "--now", unit));
+        }
+        if (releasesLog && schedule.isForThisMachine()) {
+            BackupReleaseCommand.releaseForSchedule(
+                    invocation, schedule.repository().location(invocation), cluster);
         }
         if (schedule.isForThisMachine()) {
             schedule.otherSchedulerCommand("remove", owner)
@@ -250,18 +293,6 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         }
     }
 
-    /** Returns the files of the installed copy job, if the new schedule has none. */
-    private List<String> obsoleteFiles(Invocation invocation, List<BackupSchedule> planned) throws IOException {
-        if (planned.stream().anyMatch(each -> each.purpose() == ScheduledJobKind.COPY)) {
-            return List.of();
-        }
-        InstalledScheduleFinder installed = schedule.installed();
-        return installed.of(schedule.owner(invocation)).stream()
-                .filter(each -> each.purpose() == ScheduledJobKind.COPY)
-                .flatMap(each -> installed.files(each).stream())
-                .toList();
-    }
-
     /**
      * Checks the directory at install time, because no alert fires without metrics, and warnings from nightly runs go
      * unread.
@@ -334,14 +365,8 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         common.addAll(connectionOptions.access());
         keyFile(invocation, location).ifPresent(file -> common.addAll(List.of("--key-file", file.toString())));
         common.addAll(metrics);
-        List<String> create = new ArrayList<>(List.of(program.toString(), "backup", "create"));
-        create.addAll(common);
-        create.addAll(incremental.arguments());
-        create.addAll(rate.arguments());
-        create.add("--no-overlap");
-        create.addAll(BackupSchedule.UNATTENDED_FLAGS);
-        List<List<String>> commands = new ArrayList<>(List.of(create));
-        if (keep.isGiven()) {
+        List<List<String>> commands = new ArrayList<>(List.of(backupCommand(common)));
+        if (keep.isGiven() && !continuous) {
             commands.add(keep.pruneCommand(invocation, program.toString(), connectionOptions.cluster(), location));
         }
         Optional<RepositoryIdentity> copyTarget = copies.owner(invocation, location);
@@ -373,11 +398,11 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         try {
             List<BackupSchedule> planned = new ArrayList<>();
             planned.add(new BackupSchedule(
-                    ScheduledJobKind.BACKUP,
+                    continuous ? ScheduledJobKind.CONTINUOUS : ScheduledJobKind.BACKUP,
                     owner,
                     copyTarget,
                     name,
-                    schedule.requireTime(invocation, "--at", when),
+                    continuous ? "all times" : schedule.requireTime(invocation, "--at", when),
                     user,
                     commands));
             if (copyTarget.isPresent() && !schedule.cron()) {
@@ -402,6 +427,30 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         } catch (IllegalArgumentException e) {
             throw new CtlException(ExitCode.USAGE, e.getMessage(), null, e);
         }
+    }
+
+    /** Returns the installed jobs that the new schedule replaces. A drill schedule is independent of the others. */
+    private List<BackupSchedule> obsoleteJobs(Invocation invocation, List<BackupSchedule> planned) throws IOException {
+        return schedule.installed().of(schedule.owner(invocation)).stream()
+                .filter(job -> job.purpose() != ScheduledJobKind.DRILL)
+                .filter(job -> planned.stream().noneMatch(each -> each.purpose() == job.purpose()))
+                .toList();
+    }
+
+    private List<String> backupCommand(List<String> common) {
+        List<String> command = new ArrayList<>(List.of(program.toString(), "backup", continuous ? "follow" : "create"));
+        command.addAll(common);
+        command.addAll(continuous ? incremental.chainLimit().arguments() : incremental.arguments());
+        command.addAll(rate.arguments());
+        command.addAll(interval.arguments());
+        command.addAll(continuous ? keep.arguments() : List.of("--no-overlap"));
+        command.addAll(BackupSchedule.UNATTENDED_FLAGS);
+        return command;
+    }
+
+    /** Stops the jobs' timers or services, and keeps them from starting at boot. */
+    static void disable(Invocation invocation, List<BackupSchedule> jobs) {
+        jobs.forEach(job -> job.enabledUnit().ifPresent(unit -> systemctl(invocation, "disable", "--now", unit)));
     }
 
     static void systemctl(Invocation invocation, String... arguments) {

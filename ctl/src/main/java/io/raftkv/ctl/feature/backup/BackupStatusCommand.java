@@ -10,10 +10,12 @@ import io.raftkv.ctl.base.output.TextStyle;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.RepositoryOption;
+import io.raftkv.ctl.service.repository.Catalog;
 import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.LastBackupRun;
 import io.raftkv.ctl.service.repository.LastClusterDrills;
 import io.raftkv.ctl.service.repository.RecordedDrill;
+import io.raftkv.ctl.service.repository.RecoveryWindow;
 import io.raftkv.ctl.service.repository.Repository;
 import io.raftkv.ctl.service.repository.RepositoryLockFile;
 import io.raftkv.ctl.service.repository.RepositoryLockHolder;
@@ -37,7 +39,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "status",
         description = {
-            "Show the age of the last backup, last verified backup and last drill.",
+            "Show which moments can be restored, and the age of the last backup and drill.",
+            "The recovery window relies on each archive's size and last verification. To find corruption"
+                    + " since then, run 'raftkvctl repo check --read-data' first.",
+            "With --max-lag, the command exits with code 10 if a change that is older than that is not backed up.",
             "The output includes the result of the last run and the processes that are using the repository.",
             "Exits with code 10 if the newest backup cannot be restored, for example because its parent"
                     + " backup is missing.",
@@ -51,6 +56,7 @@ import picocli.CommandLine.Option;
         },
         footer = {
             "raftkvctl backup status --repo main",
+            "raftkvctl backup status --repo main --max-lag 2m",
             "raftkvctl backup status --repo main --max-age 26h --max-drill-age 35d"
         })
 final class BackupStatusCommand extends CtlCommand {
@@ -65,6 +71,12 @@ final class BackupStatusCommand extends CtlCommand {
             paramLabel = "TIME",
             description = "Maximum age of the last successful drill, e.g. 35d.")
     private String maxDrillAge;
+
+    @Option(
+            names = "--max-lag",
+            paramLabel = "TIME",
+            description = "Maximum age of the oldest change that is not backed up, e.g. 2m.")
+    private String maxLag;
 
     @Mixin
     private RepositoryOption repository;
@@ -135,12 +147,15 @@ final class BackupStatusCommand extends CtlCommand {
             List<CopyTargetStatus> copies,
             Map<String, String> lost,
             boolean fresh,
-            boolean drillFresh) {}
+            boolean drillFresh,
+            RecoveryStatus recovery,
+            boolean lagAcceptable) {}
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         Optional<Duration> limit = limit("--max-age", maxAge);
         Optional<Duration> drillLimit = limit("--max-drill-age", maxDrillAge);
+        Optional<Duration> lagLimit = limit("--max-lag", maxLag);
         NamedRepository location = repository.location(invocation);
         Repository opened = RepositoryOption.open(invocation, location);
         Instant now = Instant.now();
@@ -162,7 +177,8 @@ final class BackupStatusCommand extends CtlCommand {
                 .map(RepositoryLockFile::holder)
                 .toList();
         List<Running> running = holders.stream().map(Running::of).toList();
-        List<String> clusters = opened.catalog().entries().stream()
+        Catalog catalog = opened.catalog();
+        List<String> clusters = catalog.entries().stream()
                 .map(CatalogEntry::clusterId)
                 .filter(cluster -> pinned.isEmpty() || pinned.get().equals(cluster))
                 .distinct()
@@ -172,12 +188,19 @@ final class BackupStatusCommand extends CtlCommand {
         boolean fresh = limit.isEmpty() || verified != null && stale.isEmpty();
         boolean drillFresh =
                 drillLimit.isEmpty() || drill != null && failed == null && drill.isWithin(drillLimit.get());
-        Map<String, String> lost = lost(opened, clusters);
+        Map<String, String> lost = lost(opened, catalog, clusters);
         List<CopyTargetStatus> copies = new ArrayList<>();
         for (NamedRepository copyTarget :
                 ScheduleCoverage.copyTargets(invocation.environment(), RepositoryOption.owner(invocation, location))) {
             copies.add(copies(invocation, copyTarget, clusters, limit, now));
         }
+        RecoveryStatus recovery = RecoveryStatus.of(
+                invocation,
+                clusters.stream()
+                        .map(cluster -> RecoveryWindow.of(cluster, catalog, entries))
+                        .toList(),
+                now);
+        boolean lagAcceptable = lagLimit.map(recovery::hasLagWithin).orElse(true);
         CommandReport report = CommandReport.of(
                         "BackupStatus",
                         new Status(
@@ -192,7 +215,9 @@ final class BackupStatusCommand extends CtlCommand {
                                 copies,
                                 lost,
                                 fresh,
-                                drillFresh))
+                                drillFresh,
+                                recovery,
+                                lagAcceptable))
                 .line("last backup     ", describe(last))
                 .line(
                         "last verified   ",
@@ -204,6 +229,8 @@ final class BackupStatusCommand extends CtlCommand {
                         drillFresh || failed != null
                                 ? describe(drill)
                                 : Cell.of(describe(drill) + tooOldSuffix(List.of(), drill), TextStyle.BAD));
+        recovery.addLinesTo(
+                report, catalog.entries().stream().anyMatch(entry -> entry.parent() != null), lagAcceptable);
         lost.forEach((id, reason) -> report.line(
                 "unrestorable    ",
                 Cell.of(id + ": " + reason + ". Create a new backup: raftkvctl backup create", TextStyle.BAD)));
@@ -224,7 +251,11 @@ final class BackupStatusCommand extends CtlCommand {
         }
         holders.forEach(holder -> report.line("running         ", holder.describe(now)));
         invocation.print(report);
-        return fresh && drillFresh && lost.isEmpty() && copies.stream().allMatch(CopyTargetStatus::fresh)
+        return fresh
+                        && lagAcceptable
+                        && drillFresh
+                        && lost.isEmpty()
+                        && copies.stream().allMatch(CopyTargetStatus::fresh)
                 ? ExitCode.OK
                 : ExitCode.UNHEALTHY;
     }
@@ -233,11 +264,14 @@ final class BackupStatusCommand extends CtlCommand {
      * Returns each cluster's newest backup if it is unrestorable, with the reason. The next backup starts a new chain
      * automatically, but until then less can be restored than the catalog suggests.
      */
-    private static Map<String, String> lost(Repository repository, List<String> clusters) throws IOException {
+    private static Map<String, String> lost(Repository repository, Catalog catalog, List<String> clusters)
+            throws IOException {
         Map<String, String> flaws = repository.problems();
         Map<String, String> lost = new TreeMap<>();
         for (String cluster : clusters) {
-            CatalogEntry.newest(repository.ofCluster(cluster))
+            CatalogEntry.newest(catalog.entries().stream()
+                            .filter(entry -> entry.clusterId().equals(cluster))
+                            .toList())
                     .map(CatalogEntry::id)
                     .filter(flaws::containsKey)
                     .ifPresent(id -> lost.put(id, flaws.get(id)));

@@ -17,6 +17,7 @@ import io.raftkv.ctl.service.repository.BackupCheckResult;
 import io.raftkv.ctl.service.repository.BackupMetricKind;
 import io.raftkv.ctl.service.repository.BackupMetricsFile;
 import io.raftkv.ctl.service.repository.CatalogEntry;
+import io.raftkv.ctl.service.repository.RecoveryWindow;
 import io.raftkv.ctl.service.repository.Repository;
 import io.raftkv.ctl.service.repository.RepositoryIdentity;
 import io.raftkv.ctl.service.repository.RepositoryLock;
@@ -28,9 +29,11 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
 /** The archive or backup chain that a drill restores. Records the drill's result if the backup is in a repository. */
@@ -47,7 +50,8 @@ final class DrillTarget {
     private final Optional<BackupKey> key;
     private final Optional<Cataloged> cataloged;
 
-    private record Cataloged(Repository repository, RepositoryIdentity owner, BackupChain chain) {}
+    private record Cataloged(
+            Repository repository, RepositoryIdentity owner, BackupChain chain, RestoreTarget target) {}
 
     private DrillTarget(List<Path> archives, Optional<BackupKey> key, Optional<Cataloged> cataloged) {
         this.archives = List.copyOf(archives);
@@ -94,11 +98,46 @@ final class DrillTarget {
             output.warn(requested.id() + " cannot be restored: " + flaw + "; "
                     + selected.end().id() + " is used instead");
         }
-        List<Path> archives = new ArrayList<>();
-        for (CatalogEntry entry : selected.archives()) {
-            archives.add(repository.file(entry));
-        }
-        return new DrillTarget(archives, key, Optional.of(new Cataloged(repository, owner, selected)));
+        return download(new Cataloged(repository, owner, selected, RestoreTarget.LATEST), key);
+    }
+
+    /** Returns a target for a random moment in a cluster's recovery window. See {@link #cataloged} for the parameters. */
+    static DrillTarget randomMoment(
+            Repository repository,
+            RepositoryIdentity owner,
+            Optional<String> cluster,
+            Optional<BackupKey> key,
+            long seed,
+            Output output)
+            throws IOException {
+        String clusterId = cluster.isPresent()
+                ? cluster.get()
+                : repository.require(Repository.LATEST).clusterId();
+        List<CatalogEntry> verified = repository.verifiedEntries().stream()
+                .filter(entry -> entry.clusterId().equals(clusterId))
+                .toList();
+        Instant moment = RecoveryWindow.of(clusterId, repository.catalog(), verified)
+                .randomMoment(new Random(seed))
+                .orElseThrow(() -> new CtlException(
+                        ExitCode.NOT_FOUND,
+                        repository.location() + " has no verified backup of cluster " + clusterId,
+                        "raftkvctl repo check --repo " + repository.location()));
+        output.info("Testing a restore to " + moment);
+        RestoreTarget target = new RestoreTarget.AtTime(moment);
+        return download(
+                new Cataloged(
+                        repository,
+                        owner,
+                        BackupChainResolver.of(verified)
+                                .choose(target, repository.location())
+                                .chain(),
+                        target),
+                key);
+    }
+
+    private static DrillTarget download(Cataloged backup, Optional<BackupKey> key) throws IOException {
+        List<Path> archives = backup.repository().files(backup.chain());
+        return new DrillTarget(archives, key, Optional.of(backup));
     }
 
     /** Returns the backup's ID or path. */
@@ -142,10 +181,11 @@ final class DrillTarget {
         try {
             for (CatalogEntry entry : entries()) {
                 if (entry.keyId() != null) {
-                    BackupVerifier.requireEncrypted(cataloged.get().repository().file(entry));
+                    BackupVerifier.requireEncrypted(cataloged.get().repository().localPath(entry));
                 }
             }
-            return new RestorePointSearch(new LocalDisk(), key).find(archives, RestoreTarget.LATEST, progress);
+            return new RestorePointSearch(new LocalDisk(), key)
+                    .find(archives, cataloged.map(Cataloged::target).orElse(RestoreTarget.LATEST), progress);
         } catch (NoSuchFileException e) {
             Path missing = Path.of(e.getFile());
             if (!archives.contains(missing)) {
@@ -180,7 +220,13 @@ final class DrillTarget {
         if (cataloged.isPresent()) {
             Repository repository = cataloged.get().repository();
             try (RepositoryLock lock = awaitLock(repository, output)) {
-                repository.record(lock, id, backupCheckResult);
+                if (repository.catalog().entries().stream()
+                        .anyMatch(entry -> entry.id().equals(id))) {
+                    repository.record(lock, id, backupCheckResult);
+                } else if (backupCheckResult.proof() == VerificationLevel.RESTORED) {
+                    // The backup was merged or pruned during the drill.
+                    repository.recordDrill(cataloged.get().chain().end(), backupCheckResult);
+                }
             }
         }
     }
@@ -217,10 +263,15 @@ final class DrillTarget {
         BackupMetricsFile runs = BackupMetricsFile.ofDrills(new LocalDisk(), directory, cluster, owner);
         if (code == ExitCode.OK) {
             runs.recordSuccess(BackupMetricKind.DRILL, elapsedMillis);
-            Cataloged drilled = cataloged.get();
+            CatalogEntry drilled = cataloged.get().chain().end();
+            List<CatalogEntry> entries =
+                    new ArrayList<>(cataloged.get().repository().ofCluster(drilled.clusterId()));
+            if (entries.stream().noneMatch(entry -> entry.id().equals(drilled.id()))) {
+                entries.add(drilled.withDrill(
+                        BackupCheckResult.good(System.currentTimeMillis(), VerificationLevel.RESTORED)));
+            }
             BackupMetricsFile.ofBackups(new LocalDisk(), directory, cluster, owner)
-                    .recordDrill(
-                            drilled.repository().ofCluster(drilled.chain().end().clusterId()));
+                    .recordDrill(entries);
         } else {
             runs.recordFailure(BackupMetricKind.DRILL, code.value());
         }

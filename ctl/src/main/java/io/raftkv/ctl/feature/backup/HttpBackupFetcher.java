@@ -1,8 +1,10 @@
 package io.raftkv.ctl.feature.backup;
 
+import io.raftkv.api.ErrorCode;
 import io.raftkv.backup.BackupContent;
 import io.raftkv.backup.BackupProgressListener;
 import io.raftkv.backup.BackupStart.Continuation;
+import io.raftkv.ctl.base.client.AgentException;
 import io.raftkv.ctl.base.client.BackupRequestOptions;
 import io.raftkv.ctl.base.client.BackupStream;
 import io.raftkv.ctl.base.client.BackupTransferException;
@@ -10,9 +12,11 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.util.Check;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Streams a backup from running agents over HTTP, so only their ports must be reachable. Each attempt uses the next
@@ -49,8 +53,10 @@ final class HttpBackupFetcher implements BackupFetcher {
         try {
             return content(open(Optional.of(parent)));
         } catch (CtlException e) {
-            // Any failure falls back to a full backup. If it prevents that too, it is reported again.
-            throw new ContinuationRefusedException(e.getMessage(), e);
+            boolean permanent = Stream.concat(Stream.of(e), Stream.of(e.getSuppressed()))
+                    .allMatch(failure -> failure instanceof AgentException refusal
+                            && refusal.errorCode() == ErrorCode.NO_CONTINUATION);
+            throw new ContinuationRefusedException(e.getMessage(), permanent, e);
         }
     }
 
@@ -76,18 +82,21 @@ final class HttpBackupFetcher implements BackupFetcher {
         };
     }
 
-    /** Opens a stream from the next agent that responds. If none does, throws the last agent's error. */
+    /** Opens a stream from the next agent that responds. If none does, throws the last agent's error, with the others suppressed. */
     private BackupStream open(Optional<Continuation> parent) {
-        for (int tried = 1; ; tried++) {
+        List<CtlException> earlier = new ArrayList<>();
+        while (true) {
             BackupSourceAgent source = sources.get(attempts % sources.size());
             attempts++;
             onSourceSelected.accept(source);
             try {
                 return source.agent().backup(terms, parent);
             } catch (CtlException e) {
-                if (tried >= sources.size()) {
+                if (earlier.size() + 1 == sources.size()) {
+                    earlier.forEach(e::addSuppressed);
                     throw e;
                 }
+                earlier.add(e);
             }
         }
     }

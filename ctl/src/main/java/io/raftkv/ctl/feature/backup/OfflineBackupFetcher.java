@@ -95,6 +95,6 @@ final class OfflineBackupFetcher implements BackupFetcher {
     /** Always throws. A stopped node gets a full backup, because no other node may remain that could extend a chain. */
     @Override
     public BackupContent prepareIncremental(Continuation parent) throws ContinuationRefusedException {
-        throw new ContinuationRefusedException("a backup of a stopped node is always a full backup", null);
+        throw new ContinuationRefusedException("a backup of a stopped node is always a full backup", true, null);
     }
 }

@@ -79,7 +79,7 @@ record PathDestination(Path archive, Optional<BackupKey> key, Output output) imp
         LocalDisk disk = new LocalDisk();
         VerifyingBackupWriter procedure = new VerifyingBackupWriter(disk, Clock.systemUTC(), key);
         try (StagedArchive unfinished = StagedArchive.of(disk, archive)) {
-            BackupResult result = procedure.run(origin, unfinished.file(), progress::step);
+            BackupResult result = procedure.run(origin::prepare, unfinished.file(), progress::step);
             unfinished.publish();
             if (key.isEmpty() && ArchivePermissionCheck.isReadableByOthers(archive, archive.getParent())) {
                 output.warn(ArchivePermissionCheck.warning(archive.toString()));

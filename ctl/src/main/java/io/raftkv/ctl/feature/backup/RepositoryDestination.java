@@ -2,7 +2,6 @@ package io.raftkv.ctl.feature.backup;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupKey;
-import io.raftkv.backup.BackupKeyException;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.Output;
@@ -11,7 +10,6 @@ import io.raftkv.ctl.service.backup.WritableDirectoryCheck;
 import io.raftkv.ctl.service.repository.BackupMetricKind;
 import io.raftkv.ctl.service.repository.BackupMetricsFile;
 import io.raftkv.ctl.service.repository.CatalogEntry;
-import io.raftkv.ctl.service.repository.IncomingBackup;
 import io.raftkv.ctl.service.repository.LastBackupRun;
 import io.raftkv.ctl.service.repository.ParentBackupSelection;
 import io.raftkv.ctl.service.repository.Repository;
@@ -37,13 +35,6 @@ final class RepositoryDestination implements BackupDestination {
     private final Output output;
     private Optional<BackupKey> key = Optional.empty();
     private Optional<CatalogEntry> createdEntry = Optional.empty();
-
-    /**
-     * Reads the encryption key, if one is configured. Fails if the key file is missing or accessible to other users.
-     */
-    interface KeySource {
-        Optional<BackupKey> read() throws IOException;
-    }
 
     /**
      * Creates a destination for a repository.
@@ -79,40 +70,8 @@ final class RepositoryDestination implements BackupDestination {
 
     @Override
     public void requireReady() throws IOException {
-        key = keySource.read();
-        encryptionKey();
+        key = ChainWriter.requireKey(repository, location, keySource.read());
         repository.directory().ifPresent(WritableDirectoryCheck::requireWritable);
-    }
-
-    private boolean isEncrypted() {
-        return repository.marker().keyId() != null;
-    }
-
-    /**
-     * Returns the repository's key, or empty if it is not encrypted.
-     *
-     * @throws BackupKeyException if the required key is not available
-     */
-    private Optional<BackupKey> encryptionKey() throws BackupKeyException {
-        if (!isEncrypted() && location.isEncrypted()) {
-            throw new BackupKeyException("the context file names a key for " + repository.location()
-                    + ", but its archives are not encrypted: create an encrypted repository with raftkvctl"
-                    + " repo init --encrypt, or remove key_file for " + location.name()
-                    + " from the context file");
-        }
-        if (!isEncrypted()) {
-            return Optional.empty();
-        }
-        String needed = repository.marker().keyId();
-        if (key.isEmpty()) {
-            throw new BackupKeyException(repository.location() + " is encrypted with key " + needed
-                    + ", but no key was given; specify the key file with --key-file");
-        }
-        if (!key.get().id().equals(needed)) {
-            throw new BackupKeyException(
-                    repository.location() + " is encrypted with key " + needed + ", but the given key is " + key.get());
-        }
-        return key;
     }
 
     /** Records failures too, where possible, because monitoring checks the last run. */
@@ -163,31 +122,6 @@ final class RepositoryDestination implements BackupDestination {
                 Instant.now());
     }
 
-    /**
-     * Selects the parent backup. The caller holds the lock, so the parent cannot be deleted before the new backup's
-     * marker references it.
-     */
-    private Optional<CatalogEntry> selectParent(Optional<IncrementalRequest> continuing) throws IOException {
-        if (continuing.isEmpty()) {
-            return Optional.empty();
-        }
-        ParentBackupSelection choice = parent(continuing.get());
-        if (choice.parent().isEmpty()) {
-            reportFullFallback(choice.reason());
-        }
-        return choice.parent();
-    }
-
-    private void reportFullFallback(String reason) {
-        output.info("Creating a full backup: " + reason);
-    }
-
-    private BackupFetcher withParent(Optional<CatalogEntry> parent, BackupFetcher origin) {
-        return parent.isEmpty()
-                ? origin
-                : new IncrementalBackupFetcher(origin, parent.get().continuation(), this::reportFullFallback);
-    }
-
     @Override
     public CommandReport create(
             BackupFetcher origin,
@@ -195,28 +129,19 @@ final class RepositoryDestination implements BackupDestination {
             Supplier<String> node,
             StepProgressDisplay progress)
             throws IOException {
-        Clock clock = Clock.systemUTC();
+
         try (RepositoryLock lock = repository.lockToAdd("backup create", schedule, output::warnUnlessQuiet)) {
             repository.renewMarker(output::warn);
             repository
                     .cleanUpAbandoned(lock)
                     .forEach(id -> output.warnUnlessQuiet(
                             id + " was left unfinished by a terminated process and has been removed"));
-            Optional<CatalogEntry> parent = selectParent(continuing);
-            try (IncomingBackup incoming =
-                    repository.begin(lock, clock.instant(), isEncrypted(), parent.map(CatalogEntry::id))) {
-                BackupResult result = new VerifyingBackupWriter(new LocalDisk(), clock, encryptionKey())
-                        .run(withParent(parent, origin), incoming.file(), progress::step);
-                CatalogEntry entry = incoming.publish(
-                        result.verified(),
-                        incoming.stored(
-                                result.created().sizeBytes(),
-                                result.created().sha256(),
-                                encryptionKey().map(BackupKey::id)),
-                        clock.instant());
-                createdEntry = Optional.of(entry);
-                return BackupResultFormatter.cataloged(entry, node.get(), repository.displayLocation(entry));
-            }
+            ChainWriter writer = new ChainWriter(repository, lock, key, origin, Clock.systemUTC(), progress::step);
+            CatalogEntry entry = continuing.isPresent()
+                    ? new IncrementalBackupRun(writer, location.name(), continuing.get(), output).run()
+                    : writer.start(Optional.empty()).end();
+            createdEntry = Optional.of(entry);
+            return BackupResultFormatter.cataloged(entry, node.get(), repository.displayLocation(entry));
         }
     }
 }

@@ -57,6 +57,10 @@ final class RetentionOptions {
         return last != 0 || hourly != 0 || daily != 0 || weekly != 0 || monthly != 0;
     }
 
+    Set<String> givenClusters() {
+        return clusterIds.stream().map(UUID::toString).collect(Collectors.toSet());
+    }
+
     BackupRetentionPolicy policy() {
         try {
             return new BackupRetentionPolicy(last, hourly, daily, weekly, monthly);
@@ -73,8 +77,7 @@ final class RetentionOptions {
      * @throws CtlException if it does, several clusters share the repository, and none is selected
      */
     Set<String> clusters(Invocation invocation, Repository repository, boolean unattended) throws IOException {
-        Set<String> selected = new TreeSet<>();
-        clusterIds.forEach(id -> selected.add(id.toString()));
+        Set<String> selected = new TreeSet<>(givenClusters());
         if (selected.isEmpty()) {
             invocation.pinnedCluster().ifPresent(selected::add);
         }

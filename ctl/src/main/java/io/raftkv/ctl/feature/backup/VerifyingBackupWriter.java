@@ -1,5 +1,6 @@
 package io.raftkv.ctl.feature.backup;
 
+import io.raftkv.backup.BackupContent;
 import io.raftkv.backup.BackupInvalidException;
 import io.raftkv.backup.BackupKey;
 import io.raftkv.backup.BackupProgressListener;
@@ -32,6 +33,11 @@ final class VerifyingBackupWriter {
     private final Clock clock;
     private final Optional<BackupKey> key;
 
+    /** Opens the content for one attempt. */
+    interface ContentSource {
+        BackupContent prepare() throws IOException;
+    }
+
     /**
      * Creates the procedure.
      *
@@ -50,7 +56,7 @@ final class VerifyingBackupWriter {
      * @param progress supplies a listener for each of the two passes, {@code archive} and {@code verify}
      * @throws BackupInvalidException if verification fails
      */
-    public BackupResult run(BackupFetcher origin, Path file, Function<String, BackupProgressListener> progress)
+    public BackupResult run(ContentSource origin, Path file, Function<String, BackupProgressListener> progress)
             throws IOException {
         WrittenArchive written = write(origin, file, progress);
         VerifiedBackup verified = new BackupVerifier(disk, key).verify(file, progress.apply("verify"));
@@ -60,7 +66,7 @@ final class VerifyingBackupWriter {
         return new BackupResult(written, verified);
     }
 
-    private WrittenArchive write(BackupFetcher origin, Path file, Function<String, BackupProgressListener> progress)
+    private WrittenArchive write(ContentSource origin, Path file, Function<String, BackupProgressListener> progress)
             throws IOException {
         for (int attempt = 1; ; attempt++) {
             try {

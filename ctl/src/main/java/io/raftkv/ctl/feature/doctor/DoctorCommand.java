@@ -109,6 +109,7 @@ public final class DoctorCommand extends CtlCommand {
             if (node == null && facts.status().hasLeader()) {
                 List<String> skipped = new ArrayList<>();
                 findings.addAll(SessionCheck.of(invocation.client(), skipped::add));
+                findings.addAll(BackupLagCheck.of(invocation.client()));
                 facts = facts.withSilences(skipped);
             }
             remarks = Stream.concat(facts.remarks().stream(), history.remarks().stream())

@@ -94,8 +94,9 @@ record RestoreSelection(
     /** Downloads a remote repository's archives unless they are already local. */
     void fetch() throws IOException {
         if (isRemote()) {
+            repository.orElseThrow().files(chain.orElseThrow());
             for (CatalogEntry entry : chain.orElseThrow().archives()) {
-                Path file = repository.orElseThrow().file(entry);
+                Path file = repository.orElseThrow().localPath(entry);
                 if (entry.keyId() != null) {
                     BackupVerifier.requireEncrypted(file);
                 }
@@ -151,6 +152,9 @@ record RestoreSelection(
                         "raftkvctl repo check --repo " + repository.location()));
         candidates.stream()
                 .filter(entry -> entry.backupId().compareTo(newest.end().backupId()) > 0)
+                .filter(entry -> entry.mergeLevel() == null
+                        || entry.epoch() != newest.end().epoch()
+                        || entry.last().compareTo(newest.end().last()) > 0)
                 .forEach(entry -> notes.add(entry.id() + " is newer, but is not used: " + skipReason(chains, entry)));
         return newest;
     }

@@ -4,6 +4,7 @@ import io.raftkv.backup.RestoreTarget;
 import io.raftkv.util.Check;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A full backup and the incremental backups that follow it. A restore to the end of the chain needs all of them, and a
@@ -23,6 +24,18 @@ public record BackupChain(List<CatalogEntry> archives) {
 
     public CatalogEntry end() {
         return archives.get(archives.size() - 1);
+    }
+
+    /** Returns this chain with one more incremental backup. */
+    public BackupChain plus(CatalogEntry child) {
+        return new BackupChain(
+                Stream.concat(archives.stream(), Stream.of(child)).toList());
+    }
+
+    /** Returns whether the other chain starts later in the same log than this chain ends. */
+    public boolean leavesGapBefore(BackupChain next) {
+        return end().sharesLogWith(next.first())
+                && end().last().index() < next.first().snapshot().index();
     }
 
     public RecoveryPoint firstPoint() {

@@ -50,7 +50,7 @@ public record BackupChainLimit(Duration fullEvery, Optional<LocalTime> fullAt, Z
     }
 
     /** Returns the reason that the chain must not be extended, if any. */
-    Optional<String> fullBackupReason(BackupChain chain, Instant now) {
+    public Optional<String> fullBackupReason(BackupChain chain, Instant now) {
         if (chain.archives().size() >= LENGTH_MAX) {
             return Optional.of("the chain up to " + chain.end().id() + " has "
                     + chain.archives().size() + " backups, and a chain can have at most " + LENGTH_MAX);

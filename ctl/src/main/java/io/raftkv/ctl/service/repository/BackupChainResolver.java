@@ -8,8 +8,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 
 /**
  * Computes from a catalog's entries which points in time can be restored, and from which archives.
@@ -105,14 +107,47 @@ public final class BackupChainResolver {
             problemsById.put(entry.id(), problemsById.get(entry.parent()));
             return;
         }
-        List<CatalogEntry> archives = new ArrayList<>(before.archives());
-        archives.add(entry);
-        intactChains.put(entry.id(), new BackupChain(archives));
+        intactChains.put(entry.id(), before.plus(entry));
     }
 
     /** Returns all archives needed to restore the backup, or empty if any is missing or corrupt. */
     public Optional<BackupChain> chain(String id) {
         return Optional.ofNullable(intactChains.get(id));
+    }
+
+    /** Returns the longest verified chain of each full backup, in log order. Among equals, the fewest archives win. */
+    public List<BackupChain> longestVerified() {
+        Comparator<BackupChain> byReach = Comparator.comparing(
+                        (BackupChain chain) -> chain.end().last())
+                .thenComparing(CHEAPEST_FIRST.reversed());
+        return intactChains.values().stream()
+                .filter(chain -> chain.firstUnverified().isEmpty())
+                .collect(Collectors.toMap(
+                        chain -> chain.first().id(), Function.identity(), BinaryOperator.maxBy(byReach)))
+                .values()
+                .stream()
+                .sorted(Comparator.comparingLong(
+                                (BackupChain chain) -> chain.first().epoch())
+                        .thenComparing(chain -> chain.first().snapshot())
+                        .thenComparing(byReach))
+                .toList();
+    }
+
+    /**
+     * Returns the earlier chain that must be extended so that there is no gap before the given chain.
+     *
+     * @param retainedIndex the entry from which the nodes retain their logs
+     */
+    public Optional<BackupChain> unfinishedBefore(BackupChain next, long retainedIndex) {
+        List<BackupChain> earlier = longestVerified().stream()
+                .filter(chain -> chain.end().sharesLogWith(next.first())
+                        && chain.end().last().index() >= retainedIndex)
+                .filter(chain -> chain.first().snapshot().index()
+                        < next.first().snapshot().index())
+                .toList();
+        return earlier.stream().allMatch(chain -> chain.leavesGapBefore(next))
+                ? earlier.stream().findFirst()
+                : Optional.empty();
     }
 
     /** Returns the reason why {@link #chain} is empty. */

@@ -4,16 +4,15 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import java.io.IOException;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Deletes the backups that no retention rule keeps, under an exclusive lock. */
@@ -41,6 +40,23 @@ public final class BackupPruner {
      *     unknown
      */
     public List<RetentionDecision> decide(BackupRetentionPolicy policy, Set<String> clusters) throws IOException {
+        return decide(
+                (entries, present, pinned) -> RetentionEvaluator.evaluate(entries, present, policy, pinned), clusters);
+    }
+
+    /** Like {@link #decide(BackupRetentionPolicy, Set)}, but keeps everything that no merge has superseded. */
+    public List<RetentionDecision> decideMerged(Duration gracePeriod, Set<String> clusters) throws IOException {
+        return decide(
+                (entries, present, pinned) -> RetentionEvaluator.evaluateMerges(entries, present, gracePeriod, pinned),
+                clusters);
+    }
+
+    private interface Rules {
+        List<RetentionDecision> evaluate(
+                List<CatalogEntry> entries, List<CatalogEntry> present, Map<String, String> pinned);
+    }
+
+    private List<RetentionDecision> decide(Rules rules, Set<String> clusters) throws IOException {
         for (RepositoryIssue each : new CatalogConsistencyCheck(repository).run()) {
             if (each.kind() == RepositoryIssueKind.ENTRY_MISSING || each.kind() == RepositoryIssueKind.ENTRY_DAMAGED) {
                 throw new CtlException(
@@ -60,13 +76,13 @@ public final class BackupPruner {
                 .filter(entry -> !clusters.isEmpty() && !clusters.contains(entry.clusterId()))
                 .forEach(entry -> pinned.put(entry.id(), "belongs to another cluster"));
         List<CatalogEntry> present = repository.availableEntries();
-        List<RetentionDecision> decisions = RetentionEvaluator.evaluate(entries, present, policy, pinned);
+        List<RetentionDecision> decisions = rules.evaluate(entries, present, pinned);
         Map<String, Instant> locked = repository.lockedUntil(decisions.stream()
                 .filter(decision -> !decision.kept())
                 .map(RetentionDecision::entry)
                 .toList());
         locked.forEach((id, until) -> pinned.put(id, "locked until " + until));
-        return locked.isEmpty() ? decisions : RetentionEvaluator.evaluate(entries, present, policy, pinned);
+        return locked.isEmpty() ? decisions : rules.evaluate(entries, present, pinned);
     }
 
     /**
@@ -76,6 +92,16 @@ public final class BackupPruner {
      * @param deleted called for each deleted backup
      */
     public void execute(List<RetentionDecision> decisions, Consumer<CatalogEntry> deleted) throws IOException {
+        execute(decisions, deleted, () -> false);
+    }
+
+    /**
+     * Deletes backups until {@code stop}, which is checked after each deletion, returns true.
+     *
+     * @return whether all selected backups were deleted
+     */
+    public boolean execute(List<RetentionDecision> decisions, Consumer<CatalogEntry> deleted, BooleanSupplier stop)
+            throws IOException {
         for (CatalogEntry partlyDeleted : repository.catalog().leaving()) {
             delete(partlyDeleted, deleted);
         }
@@ -92,166 +118,16 @@ public final class BackupPruner {
                     .orElse(toDelete.get(0));
             delete(next, deleted);
             toDelete.remove(next);
+            if (stop.getAsBoolean()) {
+                break;
+            }
         }
         new RepositorySpaceReserve(repository.storage()).reserve();
+        return toDelete.isEmpty();
     }
 
     private void delete(CatalogEntry entry, Consumer<CatalogEntry> deleted) throws IOException {
         repository.delete(lock, entry, clock.instant());
         deleted.accept(entry);
-    }
-
-    /**
-     * Decides from the catalog which backups to keep and why, separately for each cluster.
-     *
-     * <p>Regardless of the policy, it keeps the newest backup with a fully verified chain, all backups of a cluster
-     * without such a backup, and the ancestors of kept or in-progress backups. A backup that is corrupt, or depends on
-     * a corrupt or missing backup, does not count toward any rule. Missing or unreadable archives may become available
-     * again, so their entries and descendants are kept until that is resolved.
-     */
-    public static final class RetentionEvaluator {
-        private RetentionEvaluator() {}
-
-        /**
-         * Applies the policy.
-         *
-         * @param present the entries whose archives exist
-         * @param pinned the IDs to keep regardless of the policy, with the reason for each
-         * @return a decision for each entry, newest first
-         */
-        static List<RetentionDecision> evaluate(
-                List<CatalogEntry> entries,
-                List<CatalogEntry> present,
-                BackupRetentionPolicy policy,
-                Map<String, String> pinned) {
-            Map<String, List<String>> reasons = new HashMap<>();
-            Map<String, List<CatalogEntry>> clusters = new TreeMap<>();
-            entries.forEach(entry -> reasons.put(entry.id(), new ArrayList<>()));
-            for (CatalogEntry entry : present) {
-                clusters.computeIfAbsent(entry.clusterId(), unused -> new ArrayList<>())
-                        .add(entry);
-            }
-            clusters.values().forEach(cluster -> {
-                cluster.sort(CatalogEntry.BY_LOG_POSITION.reversed());
-                evaluateCluster(cluster, policy, reasons);
-            });
-            pinned.forEach(
-                    (id, reason) -> reasons.getOrDefault(id, new ArrayList<>()).add(reason));
-            keepUnavailable(entries, present, reasons);
-            keepAncestors(entries, reasons);
-            return newestFirst(entries).stream()
-                    .map(entry -> decision(entry, reasons.get(entry.id())))
-                    .toList();
-        }
-
-        private static List<CatalogEntry> newestFirst(List<CatalogEntry> entries) {
-            return entries.stream()
-                    .sorted(Comparator.comparingLong(CatalogEntry::createdMillis)
-                            .thenComparing(CatalogEntry::backupId)
-                            .reversed())
-                    .toList();
-        }
-
-        private static void evaluateCluster(
-                List<CatalogEntry> newestFirst, BackupRetentionPolicy policy, Map<String, List<String>> reasons) {
-            BackupChainResolver chains = BackupChainResolver.of(newestFirst);
-            CatalogEntry verified = newestFirst.stream()
-                    .filter(entry -> isVerified(chains, entry))
-                    .findFirst()
-                    .orElse(null);
-            if (verified == null) {
-                newestFirst.forEach(entry -> reasons.get(entry.id()).add("no backup of this cluster is verified"));
-                return;
-            }
-            reasons.get(verified.id()).add("the newest verified backup");
-            for (BackupRetentionPolicy.Rule rule : BackupRetentionPolicy.Rule.values()) {
-                Set<String> buckets = new HashSet<>();
-                for (CatalogEntry entry : newestFirst) {
-                    boolean usable = isUsable(chains, entry);
-                    if (usable && buckets.size() < policy.count(rule) && buckets.add(rule.bucket(entry))) {
-                        String bucket = rule == BackupRetentionPolicy.Rule.LAST ? "" : " " + rule.bucket(entry);
-                        reasons.get(entry.id()).add(rule.label() + bucket);
-                    }
-                }
-            }
-        }
-
-        /** Checks the whole chain, because a restore needs every archive in it. */
-        private static boolean isVerified(BackupChainResolver chains, CatalogEntry entry) {
-            return chains.chain(entry.id())
-                    .filter(chain -> chain.firstUnverified().isEmpty())
-                    .isPresent();
-        }
-
-        /** Returns whether the chain has no known problem. */
-        private static boolean isUsable(BackupChainResolver chains, CatalogEntry entry) {
-            return chains.chain(entry.id())
-                    .filter(chain -> chain.archives().stream().noneMatch(RetentionEvaluator::hasTransientFailure))
-                    .isPresent();
-        }
-
-        private static boolean hasTransientFailure(CatalogEntry entry) {
-            return entry.verification() != null && entry.verification().failedTransiently();
-        }
-
-        private static void keepUnavailable(
-                List<CatalogEntry> entries, List<CatalogEntry> present, Map<String, List<String>> reasons) {
-            Set<String> unavailable = new HashSet<>();
-            entries.forEach(entry -> unavailable.add(entry.id()));
-            present.forEach(entry -> unavailable.remove(entry.id()));
-            unavailable.forEach(
-                    id -> reasons.get(id).add("its archive is missing or has changed: raftkvctl repo check"));
-            for (CatalogEntry entry : present) {
-                if (hasTransientFailure(entry)) {
-                    reasons.get(entry.id())
-                            .add("it could not be read, possibly because of a temporary error: raftkvctl"
-                                    + " backup verify " + entry.id());
-                    unavailable.add(entry.id());
-                }
-            }
-            boolean grown = true;
-            while (grown) {
-                grown = false;
-                for (CatalogEntry entry : entries) {
-                    if (unavailable.contains(entry.parent()) && unavailable.add(entry.id())) {
-                        reasons.get(entry.id())
-                                .add("depends on " + entry.parent() + ", which may become available again");
-                        grown = true;
-                    }
-                }
-            }
-        }
-
-        /** Keeps the ancestors of every kept backup, because a restore needs them. */
-        private static void keepAncestors(List<CatalogEntry> entries, Map<String, List<String>> reasons) {
-            Map<String, CatalogEntry> byId = new LinkedHashMap<>();
-            entries.forEach(entry -> byId.put(entry.id(), entry));
-            for (CatalogEntry entry : newestFirst(entries)) {
-                if (reasons.get(entry.id()).isEmpty()) {
-                    continue;
-                }
-                Set<String> seen = new HashSet<>();
-                CatalogEntry child = entry;
-                while (child.parent() != null && byId.containsKey(child.parent()) && seen.add(child.parent())) {
-                    String reason = "needed by " + child.id();
-                    List<String> parentReasons = reasons.get(child.parent());
-                    if (!parentReasons.contains(reason)) {
-                        parentReasons.add(reason);
-                    }
-                    child = byId.get(child.parent());
-                }
-            }
-        }
-
-        private static RetentionDecision decision(CatalogEntry entry, List<String> reasons) {
-            if (!reasons.isEmpty()) {
-                return new RetentionDecision(entry, true, reasons);
-            }
-            boolean bad = entry.verification() != null && !entry.verification().good();
-            return new RetentionDecision(
-                    entry,
-                    false,
-                    List.of(bad ? "it is corrupt: " + entry.verification().problem() : "no retention rule matches"));
-        }
     }
 }

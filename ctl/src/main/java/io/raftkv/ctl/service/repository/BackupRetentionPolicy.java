@@ -52,6 +52,16 @@ public record BackupRetentionPolicy(int last, int hourly, int daily, int weekly,
             };
         }
 
+        /** The last few archives of continuous backup span only seconds, so {@link #LAST} does not count them. */
+        boolean counts(CatalogEntry entry) {
+            return this != LAST || entry.mergeLevel() == null;
+        }
+
+        /** Returns whether all continuous backup since this rule's oldest backup is kept as well. */
+        boolean keepsWindow() {
+            return this == LAST || this == HOURLY || this == DAILY;
+        }
+
         String label() {
             return name().toLowerCase(Locale.ROOT);
         }

@@ -36,6 +36,8 @@ import java.util.function.BinaryOperator;
  * @param drill the last test restore, or {@code null} if there was none
  * @param deletingSinceMillis the time at which deletion began, after which the entry no longer counts as a backup;
  *     otherwise {@code null}
+ * @param mergeLevel the {@link MergePolicy} level of an incremental archive from continuous backup; otherwise {@code null}
+ * @param fullReason why the previous chain could not be continued up to this full backup; otherwise {@code null}
  */
 public record CatalogEntry(
         String id,
@@ -58,7 +60,9 @@ public record CatalogEntry(
         String createdBy,
         BackupCheckResult verification,
         BackupCheckResult drill,
-        Long deletingSinceMillis) {
+        Long deletingSinceMillis,
+        Integer mergeLevel,
+        String fullReason) {
     public CatalogEntry {
         Check.argument(BackupId.isId(id), "'%s' is not a backup ID", id);
         Check.argument(
@@ -120,6 +124,8 @@ public record CatalogEntry(
                 id.startedAt().toEpochMilli(),
                 read.manifest().map(manifest -> manifest.createdBy()).orElse(PLAIN_TAR),
                 BackupCheckResult.good(verifiedMillis, VerificationLevel.CONTENTS),
+                null,
+                null,
                 null,
                 null);
     }
@@ -188,18 +194,32 @@ public record CatalogEntry(
     }
 
     public CatalogEntry withVerification(BackupCheckResult backupCheckResult) {
-        return with(backupCheckResult, drill, deletingSinceMillis);
+        return with(backupCheckResult, drill, deletingSinceMillis, mergeLevel, fullReason);
     }
 
     public CatalogEntry withDrill(BackupCheckResult backupCheckResult) {
-        return with(verification, backupCheckResult, deletingSinceMillis);
+        return with(verification, backupCheckResult, deletingSinceMillis, mergeLevel, fullReason);
     }
 
     CatalogEntry deletingSince(long millis) {
-        return with(verification, drill, millis);
+        return with(verification, drill, millis, mergeLevel, fullReason);
     }
 
-    private CatalogEntry with(BackupCheckResult verified, BackupCheckResult drilled, Long deleting) {
+    public CatalogEntry withMergeLevel(int level) {
+        return with(verification, drill, deletingSinceMillis, level, fullReason);
+    }
+
+    public CatalogEntry withFullReason(String reason) {
+        return with(verification, drill, deletingSinceMillis, mergeLevel, reason);
+    }
+
+    /** Returns whether both backups are from the same log, so that their indexes are comparable. */
+    boolean sharesLogWith(CatalogEntry other) {
+        return clusterId.equals(other.clusterId) && epoch == other.epoch;
+    }
+
+    private CatalogEntry with(
+            BackupCheckResult verified, BackupCheckResult drilled, Long deleting, Integer level, String reason) {
         return new CatalogEntry(
                 id,
                 archive,
@@ -221,6 +241,8 @@ public record CatalogEntry(
                 createdBy,
                 verified,
                 drilled,
-                deleting);
+                deleting,
+                level,
+                reason);
     }
 }

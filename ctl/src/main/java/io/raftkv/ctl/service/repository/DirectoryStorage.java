@@ -106,6 +106,15 @@ public final class DirectoryStorage implements RepositoryStorage {
     }
 
     @Override
+    public Optional<Long> size(String name) throws IOException {
+        try {
+            return Optional.of(Files.size(directory.resolve(name)));
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
     public Optional<byte[]> read(String name) throws IOException {
         try (DiskFile file = disk.openForReading(directory.resolve(name))) {
             long size = file.size();

@@ -92,14 +92,20 @@ public final class IncomingBackup implements AutoCloseable {
     }
 
     private static boolean isTaken(Repository repository, BackupId id) throws IOException {
-        boolean archive = repository.storage().list("").stream()
-                .anyMatch(item ->
-                        BackupId.ofArchive(item.name()).filter(id::equals).isPresent());
-        return archive
+        return publishedArchive(repository, id).isPresent()
                 || repository
                         .storage()
                         .read(Catalog.DIRECTORY + "/" + id + Repository.SUFFIX)
                         .isPresent();
+    }
+
+    private static Optional<String> publishedArchive(Repository repository, BackupId id) throws IOException {
+        for (String archive : List.of(id.archive(false), id.archive(true))) {
+            if (repository.storage().size(archive).isPresent()) {
+                return Optional.of(archive);
+            }
+        }
+        return Optional.empty();
     }
 
     private static String markerName(BackupId id) {
@@ -181,18 +187,14 @@ public final class IncomingBackup implements AutoCloseable {
         if (storage.read(Catalog.DIRECTORY + "/" + id + Repository.SUFFIX).isPresent()) {
             return Optional.empty();
         }
-        for (StorageItem item : storage.list("")) {
-            boolean archive = BackupId.ofArchive(item.name()).filter(id::equals).isPresent();
-            Optional<byte[]> pending = archive ? storage.read(pendingEntryName(item.name())) : Optional.empty();
-            if (pending.isPresent()) {
-                try {
-                    return Optional.of(Repository.decode(id, pending.get()));
-                } catch (CorruptCatalogException corrupt) {
-                    return Optional.empty();
-                }
-            }
+        Optional<String> archive = publishedArchive(repository, id);
+        Optional<byte[]> pending =
+                archive.isPresent() ? storage.read(pendingEntryName(archive.get())) : Optional.empty();
+        try {
+            return pending.isPresent() ? Optional.of(Repository.decode(id, pending.get())) : Optional.empty();
+        } catch (CorruptCatalogException corrupt) {
+            return Optional.empty();
         }
-        return Optional.empty();
     }
 
     /** Returns the name of the pending entry, which is stored and discarded with the staged archive. */
@@ -223,7 +225,21 @@ public final class IncomingBackup implements AutoCloseable {
      *     entry, which the next process then adds
      */
     public CatalogEntry publish(VerifiedBackup read, StoredArchive stored, Instant now) throws IOException {
-        return publish(CatalogEntry.of(id, stored, read, now.toEpochMilli()));
+        return publish(entryFor(read, stored, now));
+    }
+
+    /** Returns the catalog entry for the verified archive. */
+    public CatalogEntry entryFor(VerifiedBackup read, StoredArchive stored, Instant now) {
+        return CatalogEntry.of(id, stored, read, now.toEpochMilli());
+    }
+
+    /**
+     * Publishes the archive as the end of a known chain, so that object lock does not need to read the catalog.
+     *
+     * @param chain ends with the result of {@link #entryFor}
+     */
+    public void publish(BackupChain chain) throws IOException {
+        publish(chain.end(), Optional.of(chain));
     }
 
     /**
@@ -236,6 +252,10 @@ public final class IncomingBackup implements AutoCloseable {
     }
 
     private CatalogEntry publish(CatalogEntry entry) throws IOException {
+        return publish(entry, Optional.empty());
+    }
+
+    private CatalogEntry publish(CatalogEntry entry, Optional<BackupChain> chain) throws IOException {
         repository.storage().uploadStaged(archive());
         repository.storage().put(pendingEntryName(archive()), CatalogCodec.encode(entry));
         lock.requireHeld();
@@ -252,13 +272,17 @@ public final class IncomingBackup implements AutoCloseable {
                             + " repo check --rebuild --repo " + repository.location(),
                     e);
         }
-        applyObjectLock(entry);
+        applyObjectLock(entry, chain);
         return entry;
     }
 
-    private void applyObjectLock(CatalogEntry entry) throws IOException {
+    private void applyObjectLock(CatalogEntry entry, Optional<BackupChain> chain) throws IOException {
         try {
-            repository.applyObjectLock(entry.id());
+            if (chain.isPresent()) {
+                repository.applyObjectLock(chain.get().archives());
+            } else {
+                repository.applyObjectLock(entry.id());
+            }
         } catch (RemoteStorageException e) {
             throw new CtlException(
                     ExitCode.PARTIAL,

@@ -3,6 +3,7 @@ package io.raftkv.ctl.service.repository;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * The parent for the next incremental backup: the newest backup of the same cluster and epoch, if its whole chain is
@@ -21,6 +22,19 @@ public record ParentBackupSelection(Optional<CatalogEntry> parent, String reason
      */
     public static ParentBackupSelection of(
             List<CatalogEntry> entries, String clusterId, long epoch, BackupChainLimit limit, Instant now) {
+        return of(entries, clusterId, epoch, chain -> limit.fullBackupReason(chain, now));
+    }
+
+    /** Selects the parent regardless of its chain's age and length. */
+    public static ParentBackupSelection unlimited(List<CatalogEntry> entries, String clusterId, long epoch) {
+        return of(entries, clusterId, epoch, chain -> Optional.empty());
+    }
+
+    private static ParentBackupSelection of(
+            List<CatalogEntry> entries,
+            String clusterId,
+            long epoch,
+            Function<BackupChain, Optional<String>> fullBackupReason) {
         List<CatalogEntry> own = entries.stream()
                 .filter(entry -> entry.clusterId().equals(clusterId))
                 .toList();
@@ -41,7 +55,7 @@ public record ParentBackupSelection(Optional<CatalogEntry> parent, String reason
         if (unverified.isPresent()) {
             return none(unverified.get().id() + " is not verified");
         }
-        Optional<String> reached = limit.fullBackupReason(chain.get(), now);
+        Optional<String> reached = fullBackupReason.apply(chain.get());
         return reached.isPresent() ? none(reached.get()) : new ParentBackupSelection(newest, "");
     }
 

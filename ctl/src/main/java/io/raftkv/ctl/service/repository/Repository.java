@@ -8,9 +8,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -212,11 +214,30 @@ public final class Repository {
      * as parents.
      */
     public List<CatalogEntry> availableEntries() throws IOException {
+        return available(catalog());
+    }
+
+    /** Lists the archives after the catalog was read, because a concurrent backup publishes its archive first. */
+    private List<CatalogEntry> available(Catalog catalog) throws IOException {
         Map<String, Long> sizes = new HashMap<>();
         storage.list("").forEach(item -> sizes.put(item.name(), item.sizeBytes()));
-        return catalog().entries().stream()
+        return catalog.entries().stream()
                 .filter(entry -> Long.valueOf(entry.sizeBytes()).equals(sizes.get(entry.archive())))
                 .toList();
+    }
+
+    /** Returns whether a backup is still in the catalog and verified. Reads only that backup's entry. */
+    public boolean isStillVerified(CatalogEntry entry) throws IOException {
+        Optional<byte[]> stored = storage.read(Catalog.DIRECTORY + "/" + entry.id() + SUFFIX);
+        if (stored.isEmpty()) {
+            return false;
+        }
+        try {
+            CatalogEntry current = decode(entry.backupId(), stored.get());
+            return current.sha256().equals(entry.sha256()) && current.isVerified() && !current.isBeingDeleted();
+        } catch (CorruptCatalogException corrupt) {
+            return false;
+        }
     }
 
     /** Returns the entries whose whole chain is verified, oldest first. */
@@ -232,9 +253,10 @@ public final class Repository {
 
     /** Returns the reason why each unrestorable backup cannot be restored, by ID. */
     public Map<String, String> problems() throws IOException {
-        BackupChainResolver chains = BackupChainResolver.of(availableEntries());
+        Catalog catalog = catalog();
+        BackupChainResolver chains = BackupChainResolver.of(available(catalog));
         Map<String, String> problems = new TreeMap<>();
-        for (CatalogEntry entry : catalog().entries()) {
+        for (CatalogEntry entry : catalog.entries()) {
             if (chains.chain(entry.id()).isEmpty()) {
                 problems.put(entry.id(), chains.problem(entry.id()).orElse("its archive is missing or was changed"));
             }
@@ -301,6 +323,18 @@ public final class Repository {
     /** Returns the archive as a local file, which is valid until {@link #release} or process exit. */
     public Path file(CatalogEntry entry) throws IOException {
         return storage.file(entry.archive());
+    }
+
+    /**
+     * Returns a chain's archives as local files, oldest first. The newest are downloaded first, because continuous backup
+     * may merge and delete them while a large full backup is being downloaded.
+     */
+    public List<Path> files(BackupChain chain) throws IOException {
+        Deque<Path> files = new ArrayDeque<>();
+        for (int at = chain.archives().size() - 1; at >= 0; at--) {
+            files.addFirst(file(chain.archives().get(at)));
+        }
+        return List.copyOf(files);
     }
 
     /** Returns the path that {@link #file} would return, without downloading the archive. */
@@ -425,16 +459,23 @@ public final class Repository {
      * if the backup does not exist or the repository does not use object lock.
      */
     void applyObjectLock(String id) throws IOException {
+        if (lockFor().isPresent()) {
+            applyObjectLock(BackupChainResolver.of(availableEntries())
+                    .chain(id)
+                    .map(BackupChain::archives)
+                    .orElse(List.of()));
+        }
+    }
+
+    void applyObjectLock(List<CatalogEntry> chain) throws IOException {
         if (lockFor().isEmpty()) {
             return;
         }
         List<String> needed = new ArrayList<>(List.of(RepositoryMarker.FILE_NAME));
-        BackupChainResolver.of(availableEntries())
-                .chain(id)
-                .ifPresent(chain -> chain.archives().forEach(entry -> {
-                    needed.add(entry.archive());
-                    needed.add(Catalog.DIRECTORY + "/" + entry.id() + SUFFIX);
-                }));
+        for (CatalogEntry entry : chain) {
+            needed.add(entry.archive());
+            needed.add(Catalog.DIRECTORY + "/" + entry.id() + SUFFIX);
+        }
         lock(needed);
     }
 
@@ -500,15 +541,20 @@ public final class Repository {
         CatalogEntry entry = require(id);
         boolean drill = backupCheckResult.proof() == VerificationLevel.RESTORED;
         if (drill) {
-            storage.put(
-                    LAST_DRILLS,
-                    lastDrills()
-                            .with(entry.clusterId(), new RecordedDrill(id, backupCheckResult))
-                            .encode());
+            recordDrill(entry, backupCheckResult);
         }
         CatalogEntry changed = drill ? entry.withDrill(backupCheckResult) : entry.withVerification(backupCheckResult);
         put(changed);
         return changed;
+    }
+
+    /** Records the cluster's latest drill. The drilled backup need not exist anymore. */
+    public void recordDrill(CatalogEntry entry, BackupCheckResult result) throws IOException {
+        storage.put(
+                LAST_DRILLS,
+                lastDrills()
+                        .with(entry.clusterId(), new RecordedDrill(entry.id(), result))
+                        .encode());
     }
 
     void put(CatalogEntry entry) throws IOException {

@@ -1,9 +1,11 @@
 package io.raftkv.ctl.service.repository;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.util.DaemonThreads;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,9 +28,13 @@ import java.util.function.Consumer;
  * a takeover.
  */
 public final class RepositoryLock implements AutoCloseable {
+    /** The operation that locks the repository briefly and often, so other processes wait for it instead of failing. */
+    public static final String FOLLOW_OPERATION = "backup follow";
+
     static final String DIRECTORY = "locks";
     private static final String SUFFIX = ".json";
     private static final int ATTEMPTS_MAX = 3;
+    private static final Duration FOLLOW_WAIT = Duration.ofMinutes(1);
     private static final long BACK_OFF_MILLIS = 200;
 
     private final RepositoryStorage storage;
@@ -63,6 +69,7 @@ public final class RepositoryLock implements AutoCloseable {
             RepositoryLockHolder holder,
             Consumer<String> onTakeover)
             throws IOException {
+        Deadline followDeadline = Deadline.in(FOLLOW_WAIT);
         for (int attempt = 1; ; attempt++) {
             String name = DIRECTORY + "/" + UUID.randomUUID() + SUFFIX;
             storage.create(name, holder.encode());
@@ -79,7 +86,10 @@ public final class RepositoryLock implements AutoCloseable {
                 return lock;
             }
             storage.delete(name);
-            if (attempt == ATTEMPTS_MAX) {
+            boolean waitsForFollow =
+                    FOLLOW_OPERATION.equals(conflictingLock.get().holder().operation())
+                            && !FOLLOW_OPERATION.equals(holder.operation());
+            if (waitsForFollow ? followDeadline.isExpired() : attempt >= ATTEMPTS_MAX) {
                 throw locked(storage, conflictingLock.get());
             }
             backOff();

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 
 /**
  * The marker file that identifies a directory as a repository.
@@ -20,6 +21,10 @@ public record RepositoryMarker(
         int formatVersion, String repositoryId, String keyId, long createdMillis, Long lockForMillis) {
     static final int FORMAT_VERSION = 1;
     static final String FILE_NAME = "raftkv-repository.json";
+
+    public UUID id() {
+        return UUID.fromString(repositoryId);
+    }
 
     Optional<Duration> lockFor() {
         return Optional.ofNullable(lockForMillis).map(Duration::ofMillis);

@@ -32,6 +32,9 @@ public interface RepositoryStorage {
     /** Lists a directory's direct children, sorted by name. A missing directory is empty; {@code ""} is the root. */
     List<StorageItem> list(String directory) throws IOException;
 
+    /** Returns a file's size without listing its directory, or empty if the file does not exist. */
+    Optional<Long> size(String name) throws IOException;
+
     /** Returns the object lock API, or empty if the storage does not support it. */
     default Optional<ObjectRetention> retention() {
         return Optional.empty();

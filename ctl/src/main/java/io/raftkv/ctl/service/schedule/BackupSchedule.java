@@ -152,7 +152,15 @@ public record BackupSchedule(
     }
 
     public boolean hasTimer() {
-        return purpose != ScheduledJobKind.COPY;
+        return purpose == ScheduledJobKind.BACKUP || purpose == ScheduledJobKind.DRILL;
+    }
+
+    /** Returns the unit to enable, or empty if another job starts this one. */
+    public Optional<String> enabledUnit() {
+        if (purpose == ScheduledJobKind.CONTINUOUS) {
+            return Optional.of(service());
+        }
+        return hasTimer() ? Optional.of(timer()) : Optional.empty();
     }
 
     public String timer() {
@@ -186,6 +194,9 @@ public record BackupSchedule(
      */
     public Map<String, String> units() {
         String description = purpose.description + name;
+        if (purpose == ScheduledJobKind.CONTINUOUS) {
+            return Map.of(service(), continuousService(description));
+        }
         StringBuilder run = new StringBuilder(header())
                 .append("[Unit]\nDescription=RaftKV ")
                 .append(description)
@@ -234,5 +245,19 @@ public record BackupSchedule(
                 line.length(),
                 CRON_LINE_MAX);
         return header() + "PATH=" + CRON_PATH + "\n" + line + "\n";
+    }
+
+    /**
+     * Returns a service that is restarted indefinitely. Unlike the other jobs, it has the normal CPU and I/O weight, because a
+     * delay loses data. Only its main process gets SIGTERM, so that ssh stays available to release the repository lock.
+     */
+    private String continuousService(String description) {
+        return header() + "[Unit]\nDescription=RaftKV " + description
+                + "\nWants=network-online.target\nAfter=network-online.target remote-fs.target\nStartLimitIntervalSec=0\n"
+                + "\n[Service]\nType=exec\nUMask=0077\nRestart=always\nRestartSec=10\nKillMode=mixed\n"
+                + commands.stream()
+                        .map(command -> "ExecStart=" + forSystemd(command) + "\n")
+                        .collect(Collectors.joining())
+                + "\n[Install]\nWantedBy=multi-user.target\n";
     }
 }

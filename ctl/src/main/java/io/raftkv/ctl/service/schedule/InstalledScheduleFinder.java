@@ -87,6 +87,12 @@ public record InstalledScheduleFinder(Path directory, boolean cron) {
         return texts;
     }
 
+    /** Returns whether the repository's schedule makes the nodes retain their logs. */
+    public boolean retainsLog(RepositoryIdentity repository) throws IOException {
+        return clusterJobTexts(repository).stream()
+                .anyMatch(text -> text.contains(" --incremental ") || text.contains(" backup follow "));
+    }
+
     /** Returns the names of the schedule's files in this directory. */
     public List<String> files(BackupSchedule schedule) {
         return cron ? List.of(schedule.crontab()) : List.copyOf(schedule.units().keySet());

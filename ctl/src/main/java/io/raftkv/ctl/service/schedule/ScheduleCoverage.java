@@ -25,7 +25,8 @@ public record ScheduleCoverage(boolean backups, boolean drills) {
             }
         }
         return new ScheduleCoverage(
-                jobKinds.contains(ScheduledJobKind.BACKUP), jobKinds.contains(ScheduledJobKind.DRILL));
+                jobKinds.contains(ScheduledJobKind.BACKUP) || jobKinds.contains(ScheduledJobKind.CONTINUOUS),
+                jobKinds.contains(ScheduledJobKind.DRILL));
     }
 
     /**

@@ -8,6 +8,8 @@ import java.util.Optional;
  */
 public enum ScheduledJobKind {
     BACKUP("raftkv-backup-", "backup into "),
+    /** Runs all the time, so it has no timer and cannot use cron. */
+    CONTINUOUS("raftkv-follow-", "continuous backup into "),
     /** Runs after each backup and has no timer. With cron, it is part of the backup's line. */
     COPY("raftkv-copy-", "copy of backups from "),
     DRILL("raftkv-drill-", "test restore from ");

@@ -61,6 +61,8 @@ final class KeyHistoryPlanTest {
                         "test",
                         BackupCheckResult.good(made.toEpochMilli(), VerificationLevel.CONTENTS),
                         null,
+                        null,
+                        null,
                         null));
         return id;
     }

@@ -7,7 +7,6 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.backup.RestoreTarget;
 import io.raftkv.campaign.Campaign;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.service.repository.BackupPruner.RetentionEvaluator;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -35,6 +35,8 @@ final class CatalogEntryFixtures {
                 "test",
                 verification,
                 null,
+                null,
+                null,
                 null);
     }
 

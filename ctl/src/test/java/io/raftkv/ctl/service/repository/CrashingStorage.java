@@ -10,16 +10,16 @@ import java.util.Optional;
  * A place whose user is killed after some changes, and then does nothing any more. Locks and marks name a process that
  * is gone, so that others find the user dead without waiting.
  */
-final class CrashingStorage extends ForwardingStorage {
+public final class CrashingStorage extends ForwardingStorage {
     private int left;
 
     /** @param changes that succeed */
-    CrashingStorage(RepositoryStorage storage, int changes) {
+    public CrashingStorage(RepositoryStorage storage, int changes) {
         super(storage);
         this.left = changes;
     }
 
-    boolean isDead() {
+    public boolean isDead() {
         return left < 0;
     }
 

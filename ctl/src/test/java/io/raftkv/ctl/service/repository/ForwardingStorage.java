@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Optional;
 
 /** Another place, as it is; for those that change something about it. */
-abstract class ForwardingStorage implements RepositoryStorage {
+public abstract class ForwardingStorage implements RepositoryStorage {
     private final RepositoryStorage storage;
 
-    ForwardingStorage(RepositoryStorage storage) {
+    protected ForwardingStorage(RepositoryStorage storage) {
         this.storage = storage;
     }
 
@@ -96,5 +96,10 @@ abstract class ForwardingStorage implements RepositoryStorage {
     @Override
     public Path localPath(String archive) throws IOException {
         return storage.localPath(archive);
+    }
+
+    @Override
+    public Optional<Long> size(String name) throws IOException {
+        return storage.size(name);
     }
 }

@@ -97,6 +97,8 @@ final class GeneratedHistory {
                 "test",
                 backupCheckResult,
                 null,
+                null,
+                null,
                 null);
     }
 }

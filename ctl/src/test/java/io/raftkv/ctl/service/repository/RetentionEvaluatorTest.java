@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.campaign.Campaign;
-import io.raftkv.ctl.service.repository.BackupPruner.RetentionEvaluator;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;

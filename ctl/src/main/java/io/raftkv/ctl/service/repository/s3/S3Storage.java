@@ -116,8 +116,13 @@ public final class S3Storage implements RepositoryStorage {
         private final List<String> folders;
 
         DirectoryListing(String directory) throws IOException {
+            this(directory, "");
+        }
+
+        /** Lists only the names that start with the prefix. */
+        DirectoryListing(String directory, String prefix) throws IOException {
             this.name = directory.isEmpty() || directory.endsWith("/") ? directory : directory + "/";
-            BucketListing listing = bucket.list(key(name));
+            BucketListing listing = bucket.list(key(name + prefix));
             this.folders = listing.folders();
             for (S3Object object : listing.objects()) {
                 // Web consoles represent a folder as an empty object.
@@ -176,6 +181,18 @@ public final class S3Storage implements RepositoryStorage {
         }
     }
 
+    /**
+     * Lists the objects that may hold a file. The whole directory is listed only for a file from {@link #create}, whose
+     * markers have another prefix, so the cost of handling one archive does not depend on the number of archives.
+     */
+    private DirectoryListing listFile(String name) throws IOException {
+        String directory = DirectoryListing.parentOf(name);
+        DirectoryListing matches = new DirectoryListing(directory, name.substring(directory.length()));
+        boolean owned = matches.files.stream()
+                .anyMatch(file -> OWNED.matcher(file.key()).matches());
+        return owned ? new DirectoryListing(directory) : matches;
+    }
+
     /** Returns the key of an object's marker. */
     private static String marker(String key, String kind) {
         int name = key.lastIndexOf('/') + 1;
@@ -186,6 +203,7 @@ public final class S3Storage implements RepositoryStorage {
     public List<StorageItem> list(String directory) throws IOException {
         DirectoryListing now = new DirectoryListing(directory);
         List<StorageItem> items = new ArrayList<>();
+        listedKeys.keySet().removeIf(name -> DirectoryListing.parentOf(name).equals(now.name));
         for (S3Object file : now.files) {
             String name = now.fileName(file);
             listedKeys.put(now.name + name, file.key());
@@ -206,12 +224,17 @@ public final class S3Storage implements RepositoryStorage {
     }
 
     @Override
+    public Optional<Long> size(String name) throws IOException {
+        return bucket.find(key(name)).map(S3Object::size);
+    }
+
+    @Override
     public Optional<byte[]> read(String name) throws IOException {
         Optional<byte[]> content = bucket.read(listedKeys.getOrDefault(name, key(name)));
         if (content.isPresent()) {
             return content;
         }
-        List<S3Object> existing = new DirectoryListing(DirectoryListing.parentOf(name)).filesNamed(name);
+        List<S3Object> existing = listFile(name).filesNamed(name);
         return existing.isEmpty()
                 ? Optional.empty()
                 : bucket.read(existing.get(0).key());
@@ -306,7 +329,13 @@ public final class S3Storage implements RepositoryStorage {
 
     @Override
     public boolean delete(String name) throws IOException {
-        return remove(name, false);
+        String owned = ownedKeys.remove(name);
+        if (owned == null) {
+            return remove(name, false);
+        }
+        listedKeys.remove(name);
+        bucket.delete(owned);
+        return true;
     }
 
     @Override
@@ -315,7 +344,8 @@ public final class S3Storage implements RepositoryStorage {
     }
 
     private boolean remove(String name, boolean revoked) throws IOException {
-        DirectoryListing now = new DirectoryListing(DirectoryListing.parentOf(name));
+        ownedKeys.remove(name);
+        DirectoryListing now = listFile(name);
         List<String> keys =
                 new ArrayList<>(now.filesNamed(name).stream().map(S3Object::key).toList());
         now.markers.stream().map(S3Object::key).filter(key(name)::equals).forEach(keys::add);

@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
@@ -31,11 +32,12 @@ final class SmallObjectCache {
     private record CachedObject(String eTag, byte[] content) {}
 
     /**
-     * Returns the objects' contents by name.
+     * Returns the objects' contents by name, and evicts all other objects.
      *
      * @param listed the objects from a fresh listing; those deleted since then are omitted
      */
-    Map<String, byte[]> read(List<S3Object> listed, Function<S3Object, String> name) throws IOException {
+    synchronized Map<String, byte[]> read(List<S3Object> listed, Function<S3Object, String> name) throws IOException {
+        cache.keySet().retainAll(listed.stream().map(S3Object::key).collect(Collectors.toSet()));
         List<S3Object> uncached =
                 listed.stream().filter(each -> !isCached(each)).toList();
         if (!uncached.isEmpty()) {

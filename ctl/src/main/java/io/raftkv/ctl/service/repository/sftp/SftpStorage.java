@@ -255,6 +255,11 @@ public final class SftpStorage implements RepositoryStorage {
     }
 
     @Override
+    public Optional<Long> size(String name) throws IOException {
+        return execute((client, isRetry) -> client.attributes(path(name))).map(SftpAttributes::sizeBytes);
+    }
+
+    @Override
     public Optional<byte[]> read(String name) throws IOException {
         return Optional.ofNullable(readAll("", List.of(name)).get(name));
     }

@@ -1,0 +1,29 @@
+package io.raftkv.ctl.feature.backup;
+
+import io.raftkv.ctl.service.repository.BackupChainLimit;
+import io.raftkv.ctl.service.repository.BackupRetentionPolicy;
+import io.raftkv.ctl.service.repository.MergePolicy;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The settings of continuous backup.
+ *
+ * @param retention empty if only the archives that merges have superseded are deleted
+ * @param prunedClusters the clusters that the retention rules apply to, besides the followed cluster
+ */
+record FollowSettings(
+        Duration interval,
+        BackupChainLimit limit,
+        Optional<BackupRetentionPolicy> retention,
+        Set<String> prunedClusters) {
+    private static final int GRACE_INTERVALS = 30;
+
+    /** Returns how long superseded archives remain. A short interval shortens the period, which bounds their number. */
+    Duration gracePeriod() {
+        return Collections.min(List.of(MergePolicy.GRACE_PERIOD, interval.multipliedBy(GRACE_INTERVALS)));
+    }
+}

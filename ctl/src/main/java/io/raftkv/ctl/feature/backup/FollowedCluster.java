@@ -1,0 +1,20 @@
+package io.raftkv.ctl.feature.backup;
+
+import io.raftkv.api.cluster.BackupPosition;
+import io.raftkv.api.cluster.BackupPositionsResponse;
+import java.time.Duration;
+
+/** The cluster that continuous backup reads. After a failure, the next call selects the nodes again. */
+interface FollowedCluster {
+    /** Returns the leader's view of the positions, and the lag of a backup that ends at the index. */
+    BackupPositionsResponse state(long afterIndex);
+
+    void record(BackupPosition position);
+
+    /**
+     * Returns a source of archives for one thread.
+     *
+     * @param span roughly how much of the log will be requested, which a node must read before it responds
+     */
+    BackupFetcher fetcher(Duration span);
+}

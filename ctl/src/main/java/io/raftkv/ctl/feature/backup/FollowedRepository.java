@@ -1,0 +1,117 @@
+package io.raftkv.ctl.feature.backup;
+
+import io.raftkv.backup.BackupProgressListener;
+import io.raftkv.ctl.base.client.Deadline;
+import io.raftkv.ctl.base.context.NamedRepository;
+import io.raftkv.ctl.base.host.ProcessIdentity;
+import io.raftkv.ctl.service.backup.WritableDirectoryCheck;
+import io.raftkv.ctl.service.repository.BackupChain;
+import io.raftkv.ctl.service.repository.BackupPruner;
+import io.raftkv.ctl.service.repository.Repository;
+import io.raftkv.ctl.service.repository.RepositoryLock;
+import io.raftkv.ctl.service.repository.RepositoryLockFile;
+import io.raftkv.ctl.service.repository.RepositoryStorage;
+import io.raftkv.ctl.service.repository.RetentionDecision;
+import java.io.IOException;
+import java.time.Clock;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * The repository that continuous backup writes to. Each call opens it and holds its lock only for that call, so an
+ * unmounted disk or a new key is noticed, and other commands can run in between.
+ *
+ * @param progress may throw to cancel a transfer
+ */
+record FollowedRepository(
+        RepositoryStorage storage,
+        NamedRepository location,
+        KeySource keySource,
+        Clock clock,
+        BackupProgressListener progress,
+        Consumer<String> warnings) {
+
+    /** Opens the repository and checks that archives can be written to it. */
+    Repository open() throws IOException {
+        Repository repository = Repository.open(storage);
+        ChainWriter.requireKey(repository, location, keySource.read());
+        repository.directory().ifPresent(WritableDirectoryCheck::requireWritable);
+        return repository;
+    }
+
+    /** See {@link ChainWriter#start}. */
+    BackupChain start(BackupFetcher origin, Optional<String> gapCause) throws IOException {
+        Repository repository = Repository.open(storage);
+        try (RepositoryLock lock = lockToAdd(repository)) {
+            repository.renewMarker(warnings);
+            return writer(repository, lock, origin).start(gapCause);
+        }
+    }
+
+    /** See {@link ChainWriter#extend}. Returns empty if the chain's end is no longer a usable parent. */
+    Optional<BackupChain> extend(BackupChain chain, BackupFetcher origin, int mergeLevel) throws IOException {
+        Repository repository = Repository.open(storage);
+        try (RepositoryLock lock = lockToAdd(repository)) {
+            return repository.isStillVerified(chain.end())
+                    ? Optional.of(writer(repository, lock, origin).extend(chain, Optional.of(mergeLevel)))
+                    : Optional.empty();
+        }
+    }
+
+    /** Returns whether every archive of the chain still exists and has not failed a check. */
+    boolean isIntact(BackupChain chain) throws IOException {
+        return Repository.open(storage).verifiedEntries().stream()
+                .anyMatch(entry -> entry.id().equals(chain.end().id()));
+    }
+
+    /**
+     * Deletes leftovers, superseded archives and expired backups. The exclusive lock delays uploads, so deleting stops
+     * after half an interval.
+     *
+     * @return whether nothing remains to be deleted
+     */
+    boolean prune(FollowSettings settings, String clusterId) throws IOException {
+        Repository repository = Repository.open(storage);
+        try (RepositoryLock lock = repository.lockExclusive(RepositoryLock.FOLLOW_OPERATION, warnings)) {
+            repository.cleanUpAbandoned(lock);
+            BackupPruner pruner = new BackupPruner(repository, lock, clock);
+            Set<String> clusters = new HashSet<>(settings.prunedClusters());
+            clusters.add(clusterId);
+            List<RetentionDecision> decisions = settings.retention().isPresent()
+                    ? pruner.decide(settings.retention().get(), clusters)
+                    : pruner.decideMerged(settings.gracePeriod(), clusters);
+            boolean finished = pruner.execute(
+                    decisions, deleted -> {}, Deadline.in(settings.interval().dividedBy(2))::isExpired);
+            repository.renewMarker(warnings);
+            return finished;
+        }
+    }
+
+    /** Removes the locks that an outage kept this process from releasing. Call only while no other call is running. */
+    void removeOwnLocks() throws IOException {
+        Repository repository = Repository.open(storage);
+        for (RepositoryLockFile lock : repository.holders()) {
+            if (ProcessIdentity.ofThisProcess().equals(lock.holder().process())
+                    && RepositoryLock.FOLLOW_OPERATION.equals(lock.holder().operation())) {
+                repository.removeLock(lock);
+            }
+        }
+    }
+
+    private RepositoryLock lockToAdd(Repository repository) throws IOException {
+        return repository.lockToAdd(RepositoryLock.FOLLOW_OPERATION, Optional.empty(), warnings);
+    }
+
+    private ChainWriter writer(Repository repository, RepositoryLock lock, BackupFetcher origin) throws IOException {
+        return new ChainWriter(
+                repository,
+                lock,
+                ChainWriter.requireKey(repository, location, keySource.read()),
+                origin,
+                clock,
+                step -> progress);
+    }
+}

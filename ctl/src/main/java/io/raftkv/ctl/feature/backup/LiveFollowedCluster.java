@@ -1,0 +1,84 @@
+package io.raftkv.ctl.feature.backup;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.cluster.BackupPosition;
+import io.raftkv.api.cluster.BackupPositionsResponse;
+import io.raftkv.ctl.base.client.BackupPositionClient;
+import io.raftkv.ctl.base.client.BackupRequestOptions;
+import io.raftkv.ctl.base.client.Deadline;
+import io.raftkv.ctl.base.cluster.SourceNode;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.Invocation;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+
+/** Implements {@link FollowedCluster} over HTTP. It probes all nodes only occasionally and after a failure. */
+final class LiveFollowedCluster implements FollowedCluster {
+    private static final Duration PROBE_INTERVAL = Duration.ofMinutes(1);
+
+    /** Short enough to move on from a hung leader within one interval. */
+    private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(3);
+
+    private final Invocation invocation;
+    private final BackupRequestOptions options;
+    private List<BackupSourceAgent> sources = List.of();
+    private volatile Deadline nextProbe = Deadline.in(Duration.ZERO);
+
+    LiveFollowedCluster(Invocation invocation, BackupRequestOptions options) {
+        this.invocation = invocation;
+        this.options = options;
+    }
+
+    @Override
+    public BackupPositionsResponse state(long afterIndex) {
+        try {
+            if (nextProbe.isExpired()) {
+                sources = SourceNode.inPreferenceOrder(invocation.clusterProbe().collect()).stream()
+                        .map(source -> new BackupSourceAgent(
+                                source.node().id(), source.why(), invocation.agentOf(source.node())))
+                        .toList();
+                nextProbe = Deadline.in(PROBE_INTERVAL);
+            }
+            return leader().read(afterIndex)
+                    .orElseThrow(() -> new CtlException(
+                            ExitCode.USAGE,
+                            "the cluster's leader is too old for continuous backup",
+                            "upgrade the agents: raftkvctl runbook show upgrade"));
+        } catch (CtlException e) {
+            probeNextTime();
+            invocation.reloadContext(); // a client accepts only one epoch, and the context may list other nodes by now
+            throw e;
+        }
+    }
+
+    @Override
+    public void record(BackupPosition position) {
+        leader().put(position);
+    }
+
+    @Override
+    public BackupFetcher fetcher(Duration span) {
+        Duration timeout = Collections.max(
+                List.of(invocation.timeout(), Collections.min(List.of(span, SourceNode.SNAPSHOT_TIMEOUT))));
+        List<BackupSourceAgent> agents = sources.stream()
+                .map(source -> new BackupSourceAgent(
+                        source.nodeId(), source.reason(), source.agent().withTimeout(timeout)))
+                .toList();
+        return new HttpBackupFetcher(agents, options, selected -> {
+            if (!selected.equals(agents.get(0))) {
+                probeNextTime();
+            }
+        });
+    }
+
+    private BackupPositionClient leader() {
+        return new BackupPositionClient(sources.get(sources.size() - 1)
+                .agent()
+                .withTimeout(invocation.explicitTimeout().orElse(LEADER_TIMEOUT)));
+    }
+
+    private void probeNextTime() {
+        nextProbe = Deadline.in(Duration.ZERO);
+    }
+}

@@ -1,0 +1,215 @@
+package io.raftkv.ctl.service.repository;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Decides from the catalog which backups to keep and why, separately for each cluster.
+ *
+ * <p>Regardless of the policy, it keeps the newest backup with a fully verified chain, all backups of a cluster
+ * without such a backup, and the ancestors of kept or in-progress backups. A backup that is corrupt, or depends on
+ * a corrupt or missing backup, does not count toward any rule. Missing or unreadable archives may become available
+ * again, so their entries and descendants are kept until that is resolved.
+ *
+ * <p>Archives from continuous backup are kept back to the oldest backup that the last, hourly or daily rule keeps.
+ */
+final class RetentionEvaluator {
+    private RetentionEvaluator() {}
+
+    /**
+     * Applies the policy.
+     *
+     * @param present the entries whose archives exist
+     * @param pinned the IDs to keep regardless of the policy, with the reason for each
+     * @return a decision for each entry, newest first
+     */
+    static List<RetentionDecision> evaluate(
+            List<CatalogEntry> entries,
+            List<CatalogEntry> present,
+            BackupRetentionPolicy policy,
+            Map<String, String> pinned) {
+        Map<String, List<String>> reasons = new HashMap<>();
+        Map<String, List<CatalogEntry>> clusters = new TreeMap<>();
+        entries.forEach(entry -> reasons.put(entry.id(), new ArrayList<>()));
+        for (CatalogEntry entry : present) {
+            clusters.computeIfAbsent(entry.clusterId(), unused -> new ArrayList<>())
+                    .add(entry);
+        }
+        clusters.values().forEach(cluster -> {
+            cluster.sort(CatalogEntry.BY_LOG_POSITION.reversed());
+            evaluateCluster(cluster, policy, reasons);
+        });
+        pinned.forEach(
+                (id, reason) -> reasons.getOrDefault(id, new ArrayList<>()).add(reason));
+        keepUnavailable(entries, present, reasons);
+        keepAncestors(entries, reasons);
+        keepChainEnds(present, reasons);
+        return newestFirst(entries).stream()
+                .map(entry -> decision(entry, reasons.get(entry.id())))
+                .toList();
+    }
+
+    /** Keeps everything except the archives that merges have superseded. The parameters are those of {@link #evaluate}. */
+    static List<RetentionDecision> evaluateMerges(
+            List<CatalogEntry> entries, List<CatalogEntry> present, Duration gracePeriod, Map<String, String> pinned) {
+        Map<String, List<String>> reasons = new HashMap<>();
+        entries.forEach(entry -> reasons.put(entry.id(), new ArrayList<>(List.of("not superseded"))));
+        present.stream().collect(Collectors.groupingBy(CatalogEntry::clusterId)).values().stream()
+                .flatMap(cluster -> MergePolicy.superseded(cluster, gracePeriod).stream())
+                .filter(id -> !pinned.containsKey(id))
+                .forEach(id -> reasons.get(id).clear());
+        keepAncestors(entries, reasons);
+        return newestFirst(entries).stream()
+                .map(entry -> decision(entry, reasons.get(entry.id())))
+                .toList();
+    }
+
+    /** Keeps the archive that links a kept backup to the next kept full backup, so that pruning opens no gap between them. */
+    private static void keepChainEnds(List<CatalogEntry> present, Map<String, List<String>> reasons) {
+        Predicate<String> kept = id -> !reasons.getOrDefault(id, List.of()).isEmpty();
+        List<CatalogEntry> fulls = present.stream()
+                .filter(entry -> entry.parent() == null && kept.test(entry.id()))
+                .toList();
+        for (CatalogEntry entry : present) {
+            if (entry.isVerified()
+                    && !kept.test(entry.id())
+                    && entry.parentId().filter(kept).isPresent()) {
+                fulls.stream()
+                        .filter(full -> full.sharesLogWith(entry)
+                                && entry.snapshot().index() < full.snapshot().index()
+                                && full.snapshot().index() <= entry.last().index())
+                        .findFirst()
+                        .ifPresent(full -> reasons.get(entry.id()).add("closes the gap before " + full.id()));
+            }
+        }
+    }
+
+    private static List<CatalogEntry> newestFirst(List<CatalogEntry> entries) {
+        return entries.stream()
+                .sorted(Comparator.comparingLong(CatalogEntry::createdMillis)
+                        .thenComparing(CatalogEntry::backupId)
+                        .reversed())
+                .toList();
+    }
+
+    private static void evaluateCluster(
+            List<CatalogEntry> newestFirst, BackupRetentionPolicy policy, Map<String, List<String>> reasons) {
+        BackupChainResolver chains = BackupChainResolver.of(newestFirst);
+        CatalogEntry verified = newestFirst.stream()
+                .filter(entry -> isVerified(chains, entry))
+                .findFirst()
+                .orElse(null);
+        if (verified == null) {
+            newestFirst.forEach(entry -> reasons.get(entry.id()).add("no backup of this cluster is verified"));
+            return;
+        }
+        reasons.get(verified.id()).add("the newest verified backup");
+        Set<String> superseded = MergePolicy.superseded(newestFirst, MergePolicy.GRACE_PERIOD);
+        List<CatalogEntry> candidates = newestFirst.stream()
+                .filter(entry -> isUsable(chains, entry) && !superseded.contains(entry.id()))
+                .toList();
+        int windowStart = -1;
+        for (BackupRetentionPolicy.Rule rule : BackupRetentionPolicy.Rule.values()) {
+            Set<String> buckets = new HashSet<>();
+            for (int at = 0; at < candidates.size(); at++) {
+                CatalogEntry entry = candidates.get(at);
+                if (rule.counts(entry) && buckets.size() < policy.count(rule) && buckets.add(rule.bucket(entry))) {
+                    String bucket = rule == BackupRetentionPolicy.Rule.LAST ? "" : " " + rule.bucket(entry);
+                    reasons.get(entry.id()).add(rule.label() + bucket);
+                    if (rule.keepsWindow()) {
+                        windowStart = Math.max(windowStart, at);
+                    }
+                }
+            }
+        }
+        candidates.subList(0, windowStart + 1).stream()
+                .filter(entry -> entry.mergeLevel() != null)
+                .forEach(entry -> reasons.get(entry.id()).add("in the recovery window"));
+    }
+
+    /** Checks the whole chain, because a restore needs every archive in it. */
+    private static boolean isVerified(BackupChainResolver chains, CatalogEntry entry) {
+        return chains.chain(entry.id())
+                .filter(chain -> chain.firstUnverified().isEmpty())
+                .isPresent();
+    }
+
+    /** Returns whether the chain has no known problem. */
+    private static boolean isUsable(BackupChainResolver chains, CatalogEntry entry) {
+        return chains.chain(entry.id())
+                .filter(chain -> chain.archives().stream().noneMatch(RetentionEvaluator::hasTransientFailure))
+                .isPresent();
+    }
+
+    private static boolean hasTransientFailure(CatalogEntry entry) {
+        return entry.verification() != null && entry.verification().failedTransiently();
+    }
+
+    private static void keepUnavailable(
+            List<CatalogEntry> entries, List<CatalogEntry> present, Map<String, List<String>> reasons) {
+        Set<String> unavailable = new HashSet<>();
+        entries.forEach(entry -> unavailable.add(entry.id()));
+        present.forEach(entry -> unavailable.remove(entry.id()));
+        unavailable.forEach(id -> reasons.get(id).add("its archive is missing or has changed: raftkvctl repo check"));
+        for (CatalogEntry entry : present) {
+            if (hasTransientFailure(entry)) {
+                reasons.get(entry.id())
+                        .add("it could not be read, possibly because of a temporary error: raftkvctl"
+                                + " backup verify " + entry.id());
+                unavailable.add(entry.id());
+            }
+        }
+        boolean grown = true;
+        while (grown) {
+            grown = false;
+            for (CatalogEntry entry : entries) {
+                if (unavailable.contains(entry.parent()) && unavailable.add(entry.id())) {
+                    reasons.get(entry.id()).add("depends on " + entry.parent() + ", which may become available again");
+                    grown = true;
+                }
+            }
+        }
+    }
+
+    /** Keeps the ancestors of every kept backup, because a restore needs them. */
+    private static void keepAncestors(List<CatalogEntry> entries, Map<String, List<String>> reasons) {
+        Map<String, CatalogEntry> byId = new LinkedHashMap<>();
+        entries.forEach(entry -> byId.put(entry.id(), entry));
+        for (CatalogEntry entry : newestFirst(entries)) {
+            if (reasons.get(entry.id()).isEmpty()) {
+                continue;
+            }
+            Set<String> seen = new HashSet<>();
+            CatalogEntry child = entry;
+            while (child.parent() != null && byId.containsKey(child.parent()) && seen.add(child.parent())) {
+                String reason = "needed by " + child.id();
+                List<String> parentReasons = reasons.get(child.parent());
+                if (!parentReasons.contains(reason)) {
+                    parentReasons.add(reason);
+                }
+                child = byId.get(child.parent());
+            }
+        }
+    }
+
+    private static RetentionDecision decision(CatalogEntry entry, List<String> reasons) {
+        if (!reasons.isEmpty()) {
+            return new RetentionDecision(entry, true, reasons);
+        }
+        boolean bad = entry.verification() != null && !entry.verification().good();
+        return new RetentionDecision(
+                entry,
+                false,
+                List.of(bad ? "it is corrupt: " + entry.verification().problem() : "no retention rule matches"));
+    }
+}

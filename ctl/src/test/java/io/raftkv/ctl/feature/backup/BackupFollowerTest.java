@@ -1,0 +1,357 @@
+package io.raftkv.ctl.feature.backup;
+
+import io.raftkv.ctl.base.output.CtlException;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.backup.BackupProgressListener;
+import io.raftkv.backup.RestorePoint;
+import io.raftkv.backup.RestorePointSearch;
+import io.raftkv.backup.RestoreTarget;
+import io.raftkv.ctl.base.context.NamedRepository;
+import io.raftkv.ctl.base.context.RepositoryAddress;
+import io.raftkv.ctl.service.repository.BackupChain;
+import io.raftkv.ctl.service.repository.BackupChainLimit;
+import io.raftkv.ctl.service.repository.BackupChainResolver;
+import io.raftkv.ctl.service.repository.BackupRetentionPolicy;
+import io.raftkv.ctl.service.repository.CatalogConsistencyCheck;
+import io.raftkv.ctl.service.repository.CatalogEntry;
+import io.raftkv.ctl.service.repository.CrashingStorage;
+import io.raftkv.ctl.service.repository.DirectoryStorage;
+import io.raftkv.ctl.service.repository.ForwardingStorage;
+import io.raftkv.ctl.service.repository.MergePolicy;
+import io.raftkv.ctl.service.repository.RecoveryRange;
+import io.raftkv.ctl.service.repository.RecoveryWindow;
+import io.raftkv.ctl.service.repository.Repository;
+import io.raftkv.ctl.service.repository.RepositoryLock;
+import io.raftkv.ctl.service.repository.RepositoryStorage;
+import io.raftkv.ctl.service.repository.StorageItem;
+import io.raftkv.ctl.testing.CtlRun;
+import io.raftkv.ctl.testing.DataDirectoryFixture;
+import io.raftkv.disk.LocalDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Continuous backup into a real directory, with a manual clock and background jobs that run only when a test says so. */
+final class BackupFollowerTest {
+    private static final Duration INTERVAL = Duration.ofSeconds(10);
+    private static final int UNTIL_MERGE = 24;
+
+    @TempDir
+    private Path home;
+
+    private final Queue<Runnable> jobs = new ArrayDeque<>();
+    private final List<String> failures = new ArrayList<>();
+    private Instant now = Instant.parse("2026-03-01T12:00:00Z");
+    private Optional<BackupRetentionPolicy> retention = Optional.empty();
+    private FakeFollowedCluster cluster;
+    private Path directory;
+    private BackupFollower follower;
+
+    @BeforeEach
+    void start() throws IOException {
+        cluster = new FakeFollowedCluster(home.resolve("data"));
+        directory = home.resolve("repository");
+        Repository.init(DirectoryStorage.of(directory), Optional.empty(), Optional.empty(), now);
+        restart(DirectoryStorage.of(directory));
+        follower.step();
+    }
+
+    @Test
+    void shouldUploadNothingForBookkeepingEntries() throws IOException {
+        cluster.writeBookkeeping();
+        follower.step();
+        assertThat(entries()).hasSize(1);
+
+        writeAndStep(1);
+        assertThat(entries()).hasSize(2);
+        assertThat(cluster.position.index()).isEqualTo(cluster.applied);
+    }
+
+    @Test
+    void shouldNeitherListTheArchivesNorKeepTheLockInAnInterval() throws IOException {
+        Set<String> listed = new HashSet<>();
+        restart(new ForwardingStorage(DirectoryStorage.of(directory)) {
+            @Override
+            public List<StorageItem> list(String name) throws IOException {
+                listed.add(name);
+                return super.list(name);
+            }
+        });
+        follower.step();
+        listed.clear();
+
+        writeAndStep(3);
+
+        assertThat(listed).containsExactly("locks");
+        assertThat(repository().holders()).isEmpty();
+    }
+
+    @Test
+    void shouldKeepUploadingDuringAMergeAndDeleteSmallArchivesOnlyAfterTheGracePeriod() throws IOException {
+        writeAndStep(UNTIL_MERGE + 3);
+        assertWholeWindow();
+        List<CatalogEntry> small = entries().subList(1, UNTIL_MERGE + 4);
+
+        jobs.remove().run();
+        writeAndStep(1);
+        assertThat(newestChain().archives())
+                .extracting(CatalogEntry::mergeLevel)
+                .containsExactly(null, 1, 0);
+        assertThat(entries()).containsAll(small);
+
+        pruneAfterGracePeriod();
+        assertThat(entries()).isEqualTo(newestChain().archives());
+        assertWholeWindow();
+    }
+
+    @Test
+    void shouldNeverMergeAwayABackupThatAnOperatorCreated() throws IOException {
+        writeAndStep(2);
+        cluster.write();
+        BackupChain manual;
+        try (RepositoryLock lock = repository().lockShared("backup create", failures::add)) {
+            manual = new ChainWriter(
+                            repository(), lock, Optional.empty(), cluster, clock(), step -> BackupProgressListener.NONE)
+                    .extend(newestChain(), Optional.empty());
+        }
+        writeAndStep(UNTIL_MERGE);
+        jobs.remove().run();
+
+        pruneAfterGracePeriod();
+
+        assertThat(entries()).containsAll(manual.archives()).hasSizeLessThan(UNTIL_MERGE);
+    }
+
+    @Test
+    void shouldKeepEveryMomentRestorableWhenKilledAtAnyPointOfAMerge() throws IOException {
+        writeAndStep(UNTIL_MERGE);
+        String firstSmall = entries().get(1).id();
+        for (int changes = 0; entries().stream().anyMatch(entry -> entry.id().equals(firstSmall)); changes++) {
+            assertThat(changes).as("the small archives are eventually deleted").isLessThan(200);
+            CrashingStorage storage = new CrashingStorage(DirectoryStorage.of(directory), changes);
+            long reached = newestChain().end().last().index();
+            now = now.plusSeconds(60);
+            restart(storage);
+            try {
+                follower.step();
+                jobs.forEach(Runnable::run);
+                writeAndStep(1);
+            } catch (IOException | CtlException killed) {
+                assertThat(storage.isDead()).isTrue();
+            }
+
+            assertThat(new CatalogConsistencyCheck(repository()).run())
+                    .noneMatch(issue -> issue.kind().isProblem());
+            assertThat(ranges()).hasSize(1).allMatch(range -> range.toIndex() >= reached);
+        }
+        restart(DirectoryStorage.of(directory));
+        writeAndStep(1);
+        assertWholeWindow();
+    }
+
+    @Test
+    void shouldLeaveNoGapBetweenChainsEvenIfKilledAfterTheFullBackup() throws IOException {
+        now = now.plus(Duration.ofDays(1));
+        writeAndStep(1);
+        cluster.write();
+        jobs.remove().run();
+        assertThat(ranges()).hasSize(2);
+
+        restart(DirectoryStorage.of(directory));
+        writeAndStep(1);
+
+        assertWholeWindow();
+        assertThat(jobs).as("another full backup").isEmpty();
+    }
+
+    @Test
+    void shouldPruneOnlyTheStartOfTheWindow() throws IOException {
+        retention = Optional.of(new BackupRetentionPolicy(0, 0, 3, 0, 0));
+        restart(DirectoryStorage.of(directory));
+        for (int quarterDay = 0; quarterDay < 24; quarterDay++) {
+            now = now.plus(Duration.ofHours(6));
+            for (int round = 0; round < 2; round++) {
+                writeAndStep(1);
+                cluster.write();
+                Optional.ofNullable(jobs.poll()).ifPresent(Runnable::run);
+            }
+            writeAndStep(1);
+            assertThat(ranges()).hasSize(1);
+        }
+
+        assertThat(Duration.between(entries().get(0).backupId().startedAt(), now))
+                .isBetween(Duration.ofDays(2), Duration.ofDays(4));
+    }
+
+    @Test
+    void shouldStartANewChainOnlyIfTheLogIsReallyGoneAndNameTheGap() throws IOException {
+        cluster.refusesTemporarily = true;
+        assertThatThrownBy(() -> writeAndStep(1)).isInstanceOf(ContinuationRefusedException.class);
+        assertThat(entries()).hasSize(1);
+
+        cluster.refusesTemporarily = false;
+        cluster.firstRetained = cluster.applied;
+        writeAndStep(2);
+
+        assertThat(ranges())
+                .extracting(RecoveryRange::gapBefore)
+                .containsExactly(null, "the nodes had deleted the log before it was backed up");
+    }
+
+    @Test
+    void shouldWriteNothingToAnUnmountedRepositoryAndContinueWhenItReturns() throws IOException {
+        Path away = Files.move(directory, home.resolve("away"));
+        assertThatThrownBy(() -> writeAndStep(1)).hasMessageContaining("not mounted");
+        assertThat(directory).doesNotExist();
+
+        Files.move(away, directory);
+        writeAndStep(1);
+
+        assertWholeWindow();
+    }
+
+    @Test
+    void shouldReportOnlyRestorableMomentsWhenAnyOneFileIsDeletedOrDamaged() throws IOException {
+        writeAndStep(3);
+        Map<Path, byte[]> files = new TreeMap<>();
+        for (CatalogEntry entry : entries()) {
+            for (Path file : List.of(
+                    directory.resolve(entry.archive()), directory.resolve("catalogue/" + entry.id() + ".json"))) {
+                files.put(file, Files.readAllBytes(file));
+            }
+        }
+        for (Path file : files.keySet()) {
+            byte[] bytes = files.get(file).clone();
+            Files.delete(file);
+            assertShorterWindowRestores();
+
+            Files.write(file, Arrays.copyOf(bytes, bytes.length - 1));
+            assertShorterWindowRestores();
+
+            bytes[bytes.length / 2] ^= 0x40;
+            Files.write(file, bytes);
+            assertThat(CtlRun.with(home)
+                            .run("repo", "check", "--read-data", "--repo", directory.toString())
+                            .code())
+                    .isEqualTo(ExitCode.DAMAGED);
+            assertShorterWindowRestores();
+
+            for (Path each : files.keySet()) {
+                Files.write(each, files.get(each));
+            }
+        }
+    }
+
+    private void assertShorterWindowRestores() throws IOException {
+        for (RecoveryRange range : ranges()) {
+            assertThat(range.toIndex()).isLessThan(cluster.applied);
+            assertRestores(range.toIndex());
+        }
+    }
+
+    private void assertWholeWindow() throws IOException {
+        assertThat(failures).isEmpty();
+        assertThat(ranges())
+                .containsExactly(new RecoveryRange(
+                        1, 1000 + FakeFollowedCluster.FIRST_INDEX, 1000 + cluster.applied, cluster.applied, null));
+        assertRestores((FakeFollowedCluster.FIRST_INDEX + cluster.applied) / 2);
+        assertRestores(cluster.applied);
+    }
+
+    private void assertRestores(long index) throws IOException {
+        RestoreTarget target = new RestoreTarget.AtTime(Instant.ofEpochMilli(1000 + index));
+        BackupChain chain =
+                BackupChainResolver.of(entries()).choose(target, "test").chain();
+        RestorePoint point = new RestorePointSearch(new LocalDisk(), Optional.empty())
+                .find(repository().files(chain), target, BackupProgressListener.NONE);
+        assertThat(point.last().index()).isEqualTo(index);
+    }
+
+    /** A follower prunes in its first step. */
+    private void pruneAfterGracePeriod() throws IOException {
+        now = now.plus(MergePolicy.GRACE_PERIOD);
+        writeAndStep(1);
+        restart(DirectoryStorage.of(directory));
+        writeAndStep(1);
+    }
+
+    private void writeAndStep(int times) throws IOException {
+        for (int step = 0; step < times; step++) {
+            now = now.plus(INTERVAL);
+            cluster.write();
+            follower.step();
+        }
+    }
+
+    private void restart(RepositoryStorage storage) {
+        jobs.clear();
+        failures.clear();
+        NamedRepository location =
+                new NamedRepository("main", new RepositoryAddress(directory.toString()), Optional.empty());
+        follower = new BackupFollower(
+                cluster,
+                new FollowedRepository(
+                        storage, location, Optional::empty, clock(), BackupProgressListener.NONE, warning -> {}),
+                new FollowSettings(INTERVAL, new BackupChainLimit(Duration.ofDays(1)), retention, Set.of()),
+                jobs::add,
+                new FollowListener() {
+                    @Override
+                    public void startingChain(String reason) {}
+
+                    @Override
+                    public void stored(BackupChain chain) {}
+
+                    @Override
+                    public void pruned() {}
+
+                    @Override
+                    public void taskFailed(String task, Exception failure) {
+                        failures.add(task + ": " + failure);
+                    }
+                });
+    }
+
+    private Clock clock() {
+        InstantSource source = () -> now;
+        return source.withZone(ZoneOffset.UTC);
+    }
+
+    private Repository repository() throws IOException {
+        return Repository.open(DirectoryStorage.of(directory));
+    }
+
+    private List<CatalogEntry> entries() throws IOException {
+        return repository().availableEntries();
+    }
+
+    private BackupChain newestChain() throws IOException {
+        return BackupChainResolver.of(entries()).newest().orElseThrow();
+    }
+
+    private List<RecoveryRange> ranges() throws IOException {
+        return RecoveryWindow.of(
+                        DataDirectoryFixture.CLUSTER.toString(), repository().catalog(), entries())
+                .ranges();
+    }
+}
