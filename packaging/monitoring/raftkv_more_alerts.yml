@@ -211,6 +211,16 @@ groups:
   - name: raftkv_backup
     interval: 1m
     rules:
+      - alert: BackupLagging
+        expr: raftkv_backup_lag_seconds and raftkv_backup_repositories_behind > 0 and raftkv_raft_is_leader == 1
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Continuous backup is {{ $value | humanizeDuration }} behind"
+          description: "The leader {{ $labels.instance }} has changes that are not backed up. Losing all nodes would lose them."
+          runbook: "BackupLagging"
+
       - alert: BackupTooOld
         expr: time() - max by (cluster, repo) (raftkv_backup_last_verified_timestamp_seconds) > 26 * 3600
         for: 10m

@@ -4,6 +4,26 @@ rule_files:
 evaluation_interval: 1h
 
 tests:
+  # Continuous backup stopped for three hours.
+  - name: BackupLagging
+    interval: 1h
+    input_series:
+      - series: 'raftkv_backup_lag_seconds{instance="node1:8080",job="raftkv"}'
+        values: '5 5 3600 7200 10800 5 5'
+      - series: 'raftkv_backup_repositories_behind{instance="node1:8080",job="raftkv"}'
+        values: '0 0 1 1 1 0 0'
+      - series: 'raftkv_raft_is_leader{instance="node1:8080",job="raftkv"}'
+        values: '1x6'
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BackupLagging",alertstate="firing"}) or vector(0)
+        eval_time: 1h
+        exp_samples: [{labels: '{}', value: 0}]
+      - expr: count(ALERTS{alertname="BackupLagging",alertstate="firing"}) or vector(0)
+        eval_time: 4h
+        exp_samples: [{labels: '{}', value: 1}]
+      - expr: count(ALERTS{alertname="BackupLagging",alertstate="firing"}) or vector(0)
+        eval_time: 6h
+        exp_samples: [{labels: '{}', value: 0}]
   # The backup of the second day did not take place.
   - name: BackupTooOld
     interval: 1h
