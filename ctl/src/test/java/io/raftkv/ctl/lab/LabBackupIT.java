@@ -3,7 +3,9 @@ package io.raftkv.ctl.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.testing.Await;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -106,6 +108,42 @@ final class LabBackupIT {
                 .doesNotContain("permission denied");
         assertThat(operator.succeed("kv", "get", "kept")).startsWith("1");
         assertThat(asUser("raftkvctl repo check --repo first")).contains("no problems");
+    }
+
+    @Test
+    void shouldBackUpContinuouslyAcrossACrashAndReleaseTheLogOnRemoval() throws Exception {
+        String service = "raftkv-follow-main.service";
+        install();
+        install("--continuous", "--interval", "1s", "--keep-daily", "7");
+        assertThat(ops("systemctl list-timers --no-pager")).doesNotContain("raftkv-backup-main");
+        awaitEveryChangeBackedUp();
+
+        lab.require("crash", "ops");
+        operator.succeed("kv", "put", "during-the-crash", "1");
+        lab.require("boot", "ops");
+        awaitEveryChangeBackedUp();
+
+        ops("systemctl stop " + service);
+        assertThat(ops("systemctl show --property=Result --value " + service)).contains("success");
+        operator.succeed("kv", "put", "while-stopped", "1");
+        Await.that(
+                "doctor reports the lag",
+                Duration.ofMinutes(3),
+                () -> ops("raftkvctl doctor || true").contains("continuous backup to main"));
+        ops("systemctl start " + service);
+        awaitEveryChangeBackedUp();
+
+        ops("raftkvctl backup schedule remove --repo main --yes");
+        assertThat(lab.run("exec", "ops", "systemctl is-active " + service).status())
+                .isNotZero();
+        assertThat(ops("raftkvctl backup release")).doesNotContain("main");
+    }
+
+    private static void awaitEveryChangeBackedUp() throws Exception {
+        Await.that(
+                "every change is backed up",
+                Duration.ofMinutes(7),
+                () -> ops("raftkvctl backup status --repo main").contains("every change is backed up"));
     }
 
     private static String asUser(String line) throws Exception {

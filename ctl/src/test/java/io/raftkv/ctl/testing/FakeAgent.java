@@ -246,7 +246,15 @@ public final class FakeAgent {
     }
 
     private ErrorCode nextFailure(String path) {
-        if (List.of("/health", "/stats", "/cluster/nodes", "/cluster/leader", "/version", "/admin/lease", "/ready")
+        if (List.of(
+                        "/health",
+                        "/stats",
+                        "/cluster/nodes",
+                        "/cluster/leader",
+                        "/version",
+                        "/admin/lease",
+                        "/admin/backup/position",
+                        "/ready")
                 .contains(path)) {
             return null;
         }

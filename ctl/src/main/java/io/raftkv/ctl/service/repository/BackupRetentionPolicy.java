@@ -57,7 +57,7 @@ public record BackupRetentionPolicy(int last, int hourly, int daily, int weekly,
             return this != LAST || entry.mergeLevel() == null;
         }
 
-        /** Returns whether all continuous backup since this rule's oldest backup is kept as well. */
+        /** Returns whether all continuous backup since this rule's oldest period is kept as well. */
         boolean keepsWindow() {
             return this == LAST || this == HOURLY || this == DAILY;
         }

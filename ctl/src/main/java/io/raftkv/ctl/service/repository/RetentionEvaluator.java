@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  * a corrupt or missing backup, does not count toward any rule. Missing or unreadable archives may become available
  * again, so their entries and descendants are kept until that is resolved.
  *
- * <p>Archives from continuous backup are kept back to the oldest backup that the last, hourly or daily rule keeps.
+ * <p>Archives from continuous backup are kept back to the start of the oldest period of the last, hourly or daily rule.
  */
 final class RetentionEvaluator {
     private RetentionEvaluator() {}
@@ -126,9 +126,9 @@ final class RetentionEvaluator {
                 if (rule.counts(entry) && buckets.size() < policy.count(rule) && buckets.add(rule.bucket(entry))) {
                     String bucket = rule == BackupRetentionPolicy.Rule.LAST ? "" : " " + rule.bucket(entry);
                     reasons.get(entry.id()).add(rule.label() + bucket);
-                    if (rule.keepsWindow()) {
-                        windowStart = Math.max(windowStart, at);
-                    }
+                }
+                if (rule.keepsWindow() && buckets.contains(rule.bucket(entry))) {
+                    windowStart = Math.max(windowStart, at);
                 }
             }
         }

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.backup;
 
-import io.raftkv.ctl.base.output.CtlException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +10,7 @@ import io.raftkv.backup.RestorePointSearch;
 import io.raftkv.backup.RestoreTarget;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.context.RepositoryAddress;
+import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.service.repository.BackupChain;
 import io.raftkv.ctl.service.repository.BackupChainLimit;
 import io.raftkv.ctl.service.repository.BackupChainResolver;
@@ -27,6 +27,7 @@ import io.raftkv.ctl.service.repository.Repository;
 import io.raftkv.ctl.service.repository.RepositoryLock;
 import io.raftkv.ctl.service.repository.RepositoryStorage;
 import io.raftkv.ctl.service.repository.StorageItem;
+import io.raftkv.ctl.service.repository.s3.FakeS3;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.DataDirectoryFixture;
 import io.raftkv.disk.LocalDisk;
@@ -205,6 +206,53 @@ final class BackupFollowerTest {
     }
 
     @Test
+    void shouldKeepAnEarlierChainOfTheSameDay() throws IOException {
+        retention = Optional.of(new BackupRetentionPolicy(0, 0, 7, 0, 0));
+        writeAndStep(2);
+        cluster.firstRetained = cluster.applied + 1;
+        writeAndStep(1);
+
+        pruneAfterGracePeriod();
+
+        assertThat(ranges()).hasSize(2);
+    }
+
+    /** The manual states these numbers. */
+    @Test
+    void shouldSendABoundedNumberOfS3RequestsPerUpload() throws IOException {
+        try (FakeS3 s3 = new FakeS3()) {
+            followInto(s3, Optional.empty());
+            followWithMerges(3 * UNTIL_MERGE);
+            s3.takeRequests();
+
+            followWithMerges(2 * UNTIL_MERGE);
+
+            List<String> requests = s3.takeRequests();
+            assertThat(requests)
+                    .filteredOn(request -> request.matches("(PUT|POST|LIST) .*"))
+                    .hasSizeLessThan(40 * 2 * UNTIL_MERGE);
+        }
+    }
+
+    @Test
+    void shouldLockEachArchiveWithoutMergingOrListingWhenTheRepositoryUsesObjectLock() throws IOException {
+        try (FakeS3 s3 = new FakeS3()) {
+            Repository repository = followInto(s3, Optional.of(Duration.ofDays(30)));
+            writeAndStep(UNTIL_MERGE + 1);
+            s3.takeRequests();
+
+            writeAndStep(1);
+
+            List<String> requests = s3.takeRequests();
+            assertThat(requests)
+                    .contains("LIST raftkv/locks/")
+                    .doesNotContain("LIST raftkv/", "LIST raftkv/catalogue/");
+            assertThat(jobs).isEmpty();
+            assertThat(repository.lockedUntil(repository.availableEntries())).hasSize(UNTIL_MERGE + 3);
+        }
+    }
+
+    @Test
     void shouldStartANewChainOnlyIfTheLogIsReallyGoneAndNameTheGap() throws IOException {
         cluster.refusesTemporarily = true;
         assertThatThrownBy(() -> writeAndStep(1)).isInstanceOf(ContinuationRefusedException.class);
@@ -260,6 +308,21 @@ final class BackupFollowerTest {
             for (Path each : files.keySet()) {
                 Files.write(each, files.get(each));
             }
+        }
+    }
+
+    private Repository followInto(FakeS3 s3, Optional<Duration> lockFor) throws IOException {
+        RepositoryStorage storage = s3.storage(home);
+        Repository repository = Repository.init(storage, Optional.empty(), lockFor, now);
+        restart(storage);
+        follower.step();
+        return repository;
+    }
+
+    private void followWithMerges(int steps) throws IOException {
+        for (int step = 0; step < steps; step++) {
+            writeAndStep(1);
+            Optional.ofNullable(jobs.poll()).ifPresent(Runnable::run);
         }
     }
 

@@ -455,4 +455,21 @@ final class BackupScheduleCommandTest {
     private String scheduled() throws IOException {
         return Files.readString(units.resolve("raftkv-backup-main.service"));
     }
+
+    @Test
+    void shouldReplaceTheTimerWithAContinuousServiceAndBack() throws Exception {
+        schedule("install");
+
+        assertThat(schedule("install", "--continuous", "--interval", "30s", "--keep-daily", "7")
+                        .code())
+                .isEqualTo(ExitCode.OK);
+        assertThat(names()).containsExactly("raftkv-follow-main.service");
+        assertThat(schedule("show").out())
+                .contains("Restart=always", " backup follow ", " --interval 30s --keep-daily 7 --quiet");
+
+        schedule("install");
+        assertThat(names()).contains("raftkv-backup-main.timer").doesNotContain("raftkv-follow-main.service");
+        assertThat(schedule("install", "--continuous", "--cron").code()).isEqualTo(ExitCode.USAGE);
+        assertThat(schedule("install", "--interval", "5s").code()).isEqualTo(ExitCode.USAGE);
+    }
 }

@@ -3,6 +3,9 @@ package io.raftkv.ctl.service.repository.s3;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsServer;
+import io.raftkv.ctl.base.context.RepositoryAddress;
+import io.raftkv.ctl.service.repository.LocalArchiveCache;
+import io.raftkv.ctl.service.repository.RepositoryStorage;
 import io.raftkv.snapshot.FileHasher;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
@@ -11,13 +14,16 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -27,10 +33,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A store in memory that behaves as badly as a test wants. It believes every signature, and has one bucket. */
-final class FakeS3 implements Closeable {
+public final class FakeS3 implements Closeable {
     private static final Pattern UNTIL = Pattern.compile("<RetainUntilDate>(.*)</RetainUntilDate>");
 
     private final HttpServer server;
+    private final Queue<String> requests = new ConcurrentLinkedQueue<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Map<String, byte[]> objects = new ConcurrentSkipListMap<>();
     private final Map<String, Map<Integer, byte[]>> uploads = new ConcurrentSkipListMap<>();
@@ -43,7 +50,7 @@ final class FakeS3 implements Closeable {
 
     private volatile Trouble trouble = request -> null;
 
-    FakeS3() throws IOException {
+    public FakeS3() throws IOException {
         this(HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 50));
     }
 
@@ -319,5 +326,26 @@ final class FakeS3 implements Closeable {
     public void close() {
         server.stop(0);
         threads.shutdownNow();
+    }
+
+    /** Opens the storage {@code s3://backups/raftkv}, and starts recording requests. */
+    public RepositoryStorage storage(Path scratch) {
+        trouble(request -> {
+            requests.add(
+                    request.query().containsKey("prefix")
+                            ? "LIST " + request.query().get("prefix")
+                            : request.method() + " " + request.key());
+            return null;
+        });
+        RepositoryAddress address = new RepositoryAddress("s3://backups/raftkv");
+        return S3Storage.open(
+                address, environment(), address.text(), new LocalArchiveCache(scratch, S3StorageTest.silence()));
+    }
+
+    /** Returns the method and the key or prefix of each request since the last call. */
+    public List<String> takeRequests() {
+        List<String> taken = List.copyOf(requests);
+        requests.clear();
+        return taken;
     }
 }
