@@ -1,5 +1,9 @@
 package io.raftkv.ctl.feature.backup;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.nio.file.NoSuchFileException;
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupInvalidException;
 import io.raftkv.backup.BackupKey;
@@ -69,7 +73,7 @@ import picocli.CommandLine.Parameters;
             "raftkvctl backup copy --all --repo main --to sftp://backup@store.example.com/srv/raftkv"
         })
 public final class BackupCopyCommand extends CtlCommand {
-    private static final int BUFFER_BYTES = 1 << 20;
+    private static final int BUFFER_BYTES = 1 << 20;private static final int SELECTIONS_MAX = 10;
 
     @Parameters(
             arity = "0..1",
@@ -150,24 +154,31 @@ public final class BackupCopyCommand extends CtlCommand {
             destination.renewMarker(output::warn);
             destination.cleanUpAbandoned(addLock);
             List<CatalogEntry> known = destination.availableEntries();
-            for (CatalogEntry entry : backupsToCopy) {
-                if (known.stream().anyMatch(entry::describesSameBackup)) {
-                    present.add(entry);
-                } else if (reencrypting.isPresent() && !Objects.equals(entry.keyId(), destinationKeyId)) {
-                    keyFile.requireEncryptedEntry(sourceLocation, entry);
-                    reencrypting.get().copy(entry, addLock, progress, output);
-                    source.release(entry);
-                    copied.add(entry);
-                } else {
-                    try (InputStream bytes = open(source, entry, output)) {
-                        copy(bytes, entry, destination, addLock, progress);
-                    }
-                    source.release(entry);
-                    copied.add(entry);
-                }
-            }
-        }
-        output.print(report(sourceLocation, destinationLocation, copied, present));
+Deque<CatalogEntry> pending = new ArrayDeque<>(backupsToCopy);
+int selections = 1;
+while (!pending.isEmpty()) {
+CatalogEntry entry = pending.remove();
+if (known.stream().anyMatch(entry::describesSameBackup)) { present.add(entry); continue; }
+try {
+if (reencrypting.isPresent() && !Objects.equals(entry.keyId(), destinationKeyId)) {
+keyFile.requireEncryptedEntry(sourceLocation, entry);
+reencrypting.get().copy(entry, addLock, progress, output);
+} else {
+try (InputStream bytes = open(source, entry, output)) { copy(bytes, entry, destination, addLock, progress); }
+}
+source.release(entry);
+copied.add(entry);
+} catch (NoSuchFileException e) {
+if (entry.mergeLevel() == null || ++selections > SELECTIONS_MAX) { throw e; }
+// Continuous backup has merged the archive since it was selected.
+Set<String> done = new HashSet<>(ids(copied));
+done.addAll(ids(present));
+pending = new ArrayDeque<>(backupsToCopy(source, invocation.pinnedCluster()));
+pending.removeIf(each -> done.contains(each.id()));
+}
+}
+}
+output.print(report(sourceLocation, destinationLocation, copied, present));
         return backupsToCopy.stream().map(CatalogEntry::clusterId).collect(Collectors.toSet());
     }
 

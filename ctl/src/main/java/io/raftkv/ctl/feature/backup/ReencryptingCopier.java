@@ -95,10 +95,11 @@ record ReencryptingCopier(
                     || !verified.last().equals(entry.last())) {
                 throw new BackupInvalidException(Path.of(entry.archive()), "it does not match its catalog entry");
             }
-            incoming.publish(
+            CatalogEntry copy = incoming.entryFor(
                     verified,
                     incoming.stored(written.sizeBytes(), written.sha256(), key.map(BackupKey::id)),
-                    Instant.now());
+                    Instant.now()).withFullReason(entry.fullReason());
+incoming.publish(entry.mergeLevel() == null ? copy : copy.withMergeLevel(entry.mergeLevel()));
         }
     }
 

@@ -251,7 +251,8 @@ public final class IncomingBackup implements AutoCloseable {
         return publish(original.withVerification(BackupCheckResult.good(now.toEpochMilli(), VerificationLevel.BYTES)));
     }
 
-    private CatalogEntry publish(CatalogEntry entry) throws IOException {
+    /** Publishes the archive with the result of {@link #entryFor}. */
+public CatalogEntry publish(CatalogEntry entry) throws IOException {
         return publish(entry, Optional.empty());
     }
 

@@ -157,7 +157,7 @@ public final class FakeS3 implements Closeable {
                 + server.getAddress().getPort();
     }
 
-    Map<String, String> environment() {
+public Map<String, String> environment() {
         return Map.of(
                 "AWS_ENDPOINT_URL", url(),
                 "AWS_ACCESS_KEY_ID", "key",
@@ -348,4 +348,12 @@ public final class FakeS3 implements Closeable {
         requests.clear();
         return taken;
     }
+
+/** Runs the action once, while the first archive is being uploaded. */
+public void duringFirstUpload(Runnable action) {
+trouble(request -> {
+if (request.completes()) { trouble(later -> null); action.run(); }
+return null;
+});
+}
 }
