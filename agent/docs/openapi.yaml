@@ -2418,6 +2418,15 @@ components:
       properties:
         nodes: {type: array, items: {$ref: '#/components/schemas/Member'}}
         count: {type: integer, format: int32}
+        removed: {type: array, items: {$ref: '#/components/schemas/RemovedNode'}}
+
+    RemovedNode:
+      type: object
+      required: [id, removed_ms]
+      properties:
+        id: {type: string}
+        http: {type: string}
+        removed_ms: {type: integer, format: int64}
 
     Member:
       type: object
@@ -2973,6 +2982,17 @@ components:
           description: The time at which this node began to track token use.
         tokens: {type: array, items: {$ref: '#/components/schemas/Token'}}
         denied: {type: array, items: {$ref: '#/components/schemas/RevokedSubject'}}
+        origins: {type: array, items: {$ref: '#/components/schemas/SecretOrigin'}}
+
+    SecretOrigin:
+      type: object
+      required: [sha256, token, issued_by, traced, updated_ms]
+      properties:
+        sha256: {type: string}
+        token: {type: string}
+        issued_by: {type: array, items: {type: string}}
+        traced: {type: boolean}
+        updated_ms: {type: integer, format: int64}
 
     Token:
       type: object
