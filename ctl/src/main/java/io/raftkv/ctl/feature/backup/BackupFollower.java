@@ -214,8 +214,10 @@ final class BackupFollower {
             return;
         }
         Optional<String> fullReason = settings.limit().fullBackupReason(chain, now());
+        // A merge that keeps failing must not postpone the full backup.
+        boolean mayMerge = merging && (fullReason.isEmpty() || jobBackoff.isZero());
         Optional<Merge> merge =
-                merging ? MergePolicy.due(chain, firstMergeableIndex, fullReason.isPresent()) : Optional.empty();
+                mayMerge ? MergePolicy.due(chain, firstMergeableIndex, fullReason.isPresent()) : Optional.empty();
         BackupFetcher fetcher = cluster.fetcher(SourceNode.SNAPSHOT_TIMEOUT);
         if (merge.isPresent()) {
             startJob(() ->
@@ -253,6 +255,10 @@ final class BackupFollower {
     }
 
     private void switchTo(BackupChain result) {
+        if (result.end().parent() != null
+                && !result.first().id().equals(chain.first().id())) {
+            return; // a new chain was started during this merge
+        }
         unfinished = Optional.of(chain).filter(previous -> previous.leavesGapBefore(result));
         mustExtend = chain.end().last().index() > result.end().last().index();
         chain = result;

@@ -1,6 +1,8 @@
 package io.raftkv.ctl.feature.backup;
 
+import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.client.AgentException;
 import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanSize;
@@ -112,7 +114,13 @@ final class FollowReporter implements FollowListener {
         Optional<String> remedy = failure instanceof CtlException known
                 ? known.remedy()
                 : failure instanceof RemoteStorageException remote ? remote.remedy() : Optional.empty();
-        output.warn(problem + remedy.map(text -> "; try: " + text).orElse(""));
+        // Every request is safe to repeat, so an unknown outcome needs no action.
+        boolean unknownOutcome =
+                failure instanceof AgentException error && error.errorCode() == ErrorCode.OUTCOME_UNKNOWN;
+        output.warn(problem
+                + remedy.filter(text -> !unknownOutcome)
+                        .map(text -> "; try: " + text)
+                        .orElse(""));
         metrics.write(
                 output, directory -> metricsFile(directory).recordFailure(BackupMetricKind.INCREMENTAL, code.value()));
         recordRun(code, problem);
