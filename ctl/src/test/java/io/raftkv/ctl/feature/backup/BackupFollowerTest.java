@@ -287,6 +287,34 @@ assertThat(copy.verifiedEntries()).extracting(CatalogEntry::mergeLevel).contains
     }
 
     @Test
+    void shouldNotPostponeAFullBackupForAMergeThatFails() throws IOException {
+        writeAndStep(UNTIL_MERGE);
+        cluster.refusesTemporarily = true;
+        jobs.remove().run();
+        cluster.refusesTemporarily = false;
+        now = now.plus(Duration.ofDays(1));
+
+        writeAndStep(2);
+        jobs.remove().run();
+
+        assertThat(entries()).filteredOn(entry -> entry.parent() == null).hasSize(2);
+    }
+
+    @Test
+    void shouldStayOnAChainThatWasStartedDuringAMerge() throws IOException {
+        writeAndStep(UNTIL_MERGE);
+        cluster.firstRetained = cluster.applied + 1;
+        writeAndStep(1);
+        String full = newestChain().first().id();
+        cluster.firstRetained = 0; // the merge's stream had pinned the log
+        jobs.remove().run();
+
+        writeAndStep(1);
+
+        assertThat(newestChain().first().id()).isEqualTo(full);
+    }
+
+    @Test
     void shouldWriteNothingToAnUnmountedRepositoryAndContinueWhenItReturns() throws IOException {
         Path away = Files.move(directory, home.resolve("away"));
         assertThatThrownBy(() -> writeAndStep(1)).hasMessageContaining("not mounted");
