@@ -893,6 +893,10 @@ paths:
           in: query
           description: The rate limit in KiB per second. 0 means unlimited.
           schema: {type: integer, format: int32, minimum: 0, maximum: 99999999, default: 0}
+        - name: compress
+          in: query
+          description: If false, the response is in gzip format but is not compressed, which saves CPU time on the node.
+          schema: {type: boolean, default: true}
         - name: stall
           in: query
           description: Abort if the client does not read 64 KiB within this many seconds.

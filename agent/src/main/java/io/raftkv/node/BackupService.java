@@ -327,11 +327,11 @@ public final class BackupService {
         }
 
         @Override
-        public void writeTo(OutputStream target) throws IOException {
+        public void writeTo(OutputStream target, boolean compress) throws IOException {
             // The checks also run just before the end marker, so that a fenced node never completes an archive.
             BackupThrottle throttle =
                     BackupThrottle.of(() -> state.get().applied().index());
-            prepared.writeTo(target, (done, total) -> {
+            prepared.writeTo(target, compress, (done, total) -> {
                 long pauseNanos = throttle.pauseNanos();
                 if (reserve.hasHeadroom()) {
                     pause(pauseNanos);

@@ -20,7 +20,7 @@ public interface OutgoingBackup extends AutoCloseable {
      *
      * @throws io.raftkv.api.ApiException if this node learns during the write that its data must not be used
      */
-    void writeTo(OutputStream target) throws IOException;
+    void writeTo(OutputStream target, boolean compress) throws IOException;
 
     @Override
     void close();

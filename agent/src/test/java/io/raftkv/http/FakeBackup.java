@@ -43,7 +43,7 @@ public final class FakeBackup implements OutgoingBackup {
     }
 
     @Override
-    public void writeTo(OutputStream target) throws IOException {
+    public void writeTo(OutputStream target, boolean compress) throws IOException {
         for (int number = 0; number < pieces; number++) {
             target.write(piece(number));
         }

@@ -91,7 +91,7 @@ final class BackupServiceTest {
         try (OutgoingBackup backup = backups.prepare(ReadConsistency.LINEARIZABLE, Optional.empty())) {
             last = backup.last();
             try (var target = Files.newOutputStream(archive)) {
-                backup.writeTo(target);
+                backup.writeTo(target, true);
             }
         }
         assertThat(last.index()).isEqualTo(nodeIncarnation.appliedIndex() - UNCOMMITTED);
@@ -149,7 +149,7 @@ final class BackupServiceTest {
             }
         };
         try (OutgoingBackup backup = backups.prepare(ReadConsistency.STALE, Optional.empty())) {
-            assertThatThrownBy(() -> backup.writeTo(written))
+            assertThatThrownBy(() -> backup.writeTo(written, true))
                     .isInstanceOfSatisfying(
                             ApiException.class,
                             refusal -> assertThat(refusal.code()).isEqualTo(ErrorCode.SUPERSEDED));
@@ -175,11 +175,11 @@ final class BackupServiceTest {
     void shouldAbortBackupWhenDiskRunsLow() throws IOException {
         try (OutgoingBackup backup = backups.prepare(ReadConsistency.STALE, Optional.empty())) {
             reserve.measure();
-            backup.writeTo(OutputStream.nullOutputStream());
+            backup.writeTo(OutputStream.nullOutputStream(), true);
             nodeIncarnation.write("more-than-a-segment", 1500);
             wal.truncatePrefix(wal.lastIndex());
 
-            assertThatThrownBy(() -> backup.writeTo(OutputStream.nullOutputStream()))
+            assertThatThrownBy(() -> backup.writeTo(OutputStream.nullOutputStream(), true))
                     .isInstanceOfSatisfying(
                             ApiException.class,
                             refusal -> assertThat(refusal.code()).isEqualTo(ErrorCode.NO_SPACE));

@@ -135,7 +135,12 @@ public final class PreparedBackup implements BackupContent {
      */
     @Override
     public void writeTo(OutputStream target, BackupProgressListener progress) throws IOException {
-        TarWriter tar = new TarWriter(target, name(), created, manifest.sizeBytes(), progress);
+        writeTo(target, true, progress);
+    }
+
+    /** @param compress if false, the archive is a single gzip member of uncompressed blocks */
+    public void writeTo(OutputStream target, boolean compress, BackupProgressListener progress) throws IOException {
+        TarWriter tar = new TarWriter(target, compress, name(), created, manifest.sizeBytes(), progress);
         tar.writeManifest(BackupManifestCodec.encode(manifest));
         List<BackupFileEntry> segments = new ArrayList<>();
         for (BackupFileEntry file : manifest.files()) {
@@ -244,6 +249,7 @@ public final class PreparedBackup implements BackupContent {
          */
         private final OutputStream tar;
 
+        private final int level;
         private final String root;
         private final Instant created;
         private final BackupProgressListener progress;
@@ -261,9 +267,16 @@ public final class PreparedBackup implements BackupContent {
          *
          * @param totalBytes the size of all files, for progress reporting
          */
-        TarWriter(OutputStream target, String root, Instant created, long totalBytes, BackupProgressListener progress) {
+        TarWriter(
+                OutputStream target,
+                boolean compress,
+                String root,
+                Instant created,
+                long totalBytes,
+                BackupProgressListener progress) {
             this.compressed = new MultiMemberGzipStream(target);
             this.tar = new BufferedOutputStream(compressed, BUFFER_BYTES);
+            this.level = compress ? LEVEL_FAST : LEVEL_STORED;
             this.root = root;
             this.created = created;
             this.totalBytes = totalBytes;
@@ -271,7 +284,7 @@ public final class PreparedBackup implements BackupContent {
         }
 
         void writeManifest(byte[] encoded) throws IOException {
-            compressed.level(LEVEL_FAST);
+            compressed.level(level);
             directory("");
             tar.write(TarHeaderEncoder.file(root + "/" + BackupManifest.FILE_NAME, encoded.length, created));
             tar.write(encoded);
@@ -300,7 +313,7 @@ public final class PreparedBackup implements BackupContent {
                 writeSnapshotDirectories(file.path().substring(0, file.path().lastIndexOf('/') + 1));
             }
             tar.flush();
-            compressed.level(BackupFileNames.isSstFile(file.path()) ? LEVEL_STORED : LEVEL_FAST);
+            compressed.level(BackupFileNames.isSstFile(file.path()) ? LEVEL_STORED : level);
             tar.write(TarHeaderEncoder.file(root + "/" + file.path(), file.sizeBytes(), created));
             entry = file;
             digest = new Sha256();

@@ -81,6 +81,8 @@ public final class BackupEndpoint implements AutoCloseable {
 
     void backup(Exchange exchange) {
         Source source = source(exchange);
+        boolean compress =
+                !exchange.parameters().has("compress") || exchange.parameters().flag("compress");
         long bytesPerSecond = 1024L * exchange.parameters().integer("rate", 0, 0, RATE_MAX);
         Duration stallTimeout =
                 Duration.ofSeconds(exchange.parameters().integer("stall", STALL_SECONDS, 1, STALL_SECONDS_MAX));
@@ -90,7 +92,7 @@ public final class BackupEndpoint implements AutoCloseable {
         try {
             threads.execute(() -> {
                 try (RunningBackup ignored = metrics.running()) {
-                    serve(exchange, source, stallTimeout, bytesPerSecond);
+                    serve(exchange, source, compress, stallTimeout, bytesPerSecond);
                 } finally {
                     streamPermits.release();
                 }
@@ -122,7 +124,7 @@ public final class BackupEndpoint implements AutoCloseable {
         return () -> node.backupFromOldest(consistency);
     }
 
-    private void serve(Exchange exchange, Source source, Duration stallTimeout, long bytesPerSecond) {
+    private void serve(Exchange exchange, Source source, boolean compress, Duration stallTimeout, long bytesPerSecond) {
         try (OutgoingBackup backup = source.prepare()) {
             exchange.responseHeader(new HttpField(NAME, backup.name()));
             exchange.responseHeader(
@@ -136,6 +138,7 @@ public final class BackupEndpoint implements AutoCloseable {
                 stream(
                         exchange,
                         backup,
+                        compress,
                         response,
                         new StreamingResponseBody(response, exchange::disconnect, stallTimeout, bytesPerSecond));
             }
@@ -146,7 +149,8 @@ public final class BackupEndpoint implements AutoCloseable {
         }
     }
 
-    private void stream(Exchange exchange, OutgoingBackup backup, Response response, StreamingResponseBody body) {
+    private void stream(
+            Exchange exchange, OutgoingBackup backup, boolean compress, Response response, StreamingResponseBody body) {
         long startNanos = System.nanoTime();
         MessageDigest digest = Sha256.newDigest();
         response.setTrailersSupplier(() -> HttpFields.build()
@@ -155,7 +159,7 @@ public final class BackupEndpoint implements AutoCloseable {
         long idleMillis = exchange.setIdleTimeout(0);
         try {
             DigestOutputStream digested = new DigestOutputStream(body, digest);
-            backup.writeTo(digested);
+            backup.writeTo(digested, compress);
             body.finish();
         } catch (IOException | RuntimeException e) {
             metrics.failed();

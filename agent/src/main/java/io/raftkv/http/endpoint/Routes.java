@@ -188,6 +188,7 @@ public final class Routes {
                 .withParameters(
                         "consistency",
                         "rate",
+                        "compress",
                         "stall",
                         "from",
                         "parent",

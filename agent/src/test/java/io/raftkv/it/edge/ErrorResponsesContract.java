@@ -145,6 +145,8 @@ abstract class ErrorResponsesContract {
         malformed.putAll(Map.of(
                 "rate",
                 List.of("", "-1", "1MiB", "1e3", "99999999999"),
+                "compress",
+                List.of("", "no", "2"),
                 "stall",
                 List.of("", "0", "601", "30s"),
                 "hashes",

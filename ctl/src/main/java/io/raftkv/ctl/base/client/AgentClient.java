@@ -1,5 +1,6 @@
 package io.raftkv.ctl.base.client;
 
+import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
 import io.raftkv.api.access.AccessResponse;
 import io.raftkv.api.access.AuditResponse;
@@ -223,7 +224,17 @@ public final class AgentClient implements Closeable {
                         + other.epoch() + "&after_index=" + other.last().index() + "&after_term="
                         + other.last().term())
                 .orElse("");
-        return stream(terms.query() + after);
+        if (parent.isPresent() && terms.compressLocally()) {
+            try {
+                return stream(terms.query() + after + "&compress=false", true);
+            } catch (AgentException e) {
+                if (e.errorCode() != ErrorCode.BAD_REQUEST) {
+                    throw e;
+                }
+                // An older agent rejects the parameter.
+            }
+        }
+        return stream(terms.query() + after, false);
     }
 
     /**
@@ -233,12 +244,12 @@ public final class AgentClient implements Closeable {
      * @throws AgentException with {@code BAD_REQUEST} from a version 1.0.0 agent, which does not support this
      */
     public BackupStream backupFromOldest(BackupRequestOptions terms) {
-        return stream(terms.query() + "&from=oldest");
+        return stream(terms.query() + "&from=oldest", false);
     }
 
-    private BackupStream stream(String query) {
+    private BackupStream stream(String query, boolean compress) {
         HttpCall call = new HttpCall("GET", "/admin/backup?" + query, withHeader(Map.of()), EMPTY_BODY);
-        return new BackupStream(endpoints.get(0), requestSender.stream(call, timeout, BACKUP_STALL_TIMEOUT));
+        return new BackupStream(endpoints.get(0), requestSender.stream(call, timeout, BACKUP_STALL_TIMEOUT), compress);
     }
 
     /** Returns the extent of the responding agent's log. */

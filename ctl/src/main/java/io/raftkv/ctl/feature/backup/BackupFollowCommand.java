@@ -90,8 +90,10 @@ final class BackupFollowCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         NamedRepository location = repository.location(invocation);
+        // A rate limit indicates a slow link, so the node then compresses the archives before it sends them.
+        int limit = rate.kibibytesPerSecond();
         FollowedCluster cluster =
-                new LiveFollowedCluster(invocation, new BackupRequestOptions(false, rate.kibibytesPerSecond()));
+                new LiveFollowedCluster(invocation, new BackupRequestOptions(false, limit, limit == 0));
         RepositoryStorage storage = RepositoryOption.storage(invocation, location.address());
         FollowReporter reporter = new FollowReporter(
                 invocation.output(),
