@@ -1,5 +1,6 @@
 package io.raftkv.ctl.service.repository.s3;
 
+import java.util.Objects;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -39,7 +40,7 @@ final class SmallObjectCache {
     synchronized Map<String, byte[]> read(List<S3Object> listed, Function<S3Object, String> name) throws IOException {
         cache.keySet().retainAll(listed.stream().map(S3Object::key).collect(Collectors.toSet()));
         List<S3Object> uncached =
-                listed.stream().filter(each -> !isCached(each)).toList();
+                listed.stream().filter(each -> each.eTag() == null || !isCached(each)).toList();
         if (!uncached.isEmpty()) {
             fetch(uncached);
         }
@@ -54,7 +55,7 @@ final class SmallObjectCache {
 
     private boolean isCached(S3Object object) {
         CachedObject cached = cache.get(object.key());
-        return cached != null && cached.eTag().equals(object.eTag());
+        return cached != null && Objects.equals(cached.eTag(), object.eTag());
     }
 
     private void fetch(List<S3Object> objects) throws IOException {
