@@ -345,7 +345,7 @@ public final class Invocation implements Closeable {
         if (status != null && !driftReported) {
             status.drift().describe(status.name()).ifPresent(text -> {
                 driftReported = true;
-                warn(text + ". To update the context: " + ContextDrift.remedy(status.name()));
+                output.warnUnlessQuiet(text + ". To update the context: " + ContextDrift.remedy(status.name()));
             });
         }
     }
