@@ -201,7 +201,7 @@ final class PreparedQuorumRecovery {
                 invocation, planner, consent, read, planner.parameters(read, List.copyOf(stopped)));
         exact.requireConsent();
         boolean asExpected = exact.parameters.nodes().equals(parameters.nodes())
-                && exact.parameters.lost().equals(parameters.lost())
+                && Set.copyOf(exact.parameters.lost()).equals(Set.copyOf(parameters.lost()))
                 && exact.parameters.remarks().equals(parameters.remarks());
         if (!asExpected) {
             invocation.warn("the files differ from what the agents reported; this is the new plan");
