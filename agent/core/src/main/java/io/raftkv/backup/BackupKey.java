@@ -1,11 +1,5 @@
 package io.raftkv.backup;
 
-import java.util.stream.Collectors;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Stream;
 import io.raftkv.util.InvariantViolation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -20,9 +14,15 @@ import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -49,14 +49,14 @@ public final class BackupKey {
     private final byte[] id;
 
     /** The keys that this key replaced, newest first. They only decrypt older archives. */
-private final List<BackupKey> previous;
+    private final List<BackupKey> previous;
 
-BackupKey(byte[] secret) {
-this(secret, List.of());
-}
+    BackupKey(byte[] secret) {
+        this(secret, List.of());
+    }
 
-private BackupKey(byte[] secret, List<BackupKey> previous) {
-this.previous = previous;
+    private BackupKey(byte[] secret, List<BackupKey> previous) {
+        this.previous = previous;
         this.secret = secret;
         this.id = Arrays.copyOf(mac(secret, "raftkv backup key id".getBytes(StandardCharsets.US_ASCII)), ID_BYTES);
     }
@@ -67,9 +67,9 @@ this.previous = previous;
      * @throws java.nio.file.FileAlreadyExistsException if the file exists, because archives may depend on that key
      */
     public static BackupKey create(Path file) throws IOException {
-BackupKey key = generate();
-String text = key.toFileFormat();
-Path path = file.toAbsolutePath();
+        BackupKey key = generate();
+        String text = key.toFileFormat();
+        Path path = file.toAbsolutePath();
         try (FileChannel channel = FileChannel.open(
                 path,
                 Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
@@ -123,50 +123,52 @@ Path path = file.toAbsolutePath();
     }
 
     /** Generates a random key without storing it. */
-public static BackupKey generate() {
-byte[] secret = new byte[SECRET_BYTES];
-new SecureRandom().nextBytes(secret);
-return new BackupKey(secret);
-}
+    public static BackupKey generate() {
+        byte[] secret = new byte[SECRET_BYTES];
+        new SecureRandom().nextBytes(secret);
+        return new BackupKey(secret);
+    }
 
-/** Returns this key, extended to decrypt the archives of another key and of that key's predecessors. */
-public BackupKey replacing(BackupKey old) {
-return withPrevious(old.all());
-}
+    /** Returns this key, extended to decrypt the archives of another key and of that key's predecessors. */
+    public BackupKey replacing(BackupKey old) {
+        return withPrevious(old.all());
+    }
 
-/** Returns this key or the previous key with the given ID. */
-public Optional<BackupKey> find(String keyId) {
-return all().filter(key -> key.id().equals(keyId)).findFirst();
-}
+    /** Returns this key or the previous key with the given ID. */
+    public Optional<BackupKey> find(String keyId) {
+        return all().filter(key -> key.id().equals(keyId)).findFirst();
+    }
 
-/** Returns the content of a key file: this key, followed by the previous keys. */
-public String toFileFormat() {
-return "# RaftKV backup key. The backups cannot be restored without this file. Keep a copy in a safe place.\n"
-+ all().map(key -> PREFIX + HexFormat.of().formatHex(key.secret) + "\n").collect(Collectors.joining());
-}
+    /** Returns the content of a key file: this key, followed by the previous keys. */
+    public String toFileFormat() {
+        return "# RaftKV backup key. The backups cannot be restored without this file. Keep a copy in a safe place.\n"
+                + all().map(key -> PREFIX + HexFormat.of().formatHex(key.secret) + "\n")
+                        .collect(Collectors.joining());
+    }
 
-/** Parses the result of {@link #toFileFormat}, or returns empty if the text contains no key. */
-public static Optional<BackupKey> fromFileFormat(String text) {
-return keysIn(text).findFirst().map(key -> key.withPrevious(keysIn(text)));
-}
+    /** Parses the result of {@link #toFileFormat}, or returns empty if the text contains no key. */
+    public static Optional<BackupKey> fromFileFormat(String text) {
+        return keysIn(text).findFirst().map(key -> key.withPrevious(keysIn(text)));
+    }
 
-private Stream<BackupKey> all() {
-return Stream.concat(Stream.of(this), previous.stream());
-}
+    private Stream<BackupKey> all() {
+        return Stream.concat(Stream.of(this), previous.stream());
+    }
 
-private BackupKey withPrevious(Stream<BackupKey> keys) {
-Map<String, BackupKey> byId = new LinkedHashMap<>();
-Stream.concat(previous.stream(), keys).forEach(key -> byId.putIfAbsent(key.id(), new BackupKey(key.secret)));
-byId.remove(id());
-return new BackupKey(secret, List.copyOf(byId.values()));
-}
+    private BackupKey withPrevious(Stream<BackupKey> keys) {
+        Map<String, BackupKey> byId = new LinkedHashMap<>();
+        Stream.concat(previous.stream(), keys).forEach(key -> byId.putIfAbsent(key.id(), new BackupKey(key.secret)));
+        byId.remove(id());
+        return new BackupKey(secret, List.copyOf(byId.values()));
+    }
 
-private static Stream<BackupKey> keysIn(String text) {
-return Stream.concat(LINE.matcher(text).results(), RETYPED_KEY.matcher(text).results())
-.map(match -> new BackupKey(HexFormat.of().parseHex(lettersAndDigits(match.group(1)))));
-}
+    private static Stream<BackupKey> keysIn(String text) {
+        return Stream.concat(
+                        LINE.matcher(text).results(), RETYPED_KEY.matcher(text).results())
+                .map(match -> new BackupKey(HexFormat.of().parseHex(lettersAndDigits(match.group(1)))));
+    }
 
-private static String lettersAndDigits(String text) {
+    private static String lettersAndDigits(String text) {
         return text.replaceAll("[^0-9A-Za-z]", "");
     }
 
@@ -186,7 +188,7 @@ private static String lettersAndDigits(String text) {
                     .append(digits, i, i + PAPER_GROUP);
         }
         previous.forEach(key -> text.append("\n").append(key.toPaperFormat()));
-return text.toString();
+        return text.toString();
     }
 
     byte[] idBytes() {

@@ -73,7 +73,7 @@ public final class DecryptingInputStream extends InputStream {
                     + ", but no key was given; specify that key with --key-file");
         }
         Optional<BackupKey> matching = key.get().find(header.keyIdText());
-if (matching.isEmpty()) {
+        if (matching.isEmpty()) {
             throw new BackupKeyException("backup " + archive + " is encrypted with key " + header.keyIdText()
                     + ", but the key file contains key " + key.get().id());
         }

@@ -1,6 +1,5 @@
 package io.raftkv.backup;
 
-import java.util.zip.CRC32C;
 import io.raftkv.util.InvariantViolation;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -14,6 +13,7 @@ import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.text.Normalizer;
 import java.util.Arrays;
+import java.util.zip.CRC32C;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 

@@ -49,7 +49,8 @@ final class ContextDriftDetector {
         boolean laterEpoch = leader.tag().filter(tag -> tag.epoch() > 1).isPresent();
         List<NodeStatus> candidates = nodes.stream()
                 .filter(node -> !node.isMember() && !servesOtherCluster(node))
-                .filter(node -> (laterEpoch && (!node.isUp() || node.isOut())) || tombstone(node).isPresent())
+                .filter(node -> (laterEpoch && (!node.isUp() || node.isOut()))
+                        || tombstone(node).isPresent())
                 .toList();
         if (candidates.isEmpty()) {
             return List.of();

@@ -209,6 +209,11 @@ final class Offboarding {
         return finished
                 ? report.line("after you have distributed the tokens, delete ", directory.path())
                 : report.line(
-                        "then: raftkvctl access offboard ", options.person(), " --kit ", options.kit(), " --finish --context ", cluster);
+                        "then: raftkvctl access offboard ",
+                        options.person(),
+                        " --kit ",
+                        options.kit(),
+                        " --finish --context ",
+                        cluster);
     }
 }

@@ -1,9 +1,5 @@
 package io.raftkv.ctl.feature.backup;
 
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.HashSet;
-import java.nio.file.NoSuchFileException;
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupInvalidException;
 import io.raftkv.backup.BackupKey;
@@ -38,11 +34,15 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -73,7 +73,8 @@ import picocli.CommandLine.Parameters;
             "raftkvctl backup copy --all --repo main --to sftp://backup@store.example.com/srv/raftkv"
         })
 public final class BackupCopyCommand extends CtlCommand {
-    private static final int BUFFER_BYTES = 1 << 20;private static final int SELECTIONS_MAX = 10;
+    private static final int BUFFER_BYTES = 1 << 20;
+    private static final int SELECTIONS_MAX = 10;
 
     @Parameters(
             arity = "0..1",
@@ -154,31 +155,38 @@ public final class BackupCopyCommand extends CtlCommand {
             destination.renewMarker(output::warn);
             destination.cleanUpAbandoned(addLock);
             List<CatalogEntry> known = destination.availableEntries();
-Deque<CatalogEntry> pending = new ArrayDeque<>(backupsToCopy);
-int selections = 1;
-while (!pending.isEmpty()) {
-CatalogEntry entry = pending.remove();
-if (known.stream().anyMatch(entry::describesSameBackup)) { present.add(entry); continue; }
-try {
-if (reencrypting.isPresent() && !Objects.equals(entry.keyId(), destinationKeyId)) {
-keyFile.requireEncryptedEntry(sourceLocation, entry);
-reencrypting.get().copy(entry, addLock, progress, output);
-} else {
-try (InputStream bytes = open(source, entry, output)) { copy(bytes, entry, destination, addLock, progress); }
-}
-source.release(entry);
-copied.add(entry);
-} catch (NoSuchFileException e) {
-if (entry.mergeLevel() == null || ++selections > SELECTIONS_MAX) { throw e; }
-// Continuous backup has merged the archive since it was selected.
-Set<String> done = new HashSet<>(ids(copied));
-done.addAll(ids(present));
-pending = new ArrayDeque<>(backupsToCopy(source, invocation.pinnedCluster()));
-pending.removeIf(each -> done.contains(each.id()));
-}
-}
-}
-output.print(report(sourceLocation, destinationLocation, copied, present));
+            Deque<CatalogEntry> pending = new ArrayDeque<>(backupsToCopy);
+            int selections = 1;
+            while (!pending.isEmpty()) {
+                CatalogEntry entry = pending.remove();
+                if (known.stream().anyMatch(entry::describesSameBackup)) {
+                    present.add(entry);
+                    continue;
+                }
+                try {
+                    if (reencrypting.isPresent() && !Objects.equals(entry.keyId(), destinationKeyId)) {
+                        keyFile.requireEncryptedEntry(sourceLocation, entry);
+                        reencrypting.get().copy(entry, addLock, progress, output);
+                    } else {
+                        try (InputStream bytes = open(source, entry, output)) {
+                            copy(bytes, entry, destination, addLock, progress);
+                        }
+                    }
+                    source.release(entry);
+                    copied.add(entry);
+                } catch (NoSuchFileException e) {
+                    if (entry.mergeLevel() == null || ++selections > SELECTIONS_MAX) {
+                        throw e;
+                    }
+                    // Continuous backup has merged the archive since it was selected.
+                    Set<String> done = new HashSet<>(ids(copied));
+                    done.addAll(ids(present));
+                    pending = new ArrayDeque<>(backupsToCopy(source, invocation.pinnedCluster()));
+                    pending.removeIf(each -> done.contains(each.id()));
+                }
+            }
+        }
+        output.print(report(sourceLocation, destinationLocation, copied, present));
         return backupsToCopy.stream().map(CatalogEntry::clusterId).collect(Collectors.toSet());
     }
 

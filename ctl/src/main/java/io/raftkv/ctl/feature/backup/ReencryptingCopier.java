@@ -96,10 +96,11 @@ record ReencryptingCopier(
                 throw new BackupInvalidException(Path.of(entry.archive()), "it does not match its catalog entry");
             }
             CatalogEntry copy = incoming.entryFor(
-                    verified,
-                    incoming.stored(written.sizeBytes(), written.sha256(), key.map(BackupKey::id)),
-                    Instant.now()).withFullReason(entry.fullReason());
-incoming.publish(entry.mergeLevel() == null ? copy : copy.withMergeLevel(entry.mergeLevel()));
+                            verified,
+                            incoming.stored(written.sizeBytes(), written.sha256(), key.map(BackupKey::id)),
+                            Instant.now())
+                    .withFullReason(entry.fullReason());
+            incoming.publish(entry.mergeLevel() == null ? copy : copy.withMergeLevel(entry.mergeLevel()));
         }
     }
 

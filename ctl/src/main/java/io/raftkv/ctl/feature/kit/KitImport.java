@@ -197,11 +197,14 @@ final class KitImport {
             chosen = repository.name() + "-" + suffix;
         }
         Optional<NamedRepository> existing = Optional.ofNullable(known.get(chosen));
-Optional<Path> keyFile = existing.flatMap(NamedRepository::keyFile);
-NamedRepository local = new NamedRepository(chosen, existing.map(NamedRepository::address).orElse(new RepositoryAddress(repository.address())), repository.backupKey().map(key -> planKey(key, keyFile)).or(() -> keyFile));
-known.put(chosen, local);
-contextFile = contextFile.with(local);
-changes.add("repository " + chosen + ": " + local.address()
+        Optional<Path> keyFile = existing.flatMap(NamedRepository::keyFile);
+        NamedRepository local = new NamedRepository(
+                chosen,
+                existing.map(NamedRepository::address).orElse(new RepositoryAddress(repository.address())),
+                repository.backupKey().map(key -> planKey(key, keyFile)).or(() -> keyFile));
+        known.put(chosen, local);
+        contextFile = contextFile.with(local);
+        changes.add("repository " + chosen + ": " + local.address()
                 + local.keyFile().map(file -> ", key " + file).orElse(""));
         if (!chosen.equals(repository.name())) {
             warnings.add("repository " + repository.name()
@@ -211,31 +214,38 @@ changes.add("repository " + chosen + ": " + local.address()
     }
 
     /** Compares the keys too, because the same directory name can denote different repositories on two machines. */
-private static boolean isSameRepository(NamedRepository local, KitRepository repository) {
-Optional<BackupKey> localKey = local.keyFile().flatMap(KitImport::readKey);
-Optional<BackupKey> kitKey = repository.backupKey();
-return local.address().key().equals(new RepositoryAddress(repository.address()).key()) && (localKey.isEmpty() || kitKey.isEmpty() || kitKey.get().find(localKey.get().id()).isPresent() || localKey.get().find(kitKey.get().id()).isPresent());
-}
+    private static boolean isSameRepository(NamedRepository local, KitRepository repository) {
+        Optional<BackupKey> localKey = local.keyFile().flatMap(KitImport::readKey);
+        Optional<BackupKey> kitKey = repository.backupKey();
+        return local.address().key().equals(new RepositoryAddress(repository.address()).key())
+                && (localKey.isEmpty()
+                        || kitKey.isEmpty()
+                        || kitKey.get().find(localKey.get().id()).isPresent()
+                        || localKey.get().find(kitKey.get().id()).isPresent());
+    }
 
-/** Updates an older key file in place, because backup schedules refer to its path. A newer key file is unchanged. */
-private Path planKey(BackupKey key, Optional<Path> configured) {
-Path file = configured.filter(path -> readKey(path).isPresent()).orElse(home.resolve("keys/" + key.id() + ".key")).toAbsolutePath();
-Optional<BackupKey> local = readKey(file);
-if (local.flatMap(keys -> keys.find(key.id())).isEmpty()) {
-files.put(file, local.map(key::replacing).orElse(key).toFileFormat().getBytes(StandardCharsets.US_ASCII));
-}
-return file;
-}
+    /** Updates an older key file in place, because backup schedules refer to its path. A newer key file is unchanged. */
+    private Path planKey(BackupKey key, Optional<Path> configured) {
+        Path file = configured
+                .filter(path -> readKey(path).isPresent())
+                .orElse(home.resolve("keys/" + key.id() + ".key"))
+                .toAbsolutePath();
+        Optional<BackupKey> local = readKey(file);
+        if (local.flatMap(keys -> keys.find(key.id())).isEmpty()) {
+            files.put(file, local.map(key::replacing).orElse(key).toFileFormat().getBytes(StandardCharsets.US_ASCII));
+        }
+        return file;
+    }
 
-private static Optional<BackupKey> readKey(Path file) {
-try {
-return Optional.of(BackupKey.read(file));
-} catch (IOException unreadable) {
-return Optional.empty();
-}
-}
+    private static Optional<BackupKey> readKey(Path file) {
+        try {
+            return Optional.of(BackupKey.read(file));
+        } catch (IOException unreadable) {
+            return Optional.empty();
+        }
+    }
 
-/** @param content {@code null} if the kit has no such file */
+    /** @param content {@code null} if the kit has no such file */
     private Optional<Path> planFile(String path, byte[] content) {
         if (content == null) {
             return Optional.empty();
@@ -248,9 +258,9 @@ return Optional.empty();
         for (Map.Entry<Path, byte[]> each : files.entrySet()) {
             Path file = each.getKey();
             if (Files.exists(file) && !Arrays.equals(Files.readAllBytes(file), each.getValue())) {
-retire(file);
-}
-write(file, each.getValue());
+                retire(file);
+            }
+            write(file, each.getValue());
             if (file.equals(caDirectory.resolve("ca.pem"))) { // the copies that clients receive inherit this mode
                 Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
             }

@@ -65,11 +65,11 @@ final class SecureBootstrapSteps {
     }
 
     private record CreateCaStep(String name, NodeCertificateProvisioner certificates) implements Step {
-/** The CA is created before the operation begins, because the context refers to its file. */
-@Override
-public boolean hasPriorEffect() {
-return true;
-}
+        /** The CA is created before the operation begins, because the context refers to its file. */
+        @Override
+        public boolean hasPriorEffect() {
+            return true;
+        }
 
         @Override
         public boolean isComplete() {

@@ -45,7 +45,7 @@ record RestorePreview(
      *     reports
      */
     static Optional<RestorePreview> fromCatalog(RestoreSelection selection, Optional<BackupKey> key) {
-        
+
         return selection
                 .chain()
                 .filter(chain -> selection.isRemote() && chain.hasKnownEndState(selection.target()))

@@ -143,13 +143,12 @@ public final class NodeCertificateProvisioner {
         Path key = directory().resolve(CertificateAuthority.KEY);
         Optional<CertificateAuthority> local = hasAuthority() ? Optional.of(authority()) : Optional.empty();
         return local.filter(authority -> authority.hasSigned(certificate))
-                .orElseThrow(
-                        () -> new CtlException(
-                                ExitCode.REFUSED,
-                                joiningNode.id() + " needs a certificate from " + CertificateNames.issuer(certificate)
-                                        + ", but this machine does not have the CA key: " + key
-                                        + (local.isPresent() ? " belongs to another CA" : " does not exist"),
-                                "raftkvctl kit import FILE, with a kit from an administrator who has the key"
+                .orElseThrow(() -> new CtlException(
+                        ExitCode.REFUSED,
+                        joiningNode.id() + " needs a certificate from " + CertificateNames.issuer(certificate)
+                                + ", but this machine does not have the CA key: " + key
+                                + (local.isPresent() ? " belongs to another CA" : " does not exist"),
+                        "raftkvctl kit import FILE, with a kit from an administrator who has the key"
                                 + " (raftkvctl kit create FILE)"));
     }
 

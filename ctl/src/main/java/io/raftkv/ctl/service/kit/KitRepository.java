@@ -1,9 +1,8 @@
 package io.raftkv.ctl.service.kit;
 
 import io.raftkv.backup.BackupKey;
-import java.util.Optional;
 import java.nio.charset.StandardCharsets;
-import io.raftkv.util.Check;
+import java.util.Optional;
 
 /**
  * A backup repository in a recovery kit.
@@ -11,12 +10,13 @@ import io.raftkv.util.Check;
  * @param key the key file's content, or {@code null} if the repository is not encrypted
  */
 public record KitRepository(String name, String address, byte[] key) {
-public Optional<BackupKey> backupKey() {
-return Optional.ofNullable(key).flatMap(file -> BackupKey.fromFileFormat(new String(file, StandardCharsets.US_ASCII)));
-}
+    public Optional<BackupKey> backupKey() {
+        return Optional.ofNullable(key)
+                .flatMap(file -> BackupKey.fromFileFormat(new String(file, StandardCharsets.US_ASCII)));
+    }
 
-/** Returns the current key's ID, or {@code null} if the repository is not encrypted. */
-public String keyId() {
-return backupKey().map(BackupKey::id).orElse(null);
-}
+    /** Returns the current key's ID, or {@code null} if the repository is not encrypted. */
+    public String keyId() {
+        return backupKey().map(BackupKey::id).orElse(null);
+    }
 }

@@ -1,26 +1,22 @@
 package io.raftkv.ctl.service.kit;
 
-import io.raftkv.ctl.service.credentials.RotationRecords;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.access.WhoAmIResponse;
 import io.raftkv.api.cluster.ClusterRecord;
 import io.raftkv.api.cluster.NodeView;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.RecordClient;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.service.credentials.RotationRecords;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** The state of a cluster's newest recovery kit, with a description for the operator. */
 public record KitStatus(KitState state, String description) {
     public static final String REMEDY = "raftkvctl kit create FILE";
-
-    
 
     /** Queries the cluster. Any failure results in {@link KitState#UNKNOWN}. */
     public static KitStatus of(AgentClient client) {
@@ -65,7 +61,11 @@ public record KitStatus(KitState state, String description) {
      * @param known see {@link RecoveryKit#rotations}
      */
     public static List<String> rotatedSince(AgentClient client, Map<String, Long> known) {
-        return new RotationRecords(client).lastRotations().entrySet().stream().filter(each -> each.getValue().toEpochMilli() > known.getOrDefault(each.getKey().name(), Long.MIN_VALUE)).map(each -> "the " + each.getKey().description()).toList();
+        return new RotationRecords(client)
+                .lastRotations().entrySet().stream()
+                        .filter(each -> each.getValue().toEpochMilli()
+                                > known.getOrDefault(each.getKey().name(), Long.MIN_VALUE))
+                        .map(each -> "the " + each.getKey().description())
+                        .toList();
     }
-
 }

@@ -1,10 +1,7 @@
 package io.raftkv.ctl.service.kit;
 
-import io.raftkv.ctl.service.credentials.RotationRecords;
-import java.nio.charset.StandardCharsets;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.cluster.ClusterRecord;
 import io.raftkv.backup.BackupKey;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.RecordClient;
@@ -22,8 +19,10 @@ import io.raftkv.ctl.base.output.Output;
 import io.raftkv.ctl.service.credentials.CertificateAuthority;
 import io.raftkv.ctl.service.credentials.LocalCaRotator;
 import io.raftkv.ctl.service.credentials.NodeCertificateProvisioner;
+import io.raftkv.ctl.service.credentials.RotationRecords;
 import io.raftkv.disk.TextFileReader;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -68,9 +67,13 @@ public record KitWriter(ContextStore store, Context context, AgentClient client,
         }
         // Read the rotations before the files, so that a concurrent rotation marks this kit as outdated.
         Map<String, Long> rotationTimes = new TreeMap<>();
-        new RotationRecords(client).lastRotations().forEach((secret, time) -> rotationTimes.put(secret.name(), time.toEpochMilli()));
+        new RotationRecords(client)
+                .lastRotations()
+                .forEach((secret, time) -> rotationTimes.put(secret.name(), time.toEpochMilli()));
         List<KitRepository> keys = repositories(repositories);
-        new RecordClient(client).list("rotation/", JsonNode.class).map(records -> records.get("backup-key"))
+        new RecordClient(client)
+                .list("rotation/", JsonNode.class)
+                .map(records -> records.get("backup-key"))
                 .map(record -> record.value().path("key_id").textValue())
                 .ifPresent(id -> requireKey(keys, id));
 
@@ -92,8 +95,13 @@ public record KitWriter(ContextStore store, Context context, AgentClient client,
         }
         List<KitRepository> collected = new ArrayList<>();
         for (NamedRepository each : repositories) {
-            byte[] key = each.isEncrypted() ? BackupKey.read(each.keyFile().orElseThrow()).toFileFormat().getBytes(StandardCharsets.US_ASCII) : null;
-collected.add(new KitRepository(each.name(), each.address().absolute().text(), key));
+            byte[] key = each.isEncrypted()
+                    ? BackupKey.read(each.keyFile().orElseThrow())
+                            .toFileFormat()
+                            .getBytes(StandardCharsets.US_ASCII)
+                    : null;
+            collected.add(
+                    new KitRepository(each.name(), each.address().absolute().text(), key));
         }
         return collected;
     }

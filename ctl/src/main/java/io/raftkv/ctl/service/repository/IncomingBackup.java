@@ -252,7 +252,7 @@ public final class IncomingBackup implements AutoCloseable {
     }
 
     /** Publishes the archive with the result of {@link #entryFor}. */
-public CatalogEntry publish(CatalogEntry entry) throws IOException {
+    public CatalogEntry publish(CatalogEntry entry) throws IOException {
         return publish(entry, Optional.empty());
     }
 

@@ -1,7 +1,7 @@
 package io.raftkv.ctl.feature.backup;
 
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.api.ExitCode;
@@ -218,23 +218,26 @@ final class BackupFollowerTest {
         assertThat(ranges()).hasSize(2);
     }
 
-@Test void shouldCopyAChainThatIsMergedDuringTheCopy() throws IOException {
-writeAndStep(UNTIL_MERGE);
-try (FakeS3 s3 = new FakeS3()) {
-Repository copy = Repository.init(s3.storage(home), Optional.empty(), Optional.empty(), now);
-s3.duringFirstUpload(() -> {
-jobs.remove().run();
-assertThatCode(this::pruneAfterGracePeriod).doesNotThrowAnyException();
-});
-CtlRun.Setup ctl = CtlRun.with(home);
-s3.environment().forEach(ctl::environment);
+    @Test
+    void shouldCopyAChainThatIsMergedDuringTheCopy() throws IOException {
+        writeAndStep(UNTIL_MERGE);
+        try (FakeS3 s3 = new FakeS3()) {
+            Repository copy = Repository.init(s3.storage(home), Optional.empty(), Optional.empty(), now);
+            s3.duringFirstUpload(() -> {
+                jobs.remove().run();
+                assertThatCode(this::pruneAfterGracePeriod).doesNotThrowAnyException();
+            });
+            CtlRun.Setup ctl = CtlRun.with(home);
+            s3.environment().forEach(ctl::environment);
 
-CtlRun run = ctl.run("backup", "copy", "--repo", directory.toString(), "--to", copy.location());
+            CtlRun run = ctl.run("backup", "copy", "--repo", directory.toString(), "--to", copy.location());
 
-assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.OK);
-assertThat(copy.verifiedEntries()).extracting(CatalogEntry::mergeLevel).containsExactly(null, 1, 0, 0);
-}
-}
+            assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.OK);
+            assertThat(copy.verifiedEntries())
+                    .extracting(CatalogEntry::mergeLevel)
+                    .containsExactly(null, 1, 0, 0);
+        }
+    }
 
     /** The manual states these numbers. */
     @Test

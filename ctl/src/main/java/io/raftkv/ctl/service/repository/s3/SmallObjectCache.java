@@ -1,11 +1,11 @@
 package io.raftkv.ctl.service.repository.s3;
 
-import java.util.Objects;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -39,8 +39,9 @@ final class SmallObjectCache {
      */
     synchronized Map<String, byte[]> read(List<S3Object> listed, Function<S3Object, String> name) throws IOException {
         cache.keySet().retainAll(listed.stream().map(S3Object::key).collect(Collectors.toSet()));
-        List<S3Object> uncached =
-                listed.stream().filter(each -> each.eTag() == null || !isCached(each)).toList();
+        List<S3Object> uncached = listed.stream()
+                .filter(each -> each.eTag() == null || !isCached(each))
+                .toList();
         if (!uncached.isEmpty()) {
             fetch(uncached);
         }

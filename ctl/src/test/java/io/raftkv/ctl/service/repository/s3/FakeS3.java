@@ -157,7 +157,7 @@ public final class FakeS3 implements Closeable {
                 + server.getAddress().getPort();
     }
 
-public Map<String, String> environment() {
+    public Map<String, String> environment() {
         return Map.of(
                 "AWS_ENDPOINT_URL", url(),
                 "AWS_ACCESS_KEY_ID", "key",
@@ -349,11 +349,14 @@ public Map<String, String> environment() {
         return taken;
     }
 
-/** Runs the action once, while the first archive is being uploaded. */
-public void duringFirstUpload(Runnable action) {
-trouble(request -> {
-if (request.completes()) { trouble(later -> null); action.run(); }
-return null;
-});
-}
+    /** Runs the action once, while the first archive is being uploaded. */
+    public void duringFirstUpload(Runnable action) {
+        trouble(request -> {
+            if (request.completes()) {
+                trouble(later -> null);
+                action.run();
+            }
+            return null;
+        });
+    }
 }
