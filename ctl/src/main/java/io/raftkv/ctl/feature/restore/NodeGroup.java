@@ -54,7 +54,7 @@ record NodeGroup(Cluster cluster, List<ManagedNode> all) {
                             ExitCode.REFUSED,
                             "'" + invocation.context().name() + "' no longer has a node " + restoreDestination.node()
                                     + " with its data in " + restoreDestination.data(),
-                            "raftkvctl context show; to add the node again: raftkvctl context add --replace")));
+                            "raftkvctl context show; to add the node again: raftkvctl context set --node")));
         }
         return new NodeGroup(cluster, nodes);
     }

@@ -60,7 +60,7 @@ record QuorumLossCheck(List<Survivor> survivors, Set<String> down, List<KnownMem
                             + survivors.stream()
                                     .map(each -> each.node() + " belongs to cluster " + each.clusterId())
                                     .collect(Collectors.joining(", ")),
-                    "list only one cluster's nodes in the context: raftkvctl context add --replace");
+                    "list only one cluster's nodes in the context: raftkvctl context set --remove-node ID");
         }
     }
 

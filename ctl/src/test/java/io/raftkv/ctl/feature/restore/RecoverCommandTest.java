@@ -1,5 +1,10 @@
 package io.raftkv.ctl.feature.restore;
 
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.context.Context;
+import java.time.Duration;
+import java.util.Optional;
+import io.raftkv.api.cluster.RemoveRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
@@ -193,6 +198,20 @@ final class RecoverCommandTest {
         assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.OK);
         assertThat(run.outLines().get(0)).isEqualTo("PLAN  Recover prod from node1, without node2, node3");
     }
+
+@Test void shouldNotCountARemovedNodeOfAnOutdatedContextAsLost() throws Exception {
+try (AgentClient colleague = AgentClient.of(Context.of("prod", List.of(cluster.node(1).url())), Optional.empty(), Duration.ofSeconds(30))) {
+colleague.remove(new RemoveRequest("node3", null));
+}
+hosts.start(1, "active");
+cluster.node(1).replaying(1000, 1003);
+isGone(2);
+isGone(3);
+
+CtlRun run = run("recover", "quorum", "--dry-run");
+
+assertThat(run.outLines()).as(run.err()).startsWith("PLAN  Recover prod from node1, without node2");
+}
 
     @Test
     void shouldSuggestStartingNodesWhenMajorityIsIntact() throws Exception {
