@@ -30,7 +30,7 @@ public record KitStatus(KitState state, String description) {
                     .map(records -> of(client, records.get("")))
                     .orElse(new KitStatus(KitState.UNKNOWN, "the agents are too old to record a recovery kit"));
         } catch (CtlException e) {
-            return new KitStatus(KitState.UNKNOWN, "the recovery kit was not checked: " + e.getMessage());
+            return new KitStatus(KitState.UNKNOWN, "cannot read the recovery kit's record: " + e.getMessage());
         }
     }
 
