@@ -47,26 +47,26 @@ public final class CheckpointingWriter implements AutoCloseable {
 
     private void run() {
         try {
-            while (!stopped) {
+            Mark candidate = null;while (!stopped) {
                 Write write = new Write("key" + random.nextInt(KEYS), "value " + writes.size());
-                client.put(write.key().getBytes(UTF_8), write.value().getBytes(UTF_8), WriteCondition.ALWAYS);
+                long revision = client.put(write.key().getBytes(UTF_8), write.value().getBytes(UTF_8), WriteCondition.ALWAYS);
                 writes.add(write);
-                if (random.nextInt(4) == 0) {
-                    mark();
-                }
+                // A backup records its position concurrently, which may have changed the state before the mark's time.
+if (candidate != null && revision == candidate.state().revision() + 1) { marks.add(candidate); }
+candidate = random.nextInt(4) == 0 ? mark() : null;
             }
         } catch (RuntimeException e) {
             failure = e;
         }
     }
 
-    private void mark() {
+    private Mark mark() {
         HashResponse state = client.hash();
         long at = System.currentTimeMillis();
         while (System.currentTimeMillis() <= at) {
             Thread.onSpinWait();
         }
-        marks.add(new Mark(at, writes.size(), state));
+        return new Mark(at, writes.size(), state);
     }
 
     public List<Mark> marks() {
