@@ -47,13 +47,17 @@ public final class CheckpointingWriter implements AutoCloseable {
 
     private void run() {
         try {
-            Mark candidate = null;while (!stopped) {
+            Mark candidate = null;
+            while (!stopped) {
                 Write write = new Write("key" + random.nextInt(KEYS), "value " + writes.size());
-                long revision = client.put(write.key().getBytes(UTF_8), write.value().getBytes(UTF_8), WriteCondition.ALWAYS);
+                long revision =
+                        client.put(write.key().getBytes(UTF_8), write.value().getBytes(UTF_8), WriteCondition.ALWAYS);
                 writes.add(write);
                 // A backup records its position concurrently, which may have changed the state before the mark's time.
-if (candidate != null && revision == candidate.state().revision() + 1) { marks.add(candidate); }
-candidate = random.nextInt(4) == 0 ? mark() : null;
+                if (candidate != null && revision == candidate.state().revision() + 1) {
+                    marks.add(candidate);
+                }
+                candidate = random.nextInt(4) == 0 ? mark() : null;
             }
         } catch (RuntimeException e) {
             failure = e;

@@ -332,8 +332,8 @@ record PreparedRestore(
             return new CtlException(
                     ExitCode.USAGE,
                     node.id() + " cannot be stopped and started: " + cause.getMessage(),
-                    "if it runs on another machine: raftkvctl context set " + context.name()
-                            + " --node id=" + node.id() + ",ssh=HOST. For a stopped node on this machine: --data-dir DIR",
+                    "if it runs on another machine: raftkvctl context set " + context.name() + " --node id=" + node.id()
+                            + ",ssh=HOST. For a stopped node on this machine: --data-dir DIR",
                     cause);
         }
 
@@ -374,7 +374,8 @@ record PreparedRestore(
                                 ExitCode.REFUSED,
                                 node.id() + " keeps its data in " + directory + ", but the inventory says "
                                         + node.dataDirectory(),
-                                "raftkvctl context set " + context.name() + " --node id=" + node.id() + ",data_dir=" + directory);
+                                "raftkvctl context set " + context.name() + " --node id=" + node.id() + ",data_dir="
+                                        + directory);
                     });
             unsecured |= !described.isTrue("auth.enabled").orElseGet(invocation::hasToken)
                     || described.next().value(SecurityMode.ANONYMOUS).equals(Optional.of("admin"));

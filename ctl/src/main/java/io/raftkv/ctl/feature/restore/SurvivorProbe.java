@@ -1,8 +1,8 @@
 package io.raftkv.ctl.feature.restore;
 
-import io.raftkv.api.cluster.RemovedNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.HealthProblem;
+import io.raftkv.api.cluster.RemovedNode;
 import io.raftkv.api.node.HealthResponse;
 import io.raftkv.api.node.StatsResponse;
 import io.raftkv.ctl.base.client.AgentClient;
@@ -241,11 +241,15 @@ final class SurvivorProbe {
             extent = SurvivorLogExtent.reported(
                     stats.raft().lastIndex(), stats.raft().commitIndex());
             if (stats.raft().commitIndex() >= stats.raft().lastIndex()) {
-                members = membersOf(clusterStatus); } else if (stats.raft().commitIndex() > stats.snapshot().lastIndex()) {
-// The agent has had a leader since it started, so its list of removed nodes is current.
-List<String> removed = agent.nodes().removed().stream().map(RemovedNode::id).toList();
-members = members.stream().filter(member -> !removed.contains(member.name())).toList();
-}
+                members = membersOf(clusterStatus);
+            } else if (stats.raft().commitIndex() > stats.snapshot().lastIndex()) {
+                // The agent has had a leader since it started, so its list of removed nodes is current.
+                List<String> removed =
+                        agent.nodes().removed().stream().map(RemovedNode::id).toList();
+                members = members.stream()
+                        .filter(member -> !removed.contains(member.name()))
+                        .toList();
+            }
             fenceReason = fenceReason(agent.health(), stats);
         } catch (CtlException noStats) {
             // The node counts as empty until its files are read.

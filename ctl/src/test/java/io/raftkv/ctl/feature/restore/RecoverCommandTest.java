@@ -1,21 +1,21 @@
 package io.raftkv.ctl.feature.restore;
 
-import io.raftkv.ctl.base.client.AgentClient;
-import io.raftkv.ctl.base.context.Context;
-import java.time.Duration;
-import java.util.Optional;
-import io.raftkv.api.cluster.RemoveRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.cluster.RemoveRequest;
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.FakeCluster;
 import io.raftkv.ctl.testing.FakeHosts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -199,19 +199,21 @@ final class RecoverCommandTest {
         assertThat(run.outLines().get(0)).isEqualTo("PLAN  Recover prod from node1, without node2, node3");
     }
 
-@Test void shouldNotCountARemovedNodeOfAnOutdatedContextAsLost() throws Exception {
-try (AgentClient colleague = AgentClient.of(Context.of("prod", List.of(cluster.node(1).url())), Optional.empty(), Duration.ofSeconds(30))) {
-colleague.remove(new RemoveRequest("node3", null));
-}
-hosts.start(1, "active");
-cluster.node(1).replaying(1000, 1003);
-isGone(2);
-isGone(3);
+    @Test
+    void shouldNotCountARemovedNodeOfAnOutdatedContextAsLost() throws Exception {
+        try (AgentClient colleague = AgentClient.of(
+                Context.of("prod", List.of(cluster.node(1).url())), Optional.empty(), Duration.ofSeconds(30))) {
+            colleague.remove(new RemoveRequest("node3", null));
+        }
+        hosts.start(1, "active");
+        cluster.node(1).replaying(1000, 1003);
+        isGone(2);
+        isGone(3);
 
-CtlRun run = run("recover", "quorum", "--dry-run");
+        CtlRun run = run("recover", "quorum", "--dry-run");
 
-assertThat(run.outLines()).as(run.err()).startsWith("PLAN  Recover prod from node1, without node2");
-}
+        assertThat(run.outLines()).as(run.err()).startsWith("PLAN  Recover prod from node1, without node2");
+    }
 
     @Test
     void shouldSuggestStartingNodesWhenMajorityIsIntact() throws Exception {

@@ -147,7 +147,8 @@ final class RestoreNodeSelectorTest {
         Path file = home.resolve("host3/config.yaml");
         Files.writeString(file, Files.readString(file).replace("data_dir: ", "data_dir: /srv"));
 
-        assertRefused(ExitCode.REFUSED, "node3 keeps its data in /srv" + hosts.data(3), "--node id=node3,data_dir=/srv");
+        assertRefused(
+                ExitCode.REFUSED, "node3 keeps its data in /srv" + hosts.data(3), "--node id=node3,data_dir=/srv");
     }
 
     @Test
