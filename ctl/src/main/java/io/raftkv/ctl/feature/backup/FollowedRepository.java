@@ -47,7 +47,7 @@ record FollowedRepository(
         Repository repository = Repository.open(storage);
         try (RepositoryLock lock = lockToAdd(repository)) {
             repository.renewMarker(warnings);
-            return writer(repository, lock, origin).start(gapCause);
+            return writer(lock, origin).start(gapCause);
         }
     }
 
@@ -56,7 +56,7 @@ record FollowedRepository(
         Repository repository = Repository.open(storage);
         try (RepositoryLock lock = lockToAdd(repository)) {
             return repository.isStillVerified(chain.end())
-                    ? Optional.of(writer(repository, lock, origin).extend(chain, Optional.of(mergeLevel)))
+                    ? Optional.of(writer(lock, origin).extend(chain, Optional.of(mergeLevel)))
                     : Optional.empty();
         }
     }
@@ -105,7 +105,9 @@ record FollowedRepository(
         return repository.lockToAdd(RepositoryLock.FOLLOW_OPERATION, Optional.empty(), warnings);
     }
 
-    private ChainWriter writer(Repository repository, RepositoryLock lock, BackupFetcher origin) throws IOException {
+    /** Opens the repository again, because its key may have been rotated before the lock was acquired. */
+    private ChainWriter writer(RepositoryLock lock, BackupFetcher origin) throws IOException {
+        Repository repository = Repository.open(storage);
         return new ChainWriter(
                 repository,
                 lock,
