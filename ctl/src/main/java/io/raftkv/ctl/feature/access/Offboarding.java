@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 final class Offboarding {
     private static final List<String> OUTSIDE_RAFTKV = List.of(
             "remove the person's SSH and sudo access to the nodes and workstations; root can read the new secrets",
-            "remove the person's access to the backup storage and the vault; the old key decrypts old backups",
+            "remove the person's access to the backups and recovery kits; the old key decrypts old backups",
             "change any passwords and other secrets that are stored as values in the cluster");
 
     private final Invocation invocation;
