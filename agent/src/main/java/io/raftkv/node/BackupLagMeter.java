@@ -22,7 +22,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Measures the age of the first change after a log entry. Bookkeeping entries are not changes: an idle cluster writes
- * them too, and so does every backup. The meter reads the WAL on demand, so it adds nothing to the write path. Thread-safe.
+ * them too, and so does every backup. The meter reads the WAL on demand, so it adds nothing to the write path.
+ * Thread-safe.
  */
 final class BackupLagMeter {
     private static final KeyRange POSITION_KEYS = KeyRange.prefix(ClusterRecordCache.key(BackupPosition.RECORD_PREFIX));

@@ -18,7 +18,8 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
 /**
- * Encrypts a recovery kit like an archive, with a key that PBKDF2 (RFC 8018) derives from a passphrase. See {@code agent/docs/formats/kit.md}.
+ * Encrypts a recovery kit like an archive, with a key that PBKDF2 (RFC 8018) derives from a passphrase. See
+ * {@code agent/docs/formats/kit.md}.
  */
 public final class KitEncryption {
     private static final byte[] MAGIC = "RKVRCKIT".getBytes(StandardCharsets.US_ASCII);

@@ -12,8 +12,8 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Implements {@link RecordService} on a running node. Records are ordinary writes to the system key space, which members
- * of every version replicate.
+ * Implements {@link RecordService} on a running node. Records are ordinary writes to the system key space, which
+ * members of every version replicate.
  */
 public final class RaftRecordService implements RecordService {
     private static final int RECORDS_MAX = 1_000;

@@ -11,7 +11,10 @@ import java.util.Arrays;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** The {@code --passphrase-file} option. The passphrase itself is never an argument, because other users can read the process list. */
+/**
+ * The {@code --passphrase-file} option. The passphrase itself is never an argument, because other users can read the
+ * process list.
+ */
 public final class PassphraseOption {
     private static final String VARIABLE = "RAFTKVCTL_PASSPHRASE_FILE";
     private static final int CHARACTERS_MIN = 12;
@@ -34,7 +37,10 @@ public final class PassphraseOption {
         return option;
     }
 
-    /** Returns the path for an operation journal, or {@code null} if another process could not read the passphrase from it. */
+    /**
+     * Returns the path for an operation journal, or {@code null} if another process could not read the passphrase from
+     * it.
+     */
     public String file() {
         return file != null && Files.isRegularFile(file) ? file.toAbsolutePath().toString() : null;
     }

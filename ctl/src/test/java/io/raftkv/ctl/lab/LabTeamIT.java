@@ -17,7 +17,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two administrators take turns at maintaining a secured cluster. Each test continues from the previous test's state. */
+/**
+ * Two administrators take turns at maintaining a secured cluster. Each test continues from the previous test's state.
+ */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class LabTeamIT {
     @TempDir

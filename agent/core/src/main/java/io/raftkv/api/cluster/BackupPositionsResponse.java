@@ -7,7 +7,8 @@ import java.util.UUID;
 /**
  * The response to {@code GET /admin/backup/position}.
  *
- * @param lagMs the age of the first change after the requested index, or 0 if there is none; {@code null} if no index was requested or this node's WAL does not contain it
+ * @param lagMs the age of the first change after the requested index, or 0 if there is none; {@code null} if no index
+ *     was requested or this node's WAL does not contain it
  */
 public record BackupPositionsResponse(
         UUID clusterId, long epoch, long appliedIndex, Long lagMs, List<BackupPositionStatus> positions) {

@@ -5,7 +5,8 @@ package io.raftkv.ctl.base.client;
  *
  * @param stale whether to skip the quorum check that the node has every acknowledged write
  * @param kibibytesPerSecond the rate limit, or 0 for none other than the agent's own throttling in favor of clients
- * @param compressLocally whether this process compresses incremental backups, which saves CPU time on the node but uses more bandwidth
+ * @param compressLocally whether this process compresses incremental backups, which saves CPU time on the node but uses
+ *     more bandwidth
  */
 public record BackupRequestOptions(boolean stale, int kibibytesPerSecond, boolean compressLocally) {
     public BackupRequestOptions(boolean stale, int kibibytesPerSecond) {

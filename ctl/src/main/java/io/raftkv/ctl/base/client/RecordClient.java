@@ -14,8 +14,9 @@ public record RecordClient(AgentClient client) {
     private static final String PATH = "/admin/records";
 
     /**
-     * Returns the records under a prefix, keyed by the rest of their names, or empty if the agent is too old. They come from
-     * the responding agent's local state, so no quorum is needed. Records that are not valid for the type are omitted.
+     * Returns the records under a prefix, keyed by the rest of their names, or empty if the agent is too old. They come
+     * from the responding agent's local state, so no quorum is needed. Records that are not valid for the type are
+     * omitted.
      */
     public <T> Optional<SortedMap<String, ClusterRecord<T>>> list(String prefix, Class<T> type) {
         return ifSupported(() -> {

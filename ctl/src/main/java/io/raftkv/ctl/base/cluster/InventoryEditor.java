@@ -8,7 +8,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Changes a context's inventory together with the nodes' endpoints. Other endpoints, such as load balancers, are kept. */
+/**
+ * Changes a context's inventory together with the nodes' endpoints. Other endpoints, such as load balancers, are kept.
+ */
 public final class InventoryEditor {
     private InventoryEditor() {}
 

@@ -11,8 +11,8 @@ import java.util.random.RandomGenerator;
 /**
  * Finds unused loopback ports.
  *
- * <p>The ports are outside Linux's ephemeral range (32768 to 60999), so that an outgoing connection cannot take an agent's
- * port while the agent is down.
+ * <p>The ports are outside Linux's ephemeral range (32768 to 60999), so that an outgoing connection cannot take an
+ * agent's port while the agent is down.
  */
 public final class FreePortFinder {
     // A port looks free while its agent is down, so test processes that run in parallel each set their own range.

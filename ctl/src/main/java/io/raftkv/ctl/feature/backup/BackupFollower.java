@@ -106,7 +106,10 @@ final class BackupFollower {
         }
     }
 
-    /** Returns the time before which a failed step must not be retried, because each attempt at a full backup is expensive. */
+    /**
+     * Returns the time before which a failed step must not be retried, because each attempt at a full backup is
+     * expensive.
+     */
     Duration retryDelay() {
         return chain == null ? backoff : Duration.ZERO;
     }

@@ -101,7 +101,9 @@ final class DrillTarget {
         return download(new Cataloged(repository, owner, selected, RestoreTarget.LATEST), key);
     }
 
-    /** Returns a target for a random moment in a cluster's recovery window. See {@link #cataloged} for the parameters. */
+    /**
+     * Returns a target for a random moment in a cluster's recovery window. See {@link #cataloged} for the parameters.
+     */
     static DrillTarget randomMoment(
             Repository repository,
             RepositoryIdentity owner,

@@ -82,7 +82,10 @@ final class HttpBackupFetcher implements BackupFetcher {
         };
     }
 
-    /** Opens a stream from the next agent that responds. If none does, throws the last agent's error, with the others suppressed. */
+    /**
+     * Opens a stream from the next agent that responds. If none does, throws the last agent's error, with the others
+     * suppressed.
+     */
     private BackupStream open(Optional<Continuation> parent) {
         List<CtlException> earlier = new ArrayList<>();
         while (true) {

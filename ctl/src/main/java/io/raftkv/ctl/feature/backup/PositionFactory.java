@@ -28,8 +28,8 @@ record PositionFactory(UUID repository, String name, Duration interval) {
     }
 
     /**
-     * Returns a position that claims no progress, but retains the WAL from now on. Otherwise, the nodes could delete the
-     * entries after a full backup while it is still being uploaded.
+     * Returns a position that claims no progress, but retains the WAL from now on. Otherwise, the nodes could delete
+     * the entries after a full backup while it is still being uploaded.
      */
     BackupPosition beforeFullBackup(BackupPositionsResponse cluster, Instant now) {
         Optional<BackupPosition> recorded =

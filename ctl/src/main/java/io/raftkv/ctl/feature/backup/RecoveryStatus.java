@@ -20,13 +20,16 @@ import java.util.Optional;
  * The part of {@code backup status} that shows which moments can be restored, and what would be lost now.
  *
  * @param lagMillis the age of the oldest change that cannot be restored, or {@code null} if there is no usable backup
- * @param lagUnconfirmed why the cluster did not report the lag, which is then the age of the last restorable moment; otherwise {@code null}
+ * @param lagUnconfirmed why the cluster did not report the lag, which is then the age of the last restorable moment;
+ *     otherwise {@code null}
  */
 record RecoveryStatus(List<RecoveryWindow> windows, Long lagMillis, String lagUnconfirmed) {
     /** The status of a repository must not take long when its cluster is down. */
     private static final Duration CLUSTER_TIMEOUT = Duration.ofSeconds(3);
 
-    /** Measures the lag of the live cluster if it responds, and otherwise that of the cluster with the newest backup. */
+    /**
+     * Measures the lag of the live cluster if it responds, and otherwise that of the cluster with the newest backup.
+     */
     static RecoveryStatus of(Invocation invocation, List<RecoveryWindow> windows, Instant now) {
         Optional<RecoveryRange> last = windows.stream()
                 .flatMap(window -> window.last().stream())

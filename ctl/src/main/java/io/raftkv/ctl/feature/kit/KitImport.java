@@ -42,7 +42,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The local changes that import a recovery kit. The constructor plans and validates them without writing anything. The context file is written last, and an interrupted import can be repeated.
+ * The local changes that import a recovery kit. The constructor plans and validates them without writing anything. The
+ * context file is written last, and an interrupted import can be repeated.
  */
 final class KitImport {
     /** The files that mark a CA rotation in progress. They must not outlive the CA that they belong to. */
@@ -224,7 +225,9 @@ final class KitImport {
                         || localKey.get().find(kitKey.get().id()).isPresent());
     }
 
-    /** Updates an older key file in place, because backup schedules refer to its path. A newer key file is unchanged. */
+    /**
+     * Updates an older key file in place, because backup schedules refer to its path. A newer key file is unchanged.
+     */
     private Path planKey(BackupKey key, Optional<Path> configured) {
         Path file = configured
                 .filter(path -> readKey(path).isPresent())
@@ -273,7 +276,9 @@ final class KitImport {
         contextFile.save();
     }
 
-    /** Copies a file to {@code retired/}, under a name that depends on its content so that no other copy is replaced. */
+    /**
+     * Copies a file to {@code retired/}, under a name that depends on its content so that no other copy is replaced.
+     */
     private static void retire(Path file) throws IOException {
         byte[] content = Files.readAllBytes(file);
         write(

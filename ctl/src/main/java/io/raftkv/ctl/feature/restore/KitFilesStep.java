@@ -22,7 +22,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Writes a node's secret, TLS files and systemd drop-ins from the recovery kit, after copying the host's own files aside. The configuration template is written last and marks the step as complete, so checking the step needs no passphrase.
+ * Writes a node's secret, TLS files and systemd drop-ins from the recovery kit, after copying the host's own files
+ * aside. The configuration template is written last and marks the step as complete, so checking the step needs no
+ * passphrase.
  */
 record KitFilesStep(Invocation invocation, String operation, KitAssignment assignment, Supplier<RecoveryKit> kit)
         implements Step {
@@ -54,7 +56,9 @@ record KitFilesStep(Invocation invocation, String operation, KitAssignment assig
         systemctl daemon-reload
         """;
 
-    /** Deletes the copies that equal the current or the packaged file, because a copied secret would survive rotation. */
+    /**
+     * Deletes the copies that equal the current or the packaged file, because a copied secret would survive rotation.
+     */
     private static final String CLEAN_UP = """
         [ -d "$aside" ] || exit 0
         for file; do

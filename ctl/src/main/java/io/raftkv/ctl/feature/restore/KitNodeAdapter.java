@@ -16,7 +16,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Adapts a recovery kit's configurations to the new nodes. A host with a name from the kit gets that node's files. Any other host gets the first node's files with its own ID and addresses.
+ * Adapts a recovery kit's configurations to the new nodes. A host with a name from the kit gets that node's files. Any
+ * other host gets the first node's files with its own ID and addresses.
  *
  * @param securing whether TLS and authentication are added to an unsecured configuration
  */

@@ -28,7 +28,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Defines the {@code recover cluster} operation, which combines the steps of {@code cluster create} and {@code restore run}. No agent starts before its security settings and the restored data are in place, so clients never reach an empty cluster. There is no automatic rollback.
+ * Defines the {@code recover cluster} operation, which combines the steps of {@code cluster create} and
+ * {@code restore run}. No agent starts before its security settings and the restored data are in place, so clients
+ * never reach an empty cluster. There is no automatic rollback.
  */
 public final class RebuildOperation implements OperationKind {
     private final Invocation invocation;

@@ -100,7 +100,8 @@ record RebuildTarget(
     }
 
     /**
-     * Returns the new context. It has no token, and its endpoints begin with the nodes because a load balancer may be lost too.
+     * Returns the new context. It has no token, and its endpoints begin with the nodes because a load balancer may be
+     * lost too.
      *
      * @param caFile the certificate of the context's own CA
      */

@@ -21,7 +21,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Revokes the restored admin tokens, which may have been revoked after the backup. Their names are saved locally first, so that a resumed operation can report them. Once the step has finished, it ignores administrators who log in again.
+ * Revokes the restored admin tokens, which may have been revoked after the backup. Their names are saved locally first,
+ * so that a resumed operation can report them. Once the step has finished, it ignores administrators who log in again.
  *
  * @param bootstrapUrl the only node that is certain to be running
  */

@@ -3,7 +3,8 @@ package io.raftkv.ctl.service.kit;
 import java.util.List;
 
 /**
- * A context in a recovery kit, with file contents instead of paths and without the personal token. Absent values are {@code null}.
+ * A context in a recovery kit, with file contents instead of paths and without the personal token. Absent values are
+ * {@code null}.
  *
  * @param pinned whether the context rejects other cluster IDs
  * @param trustsOwnCa whether the context trusts the CA directory's certificate file

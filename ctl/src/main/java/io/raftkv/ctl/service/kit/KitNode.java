@@ -13,7 +13,8 @@ import java.util.Optional;
  * @param configuration the content of {@code config.yaml}
  * @param environment the content of {@code raftkv.env}, which holds the JWT secret
  * @param files the TLS files and systemd drop-ins, by absolute path
- * @param certificateNames the names in {@code node.pem} if the kit's CA can reissue that file, which is then omitted; otherwise empty
+ * @param certificateNames the names in {@code node.pem} if the kit's CA can reissue that file, which is then omitted;
+ *     otherwise empty
  */
 public record KitNode(
         String id,

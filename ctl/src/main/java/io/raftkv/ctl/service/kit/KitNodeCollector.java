@@ -77,7 +77,10 @@ record KitNodeCollector(AgentClient client, HostConnector hosts, Output output, 
                 names);
     }
 
-    /** @throws CtlException if raftkvctl created the node's CA on another workstation, because the kit would lack its key */
+    /**
+     * @throws CtlException if raftkvctl created the node's CA on another workstation, because the kit would lack its
+     *     key
+     */
     private boolean canReissue(TlsDirectory directory) {
         X509Certificate certificate = directory.nodeCertificate().orElseThrow(directory::missingCertificateError);
         if (PemFiles.isSignedByAny(certificate, authorities)) {

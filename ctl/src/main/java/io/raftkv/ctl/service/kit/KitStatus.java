@@ -56,7 +56,8 @@ public record KitStatus(KitState state, String description) {
     }
 
     /**
-     * Names the credentials that were rotated after a kit was created. Only the cluster's own timestamps are compared, so the workstation's clock does not matter.
+     * Names the credentials that were rotated after a kit was created. Only the cluster's own timestamps are compared,
+     * so the workstation's clock does not matter.
      *
      * @param known see {@link RecoveryKit#rotations}
      */

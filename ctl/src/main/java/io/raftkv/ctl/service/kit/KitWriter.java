@@ -38,7 +38,9 @@ import java.util.stream.Stream;
  * @param context the stored context, without command-line overrides
  */
 public record KitWriter(ContextStore store, Context context, AgentClient client, HostConnector hosts, Output output) {
-    /** @throws CtlException if the kit would lack a member, the CA or the current backup key; nothing is written then */
+    /**
+     * @throws CtlException if the kit would lack a member, the CA or the current backup key; nothing is written then
+     */
     public RecoveryKit write(Path file, char[] passphrase, ClusterStatus status, List<NamedRepository> repositories)
             throws IOException {
         RecoveryKit kit = collect(status, repositories);

@@ -36,7 +36,8 @@ import java.util.function.BinaryOperator;
  * @param drill the last test restore, or {@code null} if there was none
  * @param deletingSinceMillis the time at which deletion began, after which the entry no longer counts as a backup;
  *     otherwise {@code null}
- * @param mergeLevel the {@link MergePolicy} level of an incremental archive from continuous backup; otherwise {@code null}
+ * @param mergeLevel the {@link MergePolicy} level of an incremental archive from continuous backup; otherwise
+ *     {@code null}
  * @param fullReason why the previous chain could not be continued up to this full backup; otherwise {@code null}
  */
 public record CatalogEntry(

@@ -64,7 +64,9 @@ public final class MergePolicy {
         return base(chain, firstIndex, FINAL_LEVEL - 1).end().last().index();
     }
 
-    /** Returns the chain without its trailing archives up to the level. Manual and scheduled backups are never merged. */
+    /**
+     * Returns the chain without its trailing archives up to the level. Manual and scheduled backups are never merged.
+     */
     private static BackupChain base(BackupChain chain, long firstIndex, int level) {
         int length = chain.archives().size();
         while (length > 1 && isMergeable(chain.archives().get(length - 1), firstIndex, level)) {
@@ -81,9 +83,10 @@ public final class MergePolicy {
     }
 
     /**
-     * Returns the IDs of the continuous backup archives whose entries another verified chain has held for the grace period.
-     * Such an archive may still be the parent of a backup that must be kept. The period ends with the newest backup rather
-     * than the current time, so an interrupted restore keeps its archives for as long as the cluster is down.
+     * Returns the IDs of the continuous backup archives whose entries another verified chain has held for the grace
+     * period. Such an archive may still be the parent of a backup that must be kept. The period ends with the newest
+     * backup rather than the current time, so an interrupted restore keeps its archives for as long as the cluster is
+     * down.
      *
      * @param present one cluster's entries whose archives exist
      */

@@ -9,8 +9,8 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
- * The moments to which one cluster can be restored. A moment counts only if every archive that it needs has the recorded
- * size and passed its last verification.
+ * The moments to which one cluster can be restored. A moment counts only if every archive that it needs has the
+ * recorded size and passed its last verification.
  *
  * @param ranges the restorable periods, oldest first
  */

@@ -326,8 +326,8 @@ public final class Repository {
     }
 
     /**
-     * Returns a chain's archives as local files, oldest first. The newest are downloaded first, because continuous backup
-     * may merge and delete them while a large full backup is being downloaded.
+     * Returns a chain's archives as local files, oldest first. The newest are downloaded first, because continuous
+     * backup may merge and delete them while a large full backup is being downloaded.
      */
     public List<Path> files(BackupChain chain) throws IOException {
         Deque<Path> files = new ArrayDeque<>();

@@ -59,7 +59,9 @@ final class RetentionEvaluator {
                 .toList();
     }
 
-    /** Keeps everything except the archives that merges have superseded. The parameters are those of {@link #evaluate}. */
+    /**
+     * Keeps everything except the archives that merges have superseded. The parameters are those of {@link #evaluate}.
+     */
     static List<RetentionDecision> evaluateMerges(
             List<CatalogEntry> entries, List<CatalogEntry> present, Duration gracePeriod, Map<String, String> pinned) {
         Map<String, List<String>> reasons = new HashMap<>();
@@ -74,7 +76,10 @@ final class RetentionEvaluator {
                 .toList();
     }
 
-    /** Keeps the archive that links a kept backup to the next kept full backup, so that pruning opens no gap between them. */
+    /**
+     * Keeps the archive that links a kept backup to the next kept full backup, so that pruning opens no gap between
+     * them.
+     */
     private static void keepChainEnds(List<CatalogEntry> present, Map<String, List<String>> reasons) {
         Predicate<String> kept = id -> !reasons.getOrDefault(id, List.of()).isEmpty();
         List<CatalogEntry> fulls = present.stream()

@@ -248,8 +248,9 @@ public record BackupSchedule(
     }
 
     /**
-     * Returns a service that is restarted indefinitely. Unlike the other jobs, it has the normal CPU and I/O weight, because a
-     * delay loses data. Only its main process gets SIGTERM, so that ssh stays available to release the repository lock.
+     * Returns a service that is restarted indefinitely. Unlike the other jobs, it has the normal CPU and I/O weight,
+     * because a delay loses data. Only its main process gets SIGTERM, so that ssh stays available to release the
+     * repository lock.
      */
     private String continuousService(String description) {
         return header() + "[Unit]\nDescription=RaftKV " + description

@@ -54,7 +54,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Continuous backup into a real directory, with a manual clock and background jobs that run only when a test says so. */
+/**
+ * Continuous backup into a real directory, with a manual clock and background jobs that run only when a test says so.
+ */
 final class BackupFollowerTest {
     private static final Duration INTERVAL = Duration.ofSeconds(10);
     private static final int UNTIL_MERGE = 24;

@@ -15,7 +15,10 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Runs {@code raftkvctl backup follow} with its default timeouts, and reads its progress from the output of all its runs. */
+/**
+ * Runs {@code raftkvctl backup follow} with its default timeouts, and reads its progress from the output of all its
+ * runs.
+ */
 final class FollowProcess {
     private static final Pattern STORED = Pattern.compile("(b-\\S+) .*, up to index (\\d+)\n");
 
