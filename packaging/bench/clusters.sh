@@ -11,7 +11,8 @@ install_package() { # PACKAGE
     DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends "$1" >/dev/null
 }
 require() { command -v "$1" >/dev/null || install_package "$2"; } # COMMAND PACKAGE
-require etcd etcd-server
+# shellcheck source=etcd.sh
+. "$here/etcd.sh"
 require curl curl
 require jq jq
 require cc gcc
