@@ -307,7 +307,7 @@ public final class AgentAuditLog {
         private AuditedRoutes() {}
 
         /**
-         * Returns true for admin-only changes, full data exports and rejected credentials. Periodic messages between
+         * Returns true for admin-only changes, full data exports and rejected credentials. Messages between
          * members and successful lease renewals are excluded.
          *
          * @param route {@code null} if no route matches
@@ -325,7 +325,9 @@ public final class AgentAuditLog {
             return switch (route.method()) {
                 case "GET", "HEAD" -> exportsData(route);
                 case "PUT" -> !route.template().equals(LEASE) || status >= 400;
-                default -> !route.template().equals(RoutePaths.HELLO);
+                default ->
+                    !route.template().equals(RoutePaths.HELLO)
+                            && !route.template().equals(RoutePaths.FORWARD);
             };
         }
 

@@ -1,38 +1,35 @@
 package io.raftkv.http;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.Json;
 import io.raftkv.node.cluster.PeerConnectionPolicy;
-import io.raftkv.node.write.RequestPhase;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import javax.net.ssl.SSLHandshakeException;
 import org.eclipse.jetty.client.BufferingResponseListener;
 import org.eclipse.jetty.client.BytesRequestContent;
-import org.eclipse.jetty.client.Connection;
 import org.eclipse.jetty.client.HttpClient;
 import org.eclipse.jetty.client.HttpClientTransport;
 import org.eclipse.jetty.client.Request;
+import org.eclipse.jetty.client.Response;
 import org.eclipse.jetty.client.Result;
 import org.eclipse.jetty.client.transport.HttpClientTransportOverHTTP;
 import org.eclipse.jetty.http.HttpCookieStore;
-import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.ClientConnector;
-import org.eclipse.jetty.io.EndPoint.SslSessionData;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.Invocable.InvocationType;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Forwards a request to the leader with the caller's credentials and relays the response. */
+/** Sends forwarded requests to the leader, individually or in batches. */
 public final class LeaderClient implements AutoCloseable {
     private static final int CONNECTIONS_MAX = 256;
     private static final int QUEUED_MAX = 4096;
@@ -44,19 +41,17 @@ public final class LeaderClient implements AutoCloseable {
      */
     static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
 
-    /** Reported by {@link javax.net.ssl.SSLEngine#getSession} until the first handshake is complete. */
-    private static final String NO_CIPHER_SUITE = "SSL_NULL_WITH_NULL_NULL";
+    /** How long requests are sent individually after a batch was rejected, usually by an older version. */
+    private static final Duration BATCH_RETRY_INTERVAL = Duration.ofMinutes(1);
 
-    private static final List<HttpHeader> FORWARDED_HEADERS = List.of(HttpHeader.IF_MATCH, HttpHeader.IF_NONE_MATCH);
-    private static final List<String> FORWARDED_HEADER_NAMES =
-            List.of(ApiHeaders.LEASE, AgentAuditLog.OPERATION, AgentAuditLog.OPERATOR);
-    private static final List<HttpHeader> RELAYED_RESPONSE_HEADERS =
-            List.of(HttpHeader.ETAG, HttpHeader.RETRY_AFTER, HttpHeader.WWW_AUTHENTICATE, HttpHeader.ALLOW);
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderClient.class);
 
     private final HttpClient client;
     private final PeerConnectionPolicy calls;
     private final ForwardingAuthenticator mark;
     private final Duration requestTimeout;
+    private final ForwardBatcher batcher = new ForwardBatcher(this::sendBatch);
+    private volatile long batchingResumesNanos = System.nanoTime();
 
     private LeaderClient(
             HttpClient client, PeerConnectionPolicy calls, ForwardingAuthenticator mark, Duration requestTimeout) {
@@ -110,61 +105,98 @@ public final class LeaderClient implements AutoCloseable {
      */
     void send(Exchange exchange, String leaderHttp, Runnable onNoEffect) {
         String url = calls.resolveRecordedUrl(leaderHttp);
-        boolean withSecrets = calls.sendsCredentialsTo(url);
-        AtomicBoolean begun = new AtomicBoolean();
-        AtomicBoolean written = new AtomicBoolean();
-        long startNanos = System.nanoTime();
-        Request request = requestTo(url)
-                .method(exchange.method())
-                .path(pathAndQuery(exchange))
-                .timeout(remainingMillis(exchange), TimeUnit.MILLISECONDS)
-                // Only the timeout above applies while awaiting the response. It is longer for some routes.
-                .idleTimeout(0, TimeUnit.MILLISECONDS)
-                .headers(headers -> copyHeaders(exchange, withSecrets, headers))
-                .onRequestBegin(beginning -> {
-                    if (exchange.tryMarkSubmitted()) {
-                        begun.set(true);
-                    } else {
-                        beginning.abort(
-                                new CancellationException("the request completed before it could be forwarded"));
-                    }
-                })
-                .onRequestCommit(head -> written.set(true));
-        if (exchange.body().length > 0) {
-            request.body(new BytesRequestContent(contentType(exchange), exchange.body()));
-        }
-        try {
-            request.send(new BufferingResponseListener(RESPONSE_BYTES_MAX) {
-                @Override
-                public void onComplete(Result result) {
-                    exchange.trace().add(RequestPhase.FORWARD, System.nanoTime() - startNanos);
-                    if (result.isSucceeded()) {
-                        relayResponse(exchange, result, getContent(), onNoEffect);
-                    } else if (!written.get() && failedInHandshake(result)) {
-                        exchange.unmarkSubmitted();
-                        onNoEffect.run();
-                    } else {
-                        handleFailure(exchange, result.getFailure(), begun.get(), onNoEffect);
-                    }
-                }
-            });
-        } catch (RejectedExecutionException e) {
-            exchange.error(ErrorCode.OVERLOADED, "too many requests are waiting to be forwarded", null);
+        PendingForward forward = new PendingForward(exchange, url, proofFor(url), onNoEffect);
+        if (System.nanoTime() - batchingResumesNanos >= 0 && ForwardBatcher.accepts(forward)) {
+            batcher.add(forward);
+        } else {
+            sendSingle(forward);
         }
     }
 
-    /**
-     * Jetty begins a request before the TLS handshake, but sends nothing of it until the handshake is complete. A failed
-     * handshake reaches Jetty's reader and writer in a race, and is sometimes reported as a plain end of file. The TLS session
-     * then shows that no cipher suite was negotiated.
-     */
-    private static boolean failedInHandshake(Result result) {
-        if (result.getFailure() instanceof SSLHandshakeException) {
-            return true;
+    private Optional<String> proofFor(String url) {
+        return calls.sendsCredentialsTo(url) ? Optional.of(mark.value()) : Optional.empty();
+    }
+
+    private void sendSingle(PendingForward forward) {
+        submit(forward.request(), List.of(forward), new BufferingResponseListener(RESPONSE_BYTES_MAX) {
+            @Override
+            public void onComplete(Result result) {
+                if (result.isSucceeded()) {
+                    forward.relay(
+                            result.getResponse().getStatus(),
+                            result.getResponse().getHeaders(),
+                            Objects.requireNonNullElse(getContent(), Exchange.EMPTY));
+                } else {
+                    forward.failUnlessRelayed(result);
+                }
+            }
+        });
+    }
+
+    private void sendBatch(List<PendingForward> batch) {
+        if (batch.size() == 1) {
+            sendSingle(batch.get(0));
+            return;
         }
-        Connection connection = result.getRequest().getConnection();
-        SslSessionData tls = connection == null ? null : connection.getSslSessionData();
-        return result.getFailure() instanceof IOException && tls != null && NO_CIPHER_SUITE.equals(tls.cipherSuite());
+        String url = batch.get(0).url();
+        HttpFields.Mutable headers = HttpFields.build()
+                .put(ForwardingAuthenticator.HEADER, proofFor(url).orElse(ForwardingAuthenticator.UNVERIFIED));
+        calls.config()
+                .auth()
+                .clusterToken()
+                .filter(token -> calls.sendsCredentialsTo(url))
+                .ifPresent(token -> headers.put(HttpHeader.AUTHORIZATION, "Bearer " + token.value()));
+        byte[] body = ForwardBatchCodec.encodeRequests(
+                batch.stream().map(PendingForward::request).toList());
+        submit(
+                new ForwardedRequest("POST", RoutePaths.FORWARD, headers, body),
+                batch,
+                new BatchResponseReader(batch, () -> resendIndividually(batch)));
+    }
+
+    private void resendIndividually(List<PendingForward> batch) {
+        LOG.debug(
+                "the leader rejected a batch, forwarding requests individually leader={}",
+                batch.get(0).url());
+        batchingResumesNanos = System.nanoTime() + BATCH_RETRY_INTERVAL.toNanos();
+        batch.forEach(PendingForward::reset);
+        batch.forEach(this::sendSingle);
+    }
+
+    /** Sends one HTTP request on behalf of {@code forwards}, unless any of them times out before it has a connection. */
+    private void submit(ForwardedRequest message, List<PendingForward> forwards, Response.CompleteListener listener) {
+        long timeoutMillis = 1;
+        for (PendingForward forward : forwards) {
+            timeoutMillis = Math.max(timeoutMillis, remainingMillis(forward.exchange()));
+        }
+        try {
+            requestTo(forwards.get(0).url())
+                    .method(message.method())
+                    .path(message.target())
+                    .timeout(timeoutMillis, TimeUnit.MILLISECONDS)
+                    // Only the timeout above applies while awaiting the response. It is longer for some routes.
+                    .idleTimeout(0, TimeUnit.MILLISECONDS)
+                    .headers(headers -> headers.add(message.headers()))
+                    .body(message.body().length == 0 ? null : new BytesRequestContent(message.body()))
+                    .onRequestBegin(request -> begin(request, forwards))
+                    .onRequestCommit(request -> forwards.forEach(PendingForward::onHeadersWritten))
+                    .send(listener);
+        } catch (RejectedExecutionException e) {
+            forwards.forEach(forward -> forward.exchange()
+                    .error(ErrorCode.OVERLOADED, "too many requests are waiting to be forwarded", null));
+        } catch (RuntimeException e) {
+            forwards.forEach(forward -> forward.exchange().fail(e));
+        }
+    }
+
+    private static void begin(Request request, List<PendingForward> forwards) {
+        for (PendingForward forward : forwards) {
+            if (!forward.tryBegin()) {
+                forwards.forEach(PendingForward::reset);
+                request.abort(new CancellationException("a request completed before it could be forwarded"));
+                return;
+            }
+        }
     }
 
     /** Opens a connection to a member or keeps it alive. Failures are ignored. */
@@ -183,105 +215,12 @@ public final class LeaderClient implements AutoCloseable {
         return client.newRequest(member.getHost(), port).scheme(member.getScheme());
     }
 
-    /** Re-encodes the key, so that an unusual encoding cannot violate the HTTP client's URI rules. */
-    private static String pathAndQuery(Exchange exchange) {
-        RawRequestTarget target = exchange.target();
-        Route route = exchange.route();
-        String path = route.hasPathVariable()
-                ? route.pathBeforeVariable() + PercentEncoding.encode(exchange.pathVariable())
-                : target.path();
-        if (route.isConsul()) {
-            // Only known parameters are sent. A token from the query travels as a header, and only where that is safe.
-            return path + "?" + exchange.parameters().encode();
-        }
-        // A request waits on the node that received it, so that it does not occupy one of the few connections to the
-        // leader.
-        String query = target.query() == null ? "" : QueryParameters.withoutWait(target.query());
-        return query.isEmpty() ? path : path + "?" + query;
-    }
-
-    private static String contentType(Exchange exchange) {
-        String sent = exchange.header(HttpHeader.CONTENT_TYPE);
-        return sent == null ? "application/octet-stream" : sent;
-    }
-
     private long remainingMillis(Exchange exchange) {
         Duration limit = exchange.route().timeoutMin().compareTo(requestTimeout) > 0
                 ? exchange.route().timeoutMin()
                 : requestTimeout;
         long spentMillis = (System.nanoTime() - exchange.attemptNanos()) / 1_000_000;
-        return Math.max(1, limit.toMillis() - spentMillis);
-    }
-
-    /**
-     * @param withSecrets if false, the leader accepts anonymous requests and this node has already authorized the
-     *     client
-     */
-    private void copyHeaders(Exchange exchange, boolean withSecrets, HttpFields.Mutable headers) {
-        for (HttpHeader header : FORWARDED_HEADERS) {
-            for (String value : exchange.request().getHeaders().getValuesList(header)) {
-                headers.add(header, value);
-            }
-        }
-        for (String name : FORWARDED_HEADER_NAMES) {
-            String value = exchange.request().getHeaders().get(name);
-            if (value != null) {
-                headers.put(name, value);
-            }
-        }
-        headers.put(Exchange.REQUEST_ID, exchange.requestId());
-        headers.put(ForwardingAuthenticator.HEADER, withSecrets ? mark.value() : ForwardingAuthenticator.UNVERIFIED);
-        if (withSecrets && exchange.authorization() != null) {
-            headers.put(HttpHeader.AUTHORIZATION, exchange.authorization());
-        }
-        headers.put(ForwardedBy.HEADER, ForwardedBy.header(exchange.context().nodeId(), exchange.remoteAddress()));
-    }
-
-    private static void relayResponse(Exchange exchange, Result result, byte[] content, Runnable onNoEffect) {
-        int status = result.getResponse().getStatus();
-        HttpFields headers = result.getResponse().getHeaders();
-        byte[] body = content == null ? Exchange.EMPTY : content;
-        if (status == ErrorCode.NO_LEADER.httpStatus() && isRetryableOnNextLeader(body)) {
-            exchange.unmarkSubmitted();
-            onNoEffect.run();
-            return;
-        }
-        if (status == ErrorCode.CONDITION_FAILED.httpStatus() && exchange.continueWaiting()) {
-            return;
-        }
-        for (HttpHeader header : RELAYED_RESPONSE_HEADERS) {
-            HttpField field = headers.getField(header);
-            if (field != null) {
-                exchange.responseHeader(field);
-            }
-        }
-        exchange.respond(status, headers.getField(HttpHeader.CONTENT_TYPE), body);
-    }
-
-    /**
-     * Returns whether the error is NO_LEADER or DRAINING. A draining or stopping leader rejects requests before
-     * proposing them and transfers leadership.
-     */
-    private static boolean isRetryableOnNextLeader(byte[] body) {
-        try {
-            JsonNode error = Json.mapper().readTree(body);
-            String code = error == null ? "" : error.path("code").asText();
-            return code.equals(ErrorCode.NO_LEADER.name()) || code.equals(ErrorCode.DRAINING.name());
-        } catch (IOException e) {
-            return false;
-        }
-    }
-
-    private static void handleFailure(Exchange exchange, Throwable failure, boolean begun, Runnable onNoEffect) {
-        if (!begun) {
-            onNoEffect.run();
-            return;
-        }
-        exchange.error(
-                exchange.route().effect() == RouteEffect.WRITES ? ErrorCode.OUTCOME_UNKNOWN : ErrorCode.TIMEOUT,
-                "the leader did not respond to the forwarded request ("
-                        + failure.getClass().getSimpleName() + "); it may still take effect",
-                null);
+        return limit.toMillis() - spentMillis;
     }
 
     @Override

@@ -4,6 +4,8 @@ import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.kv.SessionApi;
 import io.raftkv.auth.AuthException;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.RejectedExecutionException;
 import org.eclipse.jetty.http.HttpField;
@@ -44,12 +46,38 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking {
 
     @Override
     public boolean handle(Request request, Response response, Callback callback) {
-        String requestId = requestIdGenerator.resolve(request.getHeaders().get(Exchange.REQUEST_ID));
-        Exchange exchange = new Exchange(context, request, response, callback, requestId);
-        context.recorder().onStarted(exchange);
         // Only the request's own timeout applies while it is served, because a large snapshot can outlast the idle
         // timeout.
         request.addIdleTimeoutListener(idle -> false);
+        accept(request, response, callback);
+        return true;
+    }
+
+    /**
+     * Serves a follower's batch. Each of its requests is dispatched like a request that was forwarded alone, so it is
+     * authenticated, limited, timed out and recorded individually.
+     */
+    public void serveBatch(Exchange batch) {
+        List<ForwardedRequest> requests;
+        try {
+            requests = ForwardBatchCodec.decodeRequests(ByteBuffer.wrap(batch.body()));
+        } catch (IllegalArgumentException e) {
+            throw new ApiException(ErrorCode.BAD_REQUEST, "the body is not a batch of requests: " + e.getMessage());
+        }
+        Response stream = batch.stream(Exchange.BINARY);
+        if (stream == null) {
+            return;
+        }
+        BatchResponseWriter responses = new BatchResponseWriter(batch, stream, requests.size());
+        for (int i = 0; i < requests.size(); i++) {
+            accept(new BatchedRequest(batch.request(), requests.get(i)), responses.responseAt(i), Callback.NOOP);
+        }
+    }
+
+    private void accept(Request request, Response response, Callback callback) {
+        String requestId = requestIdGenerator.resolve(request.getHeaders().get(Exchange.REQUEST_ID));
+        Exchange exchange = new Exchange(context, request, response, callback, requestId);
+        context.recorder().onStarted(exchange);
         try {
             dispatch(exchange);
         } catch (ApiException e) {
@@ -64,14 +92,20 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking {
         } catch (RuntimeException e) {
             exchange.fail(e);
         }
-        return true;
     }
 
     private void dispatch(Exchange exchange) throws AuthException {
-        exchange.target(RawRequestTarget.parse(exchange.connection().target()));
+        exchange.target(RawRequestTarget.parse(
+                exchange.request() instanceof BatchedRequest batched
+                        ? batched.target()
+                        : exchange.connection().target()));
         Route route = route(exchange);
         if (route == null) {
             return;
+        }
+        if (exchange.request() instanceof BatchedRequest
+                && (!route.isBatchable() || route.mayWait(exchange.target().query()))) {
+            throw new ApiException(ErrorCode.BAD_REQUEST, "this request cannot be part of a batch");
         }
         exchange.route(route);
         if (route.execution() != EndpointExecutionMode.PROBE) {

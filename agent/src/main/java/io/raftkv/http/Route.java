@@ -97,6 +97,11 @@ public record Route(
                 || isConsul();
     }
 
+    /** Returns whether followers may forward this route in batches: it writes one key or session, so its response is small. */
+    boolean isBatchable() {
+        return effect == RouteEffect.WRITES && isData() && (hasPathVariable() || template.equals(RoutePaths.SESSIONS));
+    }
+
     public boolean isConsul() {
         return ConsulProtocol.handles(template);
     }

@@ -5,6 +5,9 @@ public final class RoutePaths {
     /** Called only by other agents. */
     public static final String HELLO = "/cluster/hello";
 
+    /** Called only by followers, with a batch of their clients' writes. */
+    public static final String FORWARD = "/cluster/forward";
+
     public static final String WATCH = "/watch";
     public static final String SESSIONS = "/sessions";
 

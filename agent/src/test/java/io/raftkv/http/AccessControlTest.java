@@ -33,6 +33,7 @@ final class AccessControlTest {
             Map.entry("GET /cluster/nodes", Role.PUBLIC),
             Map.entry("GET /cluster/leader", Role.PUBLIC),
             Map.entry("POST /cluster/hello", Role.ADMIN),
+            Map.entry("POST /cluster/forward", Role.ADMIN),
             Map.entry("POST /cluster/join", Role.ADMIN),
             Map.entry("POST /cluster/remove", Role.ADMIN),
             Map.entry("POST /cluster/promote", Role.ADMIN),
@@ -60,7 +61,7 @@ final class AccessControlTest {
             Map.entry("GET /version", Role.PUBLIC));
 
     private static final List<String> OPEN_TO_MEMBERS =
-            List.of("POST /cluster/hello", "POST /cluster/join", "POST /cluster/remove");
+            List.of("POST /cluster/hello", "POST /cluster/forward", "POST /cluster/join", "POST /cluster/remove");
 
     @BeforeAll
     static void start(@TempDir Path history) throws IOException {

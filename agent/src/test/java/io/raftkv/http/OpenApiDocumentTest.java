@@ -53,7 +53,7 @@ import org.junit.jupiter.api.Test;
 /** Compares {@code docs/openapi.yaml} with the route table, the error codes and the API's records. */
 final class OpenApiDocumentTest {
     private static final OpenApiDocument DOCUMENT = new OpenApiDocument();
-    private static final Set<String> MEMBER_ONLY_PATHS = Set.of(RoutePaths.HELLO);
+    private static final Set<String> MEMBER_ONLY_PATHS = Set.of(RoutePaths.HELLO, RoutePaths.FORWARD);
 
     /** The top-level schemas that correspond to a record. Nested records are found through their fields. */
     private static final Map<String, Class<?>> RECORDS = Map.ofEntries(

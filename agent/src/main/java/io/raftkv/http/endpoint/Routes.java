@@ -98,6 +98,13 @@ public final class Routes {
                 membershipChange("/cluster/transfer", cluster::transfer));
     }
 
+    public static List<Route> forwarding(RouteHandler batches) {
+        return List.of(Route.of("POST", RoutePaths.FORWARD, Role.ADMIN, batches)
+                .orClusterMember()
+                .withBody()
+                .writing());
+    }
+
     private static Route membershipChange(String template, RouteHandler routeHandler) {
         return Route.of("POST", template, Role.ADMIN, routeHandler)
                 .withBody()

@@ -122,6 +122,9 @@ final class HttpServerAssembler {
     private final WriteFailureDetector writeFailureDetector;
     private final InsecureClientLog insecureClients;
 
+    /** Created after the routes, and before the first request. */
+    private RequestDispatcher dispatcher;
+
     HttpServerAssembler(
             LoadedConfig loaded, EndpointServices services, PortCertificateMonitor certificates, Metrics metrics) {
         this.config = loaded.config();
@@ -203,7 +206,8 @@ final class HttpServerAssembler {
                 config.auth().anonymousAdmin(),
                 new OriginCheck(config.server().names(), this::memberUrls),
                 new ClientRateLimiter(AccessControl.FAILURES_PER_SECOND, System::nanoTime));
-        server.setHandler(new RequestDispatcher(context, table, access, insecureClients, admission, bodyBytesMax));
+        dispatcher = new RequestDispatcher(context, table, access, insecureClients, admission, bodyBytesMax);
+        server.setHandler(dispatcher);
         server.setErrorHandler(new JsonErrorHandler(context));
         startTimer(connections);
         return connector;
@@ -252,6 +256,7 @@ final class HttpServerAssembler {
                         keySizeBytesMax)
                 .list());
         routes.addAll(Routes.cluster(new ClusterEndpoints(cluster)));
+        routes.addAll(Routes.forwarding(batch -> dispatcher.serveBatch(batch)));
         routes.addAll(Routes.lease(new LeaseEndpoints(leases)));
         routes.addAll(Routes.records(new RecordEndpoints(records)));
         routes.addAll(Routes.backupPositions(new BackupPositionEndpoints(backupPositions, records)));

@@ -27,6 +27,7 @@ public final class AllRoutes {
                         new ConsulServices(null, null, null, null, null), null, null, null, Optional.empty(), null, 0)
                 .list());
         routes.addAll(Routes.cluster(new ClusterEndpoints(null)));
+        routes.addAll(Routes.forwarding(exchange -> {}));
         routes.addAll(Routes.lease(new LeaseEndpoints(null)));
         routes.addAll(Routes.records(new RecordEndpoints(null)));
         routes.addAll(Routes.backupPositions(new BackupPositionEndpoints(null, null)));

@@ -1,0 +1,206 @@
+package io.raftkv.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.Json;
+import io.raftkv.node.write.RequestPhase;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import javax.net.ssl.SSLHandshakeException;
+import org.eclipse.jetty.client.Connection;
+import org.eclipse.jetty.client.Result;
+import org.eclipse.jetty.http.HttpField;
+import org.eclipse.jetty.http.HttpFields;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.io.EndPoint.SslSessionData;
+
+/**
+ * One attempt to forward a request, alone or in a batch. It ends in one of three ways: the leader's response is
+ * relayed, the attempt had no effect and may be repeated, or its outcome is unknown.
+ */
+final class PendingForward {
+    /** Reported by {@link javax.net.ssl.SSLEngine#getSession} until the first handshake is complete. */
+    private static final String NO_CIPHER_SUITE = "SSL_NULL_WITH_NULL_NULL";
+
+    private static final List<HttpHeader> FORWARDED_HEADERS =
+            List.of(HttpHeader.CONTENT_TYPE, HttpHeader.IF_MATCH, HttpHeader.IF_NONE_MATCH);
+    private static final List<String> FORWARDED_HEADER_NAMES =
+            List.of(ApiHeaders.LEASE, AgentAuditLog.OPERATION, AgentAuditLog.OPERATOR);
+    private static final List<HttpHeader> RELAYED_RESPONSE_HEADERS = List.of(
+            HttpHeader.CONTENT_TYPE,
+            HttpHeader.ETAG,
+            HttpHeader.RETRY_AFTER,
+            HttpHeader.WWW_AUTHENTICATE,
+            HttpHeader.ALLOW);
+
+    private final Exchange exchange;
+    private final String url;
+    private final ForwardedRequest request;
+    private final Runnable onNoEffect;
+    private final long startNanos = System.nanoTime();
+    private final AtomicBoolean ended = new AtomicBoolean();
+    private volatile boolean begun;
+    private volatile boolean written;
+
+    /**
+     * @param proof the value that authenticates this node. It is empty if no secrets may be sent, in which case the
+     *     leader accepts anonymous requests and this node has already authorized the client.
+     * @param onNoEffect called if the target is unreachable, drained or not the leader
+     */
+    PendingForward(Exchange exchange, String url, Optional<String> proof, Runnable onNoEffect) {
+        this.exchange = exchange;
+        this.url = url;
+        this.onNoEffect = onNoEffect;
+        this.request = new ForwardedRequest(
+                exchange.method(), pathAndQuery(exchange), headers(exchange, proof), exchange.body());
+    }
+
+    Exchange exchange() {
+        return exchange;
+    }
+
+    /** Returns the leader's base URL. */
+    String url() {
+        return url;
+    }
+
+    ForwardedRequest request() {
+        return request;
+    }
+
+    /** Marks the request as about to be sent. Returns false if it has timed out, after which it must not be sent. */
+    boolean tryBegin() {
+        begun = exchange.tryMarkSubmitted();
+        return begun;
+    }
+
+    void onHeadersWritten() {
+        written = true;
+    }
+
+    /** Reverts {@link #tryBegin} for a request that the leader has certainly not served. */
+    void reset() {
+        begun = false;
+        written = false;
+        exchange.unmarkSubmitted();
+    }
+
+    void relay(int status, HttpFields headers, byte[] body) {
+        if (!end()) {
+            return;
+        }
+        if (status == ErrorCode.NO_LEADER.httpStatus() && isRetryableOnNextLeader(body)) {
+            reset();
+            onNoEffect.run();
+        } else if (status != ErrorCode.CONDITION_FAILED.httpStatus() || !exchange.continueWaiting()) {
+            relayedHeaders(headers).forEach(exchange::responseHeader);
+            exchange.respond(status, null, body);
+        }
+    }
+
+    /** Ends the attempt if the HTTP request has completed without a response for it. */
+    void failUnlessRelayed(Result result) {
+        if (!end()) {
+            return;
+        }
+        if (!begun || (!written && failedInHandshake(result))) {
+            reset();
+            onNoEffect.run();
+            return;
+        }
+        String cause = result.isFailed() ? result.getFailure().getClass().getSimpleName() : "incomplete response";
+        exchange.error(
+                exchange.route().effect() == RouteEffect.WRITES ? ErrorCode.OUTCOME_UNKNOWN : ErrorCode.TIMEOUT,
+                "the leader did not respond to the forwarded request (" + cause + "); it may still take effect",
+                null);
+    }
+
+    private boolean end() {
+        boolean first = ended.compareAndSet(false, true);
+        if (first) {
+            exchange.trace().add(RequestPhase.FORWARD, System.nanoTime() - startNanos);
+        }
+        return first;
+    }
+
+    /** Selects the leader's response headers that are passed on to the client. */
+    static HttpFields relayedHeaders(HttpFields headers) {
+        HttpFields.Mutable relayed = HttpFields.build(RELAYED_RESPONSE_HEADERS.size());
+        for (HttpHeader header : RELAYED_RESPONSE_HEADERS) {
+            HttpField field = headers.getField(header);
+            if (field != null) {
+                relayed.add(field);
+            }
+        }
+        return relayed;
+    }
+
+    /** Re-encodes the key, so that an unusual encoding cannot violate the HTTP client's URI rules. */
+    private static String pathAndQuery(Exchange exchange) {
+        RawRequestTarget target = exchange.target();
+        Route route = exchange.route();
+        String path = route.hasPathVariable()
+                ? route.pathBeforeVariable() + PercentEncoding.encode(exchange.pathVariable())
+                : target.path();
+        if (route.isConsul()) {
+            // Only known parameters are sent. A token from the query travels as a header, and only where that is safe.
+            return path + "?" + exchange.parameters().encode();
+        }
+        // A request waits on the node that received it, so that it does not occupy one of the few connections to the
+        // leader.
+        String query = target.query() == null ? "" : QueryParameters.withoutWait(target.query());
+        return query.isEmpty() ? path : path + "?" + query;
+    }
+
+    private static HttpFields headers(Exchange exchange, Optional<String> proof) {
+        HttpFields.Mutable headers = HttpFields.build();
+        for (HttpHeader header : FORWARDED_HEADERS) {
+            for (String value : exchange.request().getHeaders().getValuesList(header)) {
+                headers.add(header, value);
+            }
+        }
+        for (String name : FORWARDED_HEADER_NAMES) {
+            String value = exchange.request().getHeaders().get(name);
+            if (value != null) {
+                headers.add(name, value);
+            }
+        }
+        headers.add(Exchange.REQUEST_ID, exchange.requestId());
+        headers.add(ForwardingAuthenticator.HEADER, proof.orElse(ForwardingAuthenticator.UNVERIFIED));
+        if (proof.isPresent() && exchange.authorization() != null) {
+            headers.add(HttpHeader.AUTHORIZATION, exchange.authorization());
+        }
+        headers.add(ForwardedBy.HEADER, ForwardedBy.header(exchange.context().nodeId(), exchange.remoteAddress()));
+        return headers;
+    }
+
+    /**
+     * Jetty begins a request before the TLS handshake, but sends nothing of it until the handshake is complete. A failed
+     * handshake reaches Jetty's reader and writer in a race, and is sometimes reported as a plain end of file. The TLS session
+     * then shows that no cipher suite was negotiated.
+     */
+    private static boolean failedInHandshake(Result result) {
+        if (result.getFailure() instanceof SSLHandshakeException) {
+            return true;
+        }
+        Connection connection = result.getRequest().getConnection();
+        SslSessionData tls = connection == null ? null : connection.getSslSessionData();
+        return result.getFailure() instanceof IOException && tls != null && NO_CIPHER_SUITE.equals(tls.cipherSuite());
+    }
+
+    /**
+     * Returns whether the error is NO_LEADER or DRAINING. A draining or stopping leader rejects requests before
+     * proposing them and transfers leadership.
+     */
+    private static boolean isRetryableOnNextLeader(byte[] body) {
+        try {
+            JsonNode error = Json.mapper().readTree(body);
+            String code = error == null ? "" : error.path("code").asText();
+            return code.equals(ErrorCode.NO_LEADER.name()) || code.equals(ErrorCode.DRAINING.name());
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}
