@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
@@ -118,12 +120,24 @@ final class RocksDatabase implements AutoCloseable {
 
     /** The Java binding offers this column family option only on the combined options. */
     private static ColumnFamilyOptions compactingOnDeletion() {
-        try (Options combined = new Options();
+        try (DBOptions unused = new DBOptions();
+                ColumnFamilyOptions base = uncachingDeletedTables();
+                Options combined = new Options(unused, base);
                 var collector = TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
                         TOMBSTONE_WINDOW, TOMBSTONE_WINDOW / 2, 0)) {
             combined.setTablePropertiesCollectorFactory(List.of(collector));
             return new ColumnFamilyOptions(combined);
         }
+    }
+
+    /**
+     * Drops a deleted table's blocks from the block cache. Otherwise, they would fill the whole cache even if the data is
+     * small. The Java binding has no setter for this option; RocksDB's documentation suggests the value.
+     */
+    private static ColumnFamilyOptions uncachingDeletedTables() {
+        Properties options = new Properties();
+        options.setProperty("uncache_aggressiveness", "300");
+        return Objects.requireNonNull(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(options));
     }
 
     private static DBOptions databaseOptions(RocksOptions options) {
