@@ -102,8 +102,8 @@ public final class EngineEventDispatcher implements EngineListener {
     }
 
     @Override
-    public void appended(long lastIndex) {
-        watches.ifPresent(present -> present.onAppended(lastIndex));
+    public boolean hasWatchers() {
+        return watches.isPresent() && watches.get().hasWatchers();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.raftkv.node;
 
 import io.raftkv.node.cluster.LeaderTracker;
+import io.raftkv.raft.CoarseTimeouts;
 import io.raftkv.raft.RaftEngine;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -28,9 +29,8 @@ final class ReadBarrier {
     /** Returns a future that fails with {@link TimeoutException} on timeout, or immediately if there is no leader. */
     CompletableFuture<Long> await() {
         long startNanos = System.nanoTime();
-        return engine.readIndex()
-                .exceptionallyCompose(failure -> retry(failure, startNanos))
-                .orTimeout(requestTimeout.toMillis(), TimeUnit.MILLISECONDS);
+        return CoarseTimeouts.failAfter(
+                requestTimeout, engine.readIndex().exceptionallyCompose(failure -> retry(failure, startNanos)));
     }
 
     private CompletableFuture<Long> retry(Throwable failure, long startNanos) {

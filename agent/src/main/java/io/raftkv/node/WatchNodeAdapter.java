@@ -20,7 +20,7 @@ final class WatchNodeAdapter implements WatchBackend {
     private final ServingGate gate;
     private volatile Running running;
 
-    private record Running(RaftEngine engine, ReadBarrier barrier, LeaderTracker leadership, KvService keys) {}
+    private record Running(ReadBarrier barrier, LeaderTracker leadership, KvService keys) {}
 
     WatchNodeAdapter(ServingGate gate) {
         this.gate = gate;
@@ -28,17 +28,12 @@ final class WatchNodeAdapter implements WatchBackend {
 
     /** Attaches the running engine. Must be called before the first client request. */
     void attach(RaftEngine engine, LeaderTracker leaderTracker, KvService keys, Duration requestTimeout) {
-        running = new Running(engine, new ReadBarrier(engine, requestTimeout), leaderTracker, keys);
+        running = new Running(new ReadBarrier(engine, requestTimeout), leaderTracker, keys);
     }
 
     @Override
     public Optional<ApiException> rejection() {
         return gate.rejection();
-    }
-
-    @Override
-    public boolean isLeader() {
-        return running.engine().isLeader();
     }
 
     @Override
@@ -48,11 +43,6 @@ final class WatchNodeAdapter implements WatchBackend {
                     running.leadership().readFailure(failure).code(),
                     "this node cannot confirm that it has every acknowledged write: try again, or use another node");
         });
-    }
-
-    @Override
-    public CompletableFuture<Long> pollCommitIndex() {
-        return running.engine().readIndexUncoalesced();
     }
 
     @Override

@@ -22,8 +22,10 @@ public interface EngineListener {
     /** Called when this node starts following a leader. */
     default void leaderFound() {}
 
-    /** Called after the log is fsynced up to its new last index. The entries may not be committed yet. */
-    default void appended(long lastIndex) {}
+    /** Returns whether clients are waiting for changes on this node, which must then learn of each commit promptly. */
+    default boolean hasWatchers() {
+        return false;
+    }
 
     /**
      * Called when the log, state machine or disk has failed. The process must exit immediately without sending further

@@ -28,14 +28,6 @@ public interface RaftEngine extends AutoCloseable {
      */
     CompletableFuture<Long> readIndex();
 
-    /**
-     * Like {@link #readIndex}, but starts a separate round immediately, even if others are in flight. A round makes the
-     * leader send its commit index to the voters. The caller must limit its concurrent calls.
-     */
-    default CompletableFuture<Long> readIndexUncoalesced() {
-        return readIndex();
-    }
-
     EngineStatus status();
 
     /** Returns whether this node is the leader. Called for every write. */

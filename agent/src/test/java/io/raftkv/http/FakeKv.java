@@ -55,19 +55,9 @@ public final class FakeKv implements KvService, WatchBackend {
     }
 
     @Override
-    public boolean isLeader() {
-        return true;
-    }
-
-    @Override
     public CompletableFuture<Long> awaitReadIndex() {
         rounds.incrementAndGet();
         return before.get().thenApply(ignored -> 0L);
-    }
-
-    @Override
-    public CompletableFuture<Long> pollCommitIndex() {
-        return awaitReadIndex();
     }
 
     @Override

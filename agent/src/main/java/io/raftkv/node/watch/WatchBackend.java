@@ -10,17 +10,8 @@ public interface WatchBackend {
     /** Returns the reason that the node rejects requests, or empty while it is serving. */
     Optional<ApiException> rejection();
 
-    boolean isLeader();
-
     /** Runs a ReadIndex round, which completes when this node has applied every write acknowledged before the call. */
     CompletableFuture<?> awaitReadIndex();
-
-    /**
-     * Makes the leader send a heartbeat immediately. May fail with any exception.
-     *
-     * @return the leader's commit index, once this node has applied it
-     */
-    CompletableFuture<Long> pollCommitIndex();
 
     /** Reads a key range from local state, up to the given key and byte limits. */
     CompletableFuture<RangeContents> readRange(KeyRange range, boolean values, int maxKeys, long maxBytes);

@@ -20,10 +20,9 @@ public final class WatchHub implements AutoCloseable {
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(3);
 
     private final WatchBuffer buffer;
-    private final WatchBackend node;
     private final LongSupplier nanoClock;
     private final WatcherRegistry watcherRegistry;
-    private final CommitIndexPoller commitPoller;
+
     /** Holds a few events for each watcher, so {@code watch.max_streams} bounds it. */
     private final Queue<Runnable> inbox = new ConcurrentLinkedQueue<>();
 
@@ -45,16 +44,13 @@ public final class WatchHub implements AutoCloseable {
      */
     WatchHub(WatchBackend node, long revision, WatchLimits limits, LongSupplier nanoClock) {
         this.buffer = new WatchBuffer(Math.max(WatchBuffer.MIN_BYTES, limits.historyBytes()), revision);
-        this.node = node;
         this.nanoClock = nanoClock;
         this.watcherRegistry = new WatcherRegistry(buffer, node, this::post, nanoClock, limits);
-        this.commitPoller = new CommitIndexPoller(node, this::post, nanoClock);
     }
 
     /** Buffers applied changes. Called by the apply thread once they are visible to reads. */
     public void onApplied(AppliedChanges trail, StateHeader header) {
         buffer.append(trail, header.revision(), nanoClock.getAsLong());
-        commitPoller.applied(header.applied().index());
         if (hasWatchers) {
             LockSupport.unpark(thread);
         }
@@ -63,18 +59,14 @@ public final class WatchHub implements AutoCloseable {
     /** Resets the buffer after a snapshot has replaced the state. Called by the apply thread. */
     public void onStateReplaced(StateHeader header) {
         buffer.reset(header.revision());
-        commitPoller.applied(header.applied().index());
         if (hasWatchers) {
             LockSupport.unpark(thread);
         }
     }
 
-    /** Records the new last log index. Called by the appending thread. */
-    public void onAppended(long index) {
-        if (hasWatchers && !node.isLeader()) {
-            commitPoller.appended(index);
-            LockSupport.unpark(thread);
-        }
+    /** Returns whether any watch, blocking query or lock request is waiting for changes. */
+    public boolean hasWatchers() {
+        return hasWatchers;
     }
 
     /** Returns a revision up to which all changes are visible to any later read. */
@@ -167,7 +159,7 @@ public final class WatchHub implements AutoCloseable {
             if (!hasWatchers && allEnded != null) {
                 allEnded.complete(true);
             }
-            return hasWatchers ? Math.min(idleNanos, commitPoller.poll()) : idleNanos;
+            return idleNanos;
         } catch (RuntimeException defect) {
             // A watcher may have missed a change. Clients resume from their bookmarks, and stored keys are unaffected.
             watcherRegistry.endAll(WatchDispatcher.terminationFor(defect));

@@ -4,11 +4,11 @@ import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.command.Command;
 import io.raftkv.command.CommandResult;
+import io.raftkv.raft.CoarseTimeouts;
 import io.raftkv.raft.Proposer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -32,8 +32,7 @@ public final class CommandSubmitter {
      * if nothing was proposed on this node.
      */
     public CompletableFuture<CommandResult> submit(Command command, RequestTrace trace) {
-        return proposer.submit(command, trace)
-                .orTimeout(requestTimeout.toMillis(), TimeUnit.MILLISECONDS)
+        return CoarseTimeouts.failAfter(requestTimeout, proposer.submit(command, trace))
                 .handle((result, failure) -> {
                     if (failure != null) {
                         throw new CompletionException(errorMapper.apply(failure));

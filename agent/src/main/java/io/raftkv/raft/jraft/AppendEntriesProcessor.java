@@ -13,6 +13,7 @@ import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.google.protobuf.Message;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 
 /**
  * Processes the leader's entries and heartbeats sequentially, and sends each response as soon as it is ready.
@@ -25,16 +26,18 @@ import java.util.concurrent.Executor;
  */
 final class AppendEntriesProcessor extends NodeRequestProcessor<AppendEntriesRequest> {
     private final DiskOperationTracker diskOperationTracker;
+    private final BooleanSupplier hasWatchers;
     private LogManager log;
 
     /**
      * Creates the processor.
      *
-     * @param executor must be single-threaded, because requests must be handled in the order sent
+     * @param executor must be sequential, because requests must be handled in the order sent
      */
-    AppendEntriesProcessor(Executor executor, DiskOperationTracker diskOperationTracker) {
+    AppendEntriesProcessor(Executor executor, DiskOperationTracker diskOperationTracker, BooleanSupplier hasWatchers) {
         super(executor, AppendEntriesResponse.getDefaultInstance());
         this.diskOperationTracker = diskOperationTracker;
+        this.hasWatchers = hasWatchers;
     }
 
     @Override
@@ -47,7 +50,23 @@ final class AppendEntriesProcessor extends NodeRequestProcessor<AppendEntriesReq
         if (log == null && service instanceof NodeImpl node) {
             log = EngineInternals.field(node, "logManager", LogManager.class);
         }
-        return service.handleAppendEntriesRequest(log == null ? request : skipCompacted(request), done);
+        return service.handleAppendEntriesRequest(
+                log == null ? request : skipCompacted(request), reportingWatchers(done));
+    }
+
+    /** Returns a closure whose acknowledgment requests a {@linkplain CommitNotifier commit notification} if one is needed. */
+    private RpcRequestClosure reportingWatchers(RpcRequestClosure done) {
+        return new RpcRequestClosure(done.getRpcCtx(), defaultResp()) {
+            @Override
+            public void sendResponse(Message response) {
+                done.sendResponse(
+                        hasWatchers.getAsBoolean()
+                                ? response.toBuilder()
+                                        .setUnknownFields(ExtensionField.HAS_WATCHERS.of(1))
+                                        .build()
+                                : response);
+            }
+        };
     }
 
     /**

@@ -4,7 +4,9 @@ import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.InvokeContext;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.impl.BoltRpcClient;
 import com.alipay.sofa.jraft.util.Endpoint;
@@ -43,8 +45,14 @@ final class AsyncConnectRpcClient extends BoltRpcClient {
     private final PeerTrafficRecorder traffic = new PeerTrafficRecorder();
     private final ExecutorService dialExecutor = Executors.newCachedThreadPool(DaemonThreads.factory("raft-dial"));
 
+    private volatile CommitNotifier commitNotifier = new CommitNotifier(peerId -> {});
+
     AsyncConnectRpcClient(com.alipay.remoting.rpc.RpcClient client) {
         super(client);
+    }
+
+    void reportReplicationTo(CommitNotifier notifier) {
+        commitNotifier = notifier;
     }
 
     PeerTrafficRecorder traffic() {
@@ -61,8 +69,8 @@ final class AsyncConnectRpcClient extends BoltRpcClient {
     public void invokeAsync(
             Endpoint endpoint, Object request, InvokeContext context, InvokeCallback callback, long timeoutMillis)
             throws InterruptedException, RemotingException {
-        Object sent = request instanceof RequestVoteRequest vote ? VoterMatchIndexField.attach(vote) : request;
-        InvokeCallback counted = traffic.recordRequest(endpoint, sent, callback);
+        Object sent = withExtensionFields(request);
+        InvokeCallback counted = traffic.recordRequest(endpoint, sent, track(sent, callback));
         try {
             // Before it sends entries, the engine makes sure that there is a connection.
             if (request instanceof AppendEntriesRequest || super.checkConnection(endpoint)) {
@@ -85,6 +93,34 @@ final class AsyncConnectRpcClient extends BoltRpcClient {
             traffic.recordFailure(endpoint);
             throw e;
         }
+    }
+
+    private static Object withExtensionFields(Object request) {
+        if (request instanceof RequestVoteRequest vote) {
+            return VoterMatchIndexField.attach(vote);
+        }
+        return request instanceof ReadIndexRequest read ? ReadIndexProcessor.attachTerm(read) : request;
+    }
+
+    /** Reports replication to the commit notifier, and returns the callback to send the request with. */
+    private InvokeCallback track(Object request, InvokeCallback callback) {
+        if (!(request instanceof AppendEntriesRequest append)) {
+            return request instanceof ReadIndexRequest
+                    ? new InlineResponseCallback(callback, true, response -> {})
+                    : callback;
+        }
+        commitNotifier.onSent(append);
+        // The callback must not retain the entries.
+        String peerId = append.getPeerId();
+        int entries = append.getEntriesCount();
+        long lastIndex = append.getPrevLogIndex() + entries;
+        // The next entries for a lagging member are read from the disk.
+        boolean upToDate = lastIndex >= append.getCommittedIndex();
+        return new InlineResponseCallback(callback, upToDate, response -> {
+            if (entries > 0) {
+                commitNotifier.onAcknowledged(peerId, lastIndex, (AppendEntriesResponse) response);
+            }
+        });
     }
 
     /**

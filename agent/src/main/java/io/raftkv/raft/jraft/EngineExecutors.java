@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * @param completions one thread that completes proposals when many are applied together
  * @param snapshots one thread that creates and publishes checkpoints
- * @param entries one thread that handles the leader's entries and heartbeats, and vote requests
+ * @param entries one thread for the queued tasks of the {@link SerialExecutor} that handles entries, votes and reads
  * @param lock one thread that probes the engine's lock for {@link Watchdog}
  * @param installs a small pool whose threads wait until a snapshot from the leader has arrived or is superseded
  * @param requests a small pool for all other peer requests

@@ -12,12 +12,16 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.error.RaftError;
+import com.alipay.sofa.jraft.rpc.RpcProcessor;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
+import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.rpc.impl.AbstractClientService;
 import com.alipay.sofa.jraft.storage.LogManager;
 import io.raftkv.command.CommandCodec;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.disk.AtomicFile;
+import io.raftkv.raft.CoarseTimeouts;
 import io.raftkv.raft.DiskStall;
 import io.raftkv.raft.EngineOptions;
 import io.raftkv.raft.EngineRole;
@@ -45,6 +49,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -79,6 +85,8 @@ public final class JraftEngine implements RaftEngine {
 
     private final EngineOptions options;
     private final EngineExecutors threads = EngineExecutors.start();
+    private final SerialExecutor peerRequests = new SerialExecutor(threads.entries());
+    private final CommitNotifier commitNotifier = new CommitNotifier(this::sendHeartbeat);
     private final PendingProposals inFlight = new PendingProposals();
     private final AtomicBoolean stopping = new AtomicBoolean();
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -107,7 +115,8 @@ public final class JraftEngine implements RaftEngine {
     private PeerTrafficRecorder traffic;
     private LeaderFailureDetector leaderFailureDetector;
     private Watchdog watchdog;
-    private Lock lock;
+    private volatile Lock lock;
+    private volatile ReplicatorGroup replicators;
     /** No reads are confirmed after a failure, because the engine may count a failed batch of entries as applied. */
     private volatile boolean failed;
 
@@ -129,7 +138,6 @@ public final class JraftEngine implements RaftEngine {
                 history,
                 fsyncTimes,
                 diskOperationTracker,
-                options.listener()::appended,
                 this::awaitReplicators,
                 fatal);
         saver = new SnapshotSaver(options.disk(), options.state(), threads.snapshots(), fatal);
@@ -140,6 +148,7 @@ public final class JraftEngine implements RaftEngine {
                 threads.completions(),
                 fsyncTimes,
                 diskOperationTracker,
+                commitNotifier::onCommitted,
                 options.listener(),
                 fatal);
     }
@@ -174,8 +183,7 @@ public final class JraftEngine implements RaftEngine {
             tls.get().warmUp();
         }
         RpcServer port = options.bind().isPresent()
-                ? RaftRpcServerFactory.open(
-                        options.bind().get(), tls, threads, diskOperationTracker, this::lastEntry, voteGrantedNanos)
+                ? RaftRpcServerFactory.open(options.bind().get(), tls, threads, consensusProcessors())
                 : null;
         String groupId = JraftOptionsFactory.groupId(options);
         PeerId self = PeerConverter.toEngine(options.self());
@@ -187,6 +195,7 @@ public final class JraftEngine implements RaftEngine {
             throw new IOException("the Raft engine cannot load its files; see its log lines above for the reason", e);
         }
         lock = EngineInternals.field(node, "readLock", Lock.class);
+        replicators = EngineInternals.field(node, "replicatorGroup", ReplicatorGroup.class);
         proposals = new DirectAppender(node);
         if (!node.getCurrentConf().isEmpty()) {
             ElectionTimer.start(node);
@@ -196,12 +205,13 @@ public final class JraftEngine implements RaftEngine {
                 () -> new Membership(
                         PeerConverter.fromEngine(node.listPeers()), PeerConverter.fromEngine(node.listLearners())));
         progress = new ReplicationProgressReader(node, groupId);
-        AbstractClientService clientService = (AbstractClientService) node.getRpcService();
-        traffic = ((AsyncConnectRpcClient) clientService.getRpcClient())
-                .traffic(); // saved here because the engine releases its client on close
+        AsyncConnectRpcClient client =
+                (AsyncConnectRpcClient) ((AbstractClientService) node.getRpcService()).getRpcClient();
+        client.reportReplicationTo(commitNotifier);
+        traffic = client.traffic(); // saved here because the engine releases its client on close
         if (port != null) {
-            leaderFailureDetector = new LeaderFailureDetector(
-                    node, clientService.getRpcClient(), voteGrantedNanos, options.electionTimeout());
+            leaderFailureDetector =
+                    new LeaderFailureDetector(node, client, voteGrantedNanos, options.electionTimeout());
             port.registerConnectionClosedEventListener(
                     (address, connection) -> leaderFailureDetector.connectionClosed());
         }
@@ -222,6 +232,33 @@ public final class JraftEngine implements RaftEngine {
                 node.getCurrentConf());
     }
 
+    /**
+     * Votes are ordered with entries. If the winner's first entries overtook its vote request, the engine would clear its
+     * known leader. A vote needs an fsync, so it never runs on a network thread.
+     */
+    private List<RpcProcessor<?>> consensusProcessors() {
+        Executor inline = peerRequests::executeInlineIfIdle;
+        return List.of(
+                new AppendEntriesProcessor(inline, diskOperationTracker, options.listener()::hasWatchers),
+                new VoteRequestProcessor(peerRequests, this::lastEntry, voteGrantedNanos),
+                new ReadIndexProcessor(inline, commitNotifier, term::term, () -> lock));
+    }
+
+    /** Sends a heartbeat from a pool thread, because the apply thread must never wait for a replicator's lock. */
+    private void sendHeartbeat(String peerId) {
+        RpcResponseClosureAdapter<AppendEntriesResponse> ignoreResponse = new RpcResponseClosureAdapter<>() {
+            @Override
+            public void run(Status status) {
+                // Without a closure, the engine would start a second heartbeat timer for this member.
+            }
+        };
+        try {
+            threads.requests().execute(() -> replicators.sendHeartbeat(PeerId.parsePeer(peerId), ignoreResponse));
+        } catch (RejectedExecutionException e) {
+            LOG.debug("commit notification left to the next heartbeat peer={}", peerId);
+        }
+    }
+
     List<LivenessProbe> livenessProbes() {
         return List.of(
                 new LivenessProbe(
@@ -232,7 +269,7 @@ public final class JraftEngine implements RaftEngine {
                 new LivenessProbe(
                         "requests from the leader are no longer being processed",
                         EngineExecutors.ENTRIES,
-                        threads.entries(),
+                        peerRequests,
                         () -> {}));
     }
 
@@ -273,11 +310,6 @@ public final class JraftEngine implements RaftEngine {
         return readRounds.join();
     }
 
-    @Override
-    public CompletableFuture<Long> readIndexUncoalesced() {
-        return readRound();
-    }
-
     private CompletableFuture<Long> readRound() {
         CompletableFuture<Long> result = new CompletableFuture<>();
         if (stopping.get()) {
@@ -299,7 +331,7 @@ public final class JraftEngine implements RaftEngine {
                 }
             }
         });
-        return result.orTimeout(READ_ROUND_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        return CoarseTimeouts.failAfter(READ_ROUND_TIMEOUT, result);
     }
 
     /**
@@ -481,10 +513,8 @@ public final class JraftEngine implements RaftEngine {
      * releases.
      */
     private void awaitReplicators() {
-        if (node != null) {
-            EngineInternals.field(node, "replicatorGroup", ReplicatorGroup.class)
-                    .listReplicators()
-                    .forEach(Replicator::getNextIndex);
+        if (replicators != null) {
+            replicators.listReplicators().forEach(Replicator::getNextIndex);
         }
     }
 

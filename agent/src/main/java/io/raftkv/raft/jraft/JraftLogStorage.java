@@ -19,7 +19,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -37,7 +36,6 @@ final class JraftLogStorage implements LogStorage {
     private final ConfigurationHistory history;
     private final FsyncLatencyRecorder fsyncTimes;
     private final DiskOperationTracker diskOperationTracker;
-    private final LongConsumer onAppended;
     private final Runnable awaitReaders;
     private final Consumer<Throwable> fatal;
 
@@ -45,7 +43,6 @@ final class JraftLogStorage implements LogStorage {
      * Creates the adapter.
      *
      * @param bootstrapIndex configurations up to this index are read as containing only {@code self}
-     * @param onAppended receives the last index after each fsync
      * @param awaitReaders blocks until the replicators' reads in progress have finished
      */
     JraftLogStorage(
@@ -57,7 +54,6 @@ final class JraftLogStorage implements LogStorage {
             ConfigurationHistory history,
             FsyncLatencyRecorder fsyncTimes,
             DiskOperationTracker diskOperationTracker,
-            LongConsumer onAppended,
             Runnable awaitReaders,
             Consumer<Throwable> fatal) {
         this.recovered = recovered;
@@ -69,7 +65,6 @@ final class JraftLogStorage implements LogStorage {
         this.history = history;
         this.fsyncTimes = fsyncTimes;
         this.diskOperationTracker = diskOperationTracker;
-        this.onAppended = onAppended;
         this.awaitReaders = awaitReaders;
         this.fatal = fatal;
     }
@@ -143,7 +138,6 @@ final class JraftLogStorage implements LogStorage {
             long startNanos = System.nanoTime();
             wal.append(records);
             fsyncTimes.recordFsync(records.get(0).index(), records.size(), System.nanoTime() - startNanos);
-            onAppended.accept(records.get(records.size() - 1).index());
             return entries.size();
         } catch (Throwable e) {
             fatal.accept(e);

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,6 +56,7 @@ final class JraftStateMachine extends StateMachineAdapter {
     private final Executor completions;
     private final FsyncLatencyRecorder fsyncTimes;
     private final DiskOperationTracker diskOperationTracker;
+    private final LongConsumer onCommitted;
     private final EngineListener listener;
     private final Consumer<Throwable> fatal;
 
@@ -68,6 +70,7 @@ final class JraftStateMachine extends StateMachineAdapter {
             Executor completions,
             FsyncLatencyRecorder fsyncTimes,
             DiskOperationTracker diskOperationTracker,
+            LongConsumer onCommitted,
             EngineListener listener,
             Consumer<Throwable> fatal) {
         this.state = state;
@@ -76,6 +79,7 @@ final class JraftStateMachine extends StateMachineAdapter {
         this.completions = completions;
         this.fsyncTimes = fsyncTimes;
         this.diskOperationTracker = diskOperationTracker;
+        this.onCommitted = onCommitted;
         this.listener = listener;
         this.fatal = fatal;
     }
@@ -110,6 +114,7 @@ final class JraftStateMachine extends StateMachineAdapter {
             proposals.add(proposal);
             entries.next();
         }
+        onCommitted.accept(batch.get(batch.size() - 1).position().index());
         ApplyResult applied;
         try (var tracked = diskOperationTracker.begin("a database write")) {
             applied = state.apply(batch);

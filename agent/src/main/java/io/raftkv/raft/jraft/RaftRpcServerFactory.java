@@ -1,13 +1,20 @@
 package io.raftkv.raft.jraft;
 
+import com.alipay.remoting.ProtocolCode;
+import com.alipay.remoting.ProtocolManager;
+import com.alipay.remoting.RemotingCommand;
+import com.alipay.remoting.RemotingContext;
 import com.alipay.remoting.config.BoltServerOption;
 import com.alipay.remoting.rpc.RpcServer;
-import com.alipay.sofa.jraft.entity.LogId;
+import com.alipay.remoting.rpc.protocol.RpcCommandCode;
+import com.alipay.remoting.rpc.protocol.RpcProtocol;
+import com.alipay.remoting.rpc.protocol.RpcProtocolV2;
+import com.alipay.remoting.rpc.protocol.RpcResponseProcessor;
 import com.alipay.sofa.jraft.rpc.ProtobufMsgFactory;
+import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.impl.BoltRpcServer;
 import com.alipay.sofa.jraft.rpc.impl.PingRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.GetFileRequestProcessor;
-import com.alipay.sofa.jraft.rpc.impl.core.ReadIndexRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.TimeoutNowRequestProcessor;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import io.raftkv.raft.BindAddress;
@@ -15,8 +22,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
+import java.util.concurrent.ExecutorService;
 
 /**
  * Opens the Raft port, which listens only on the configured address and accepts only Raft protocol messages. The
@@ -28,26 +34,37 @@ final class RaftRpcServerFactory {
     static {
         ProtobufMsgFactory.load();
         BoundedFrameDecoder.install();
+        matchResponsesInline(RpcProtocol.PROTOCOL_CODE);
+        matchResponsesInline(RpcProtocolV2.PROTOCOL_CODE);
         // Requests that arrive in one packet are handled in order.
         RpcFactoryHelper.rpcFactory().ensurePipeline();
     }
 
     private RaftRpcServerFactory() {}
 
+    /** By default, the transport wakes a pool thread only to pass each response on to the executor of its callback. */
+    private static void matchResponsesInline(byte protocol) {
+        ProtocolManager.getProtocol(ProtocolCode.fromBytes(protocol))
+                .getCommandHandler()
+                .registerProcessor(RpcCommandCode.RPC_RESPONSE, new RpcResponseProcessor() {
+                    @Override
+                    public void process(RemotingContext context, RemotingCommand response, ExecutorService unused) {
+                        doProcess(context, response);
+                    }
+                });
+    }
+
     /**
      * Starts the server.
      *
-     * @param lastEntry supplies the ID of this member's last log entry
-     * @param voteGrantedNanos see {@link VoteRequestProcessor}
+     * @param consensus the processors for entries, votes and reads
      * @throws IOException if the address cannot be bound
      */
     static BoltRpcServer open(
             BindAddress bind,
             Optional<PeerTlsHandlerFactory> tls,
             EngineExecutors threads,
-            DiskOperationTracker diskOperationTracker,
-            Supplier<LogId> lastEntry,
-            AtomicLong voteGrantedNanos)
+            List<RpcProcessor<?>> consensus)
             throws IOException {
         Executor executor = threads.requests();
         String host = bind.host().isEmpty() ? ANY_INTERFACE : bind.host();
@@ -59,15 +76,11 @@ final class RaftRpcServerFactory {
                 PeerTlsHandlerFactory.prependHandlers(
                         () -> List.of(new ProtocolDetector(tls, pendingHandshakes, rejectionLog))));
         BoltRpcServer server = new BoltRpcServer(transport);
-        server.registerProcessor(new AppendEntriesProcessor(threads.entries(), diskOperationTracker));
+        consensus.forEach(server::registerProcessor);
         server.registerProcessor(new GetFileRequestProcessor(executor));
         server.registerProcessor(new InstallSnapshotProcessor(threads.installs()));
-        // Votes share the entries' thread. If the winner's first entries overtook its vote request, the engine would
-        // clear its known leader.
-        server.registerProcessor(new VoteRequestProcessor(threads.entries(), lastEntry, voteGrantedNanos));
         server.registerProcessor(new PingRequestProcessor(executor));
         server.registerProcessor(new TimeoutNowRequestProcessor(executor));
-        server.registerProcessor(new ReadIndexRequestProcessor(executor));
         try {
             if (server.init(null)) {
                 return server;

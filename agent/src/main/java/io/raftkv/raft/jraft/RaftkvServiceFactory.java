@@ -1,6 +1,8 @@
 package io.raftkv.raft.jraft;
 
+import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
+import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
@@ -26,6 +28,18 @@ final class RaftkvServiceFactory extends DefaultJRaftServiceFactory {
         this.term = term;
         this.reached = reached;
         this.tls = tls;
+    }
+
+    /** Returns a member's services, or {@code null} if the member does not run in this process. */
+    static RaftkvServiceFactory find(String groupId, String peerId) {
+        return NodeManager.getInstance().get(groupId, PeerId.parsePeer(peerId)) instanceof NodeImpl node
+                        && node.getServiceFactory() instanceof RaftkvServiceFactory services
+                ? services
+                : null;
+    }
+
+    long currentTerm() {
+        return term.term();
     }
 
     Optional<PeerTlsHandlerFactory> tls() {

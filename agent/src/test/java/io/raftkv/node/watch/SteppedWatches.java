@@ -36,7 +36,6 @@ final class SteppedWatches implements WatchBackend {
     /** Whether rounds are confirmed at once; else they wait in {@link #rounds}. */
     boolean confirming = true;
 
-    boolean leads = true;
     int roundsAsked;
     int readings;
     long nanos;
@@ -197,11 +196,6 @@ final class SteppedWatches implements WatchBackend {
     }
 
     @Override
-    public boolean isLeader() {
-        return leads;
-    }
-
-    @Override
     public CompletableFuture<Long> awaitReadIndex() {
         roundsAsked++;
         if (confirming) {
@@ -209,11 +203,6 @@ final class SteppedWatches implements WatchBackend {
         }
         rounds.add(new CompletableFuture<>());
         return rounds.get(rounds.size() - 1);
-    }
-
-    @Override
-    public CompletableFuture<Long> pollCommitIndex() {
-        return awaitReadIndex();
     }
 
     @Override

@@ -379,59 +379,14 @@ final class WatchHubTest {
     }
 
     @Test
-    void shouldNotPollCommitIndexWithoutWatchersOrAsLeader() {
-        node.leads = false;
-        node.stream("").subscription.close();
+    void shouldReportWhetherItHasWatchers() {
+        assertThat(node.watchHub.hasWatchers()).isFalse();
+        WatchSubscription subscription = node.stream("").subscription;
+        assertThat(node.watchHub.hasWatchers()).isTrue();
+
+        subscription.close();
         node.settle();
-        node.watchHub.onAppended(5);
-        node.pass(ofSeconds(60));
-        assertThat(node.roundsAsked).isEqualTo(1);
 
-        node.leads = true;
-        node.stream("");
-        node.watchHub.onAppended(6);
-        node.pass(ofMillis(50));
-        assertThat(node.roundsAsked).isEqualTo(2);
-    }
-
-    @Test
-    void shouldRetryHungReadIndexLimitedNumberOfTimes() {
-        node.leads = false;
-        node.stream("");
-        node.confirming = false;
-        node.watchHub.onAppended(1);
-        node.settle();
-        node.pass(ofMillis(1));
-        assertThat(node.rounds).hasSize(2);
-
-        node.pass(ofMillis(900));
-        assertThat(node.rounds).hasSize(8);
-    }
-
-    @Test
-    void shouldPollImmediatelyForSingleEntryAndDebounceBursts() {
-        node.leads = false;
-        node.stream("");
-        node.watchHub.onAppended(1);
-        node.watchHub.runOnce();
-        assertThat(node.roundsAsked).isEqualTo(2);
-
-        for (int index = 2; index < 50; index++) {
-            node.watchHub.onAppended(index);
-            node.put("the entry before", 1);
-            node.pass(ofMillis(1));
-        }
-        assertThat(node.roundsAsked).isEqualTo(2);
-        node.pass(ofMillis(1));
-        assertThat(node.roundsAsked).isEqualTo(3);
-
-        for (int millis = 0; millis < 500; millis++) {
-            node.pass(ofMillis(1));
-        }
-        assertThat(node.roundsAsked).as("for an entry that is not committed").isBetween(5, 20);
-        node.put("the last entry", 1);
-        int asked = node.roundsAsked;
-        node.pass(ofMillis(300));
-        assertThat(node.roundsAsked).isEqualTo(asked);
+        assertThat(node.watchHub.hasWatchers()).isFalse();
     }
 }

@@ -22,7 +22,7 @@ final class AppendEntriesProcessorTest {
     private final List<Long> answered = new ArrayList<>();
     private final Map<Long, RpcRequestClosure> waiting = new HashMap<>();
     private final AppendEntriesProcessor processor =
-            new AppendEntriesProcessor(Runnable::run, new DiskOperationTracker(Duration.ZERO));
+            new AppendEntriesProcessor(Runnable::run, new DiskOperationTracker(Duration.ZERO), () -> false);
 
     /** Answers when its disk has forced, which the test decides. */
     private final RaftServerService node = (RaftServerService) Proxy.newProxyInstance(

@@ -31,7 +31,6 @@ public final class SteppedLog {
                 new ConfigurationHistory(prepared.initialMembership()),
                 new FsyncLatencyRecorder(),
                 new DiskOperationTracker(Duration.ZERO),
-                appended -> {},
                 () -> {},
                 fatal);
     }

@@ -69,6 +69,7 @@ final class TestMember implements EngineListener {
     private SnapshotStore snapshots;
     private RecoveredWal wal;
     private RaftEngine engine;
+    private volatile boolean watched;
     private volatile long leadingTerm = -1;
     private volatile Runnable whenStateReplaced = () -> {};
     private volatile Runnable whenFailed = () -> {};
@@ -80,6 +81,15 @@ final class TestMember implements EngineListener {
     }
 
     /** Counts from the next start on. */
+    void watch() {
+        watched = true;
+    }
+
+    @Override
+    public boolean hasWatchers() {
+        return watched;
+    }
+
     void electionTimeout(Duration timeout) {
         electionTimeout = timeout;
     }
