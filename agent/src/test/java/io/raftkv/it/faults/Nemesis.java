@@ -43,6 +43,7 @@ final class Nemesis {
     private final Random random;
     private final Map<Fault, Integer> done = new EnumMap<>(Fault.class);
     private final List<Fault> deck = new ArrayList<>();
+    private final List<Fault> excluded = new ArrayList<>();
     private final long started = System.nanoTime();
     private Duration slowestHeal = Duration.ZERO;
 
@@ -58,6 +59,12 @@ final class Nemesis {
         for (int i = 0; i < skipped; i++) {
             draw();
         }
+    }
+
+    /** Leaves out these faults. */
+    Nemesis without(Fault... faults) {
+        excluded.addAll(List.of(faults));
+        return this;
     }
 
     /** @return what was done */
@@ -79,6 +86,7 @@ final class Nemesis {
     private Fault draw() {
         if (deck.isEmpty()) {
             deck.addAll(List.of(Fault.values()));
+            deck.removeAll(excluded);
             Collections.shuffle(deck, random);
         }
         return deck.remove(deck.size() - 1);

@@ -6,6 +6,7 @@ import io.raftkv.it.clients.VerifiedClients;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.disk.DiskProbe;
 import java.io.IOException;
+import java.util.function.Supplier;
 
 /** One cluster from its founding through many faults to the judgement on what its clients were told. */
 final class VerifiedClusterRun {
@@ -31,6 +32,26 @@ final class VerifiedClusterRun {
     /** @param pauseMillisMax of the clients */
     static void run(TestCluster cluster, int nodes, long seed, int operations, int pauseMillisMax, Trouble trouble)
             throws IOException {
+        // Larger clusters cover the formats that are written without the Consul API.
+        run(
+                cluster,
+                nodes,
+                seed,
+                operations,
+                trouble,
+                () -> nodes == 3
+                        ? VerifiedClients.startOnBothApis(cluster.nodes(), pauseMillisMax, seed)
+                        : VerifiedClients.start(cluster.nodes(), pauseMillisMax, seed));
+    }
+
+    static void run(
+            TestCluster cluster,
+            int nodes,
+            long seed,
+            int operations,
+            Trouble trouble,
+            Supplier<VerifiedClients> startClients)
+            throws IOException {
         try (NodeNetwork network = FaultCluster.network(nodes)) {
             String patient = "node" + nodes;
             cluster.equip(node -> {
@@ -38,10 +59,7 @@ final class VerifiedClusterRun {
                 node.set("raft.election_timeout", node.id().equals(patient) ? PATIENT : ELECTION_TIMEOUT);
             });
             FaultCluster.start(cluster, network);
-            // Larger clusters cover the formats that are written without the Consul API.
-            try (VerifiedClients clients = nodes == 3
-                    ? VerifiedClients.startOnBothApis(cluster.nodes(), pauseMillisMax, seed)
-                    : VerifiedClients.start(cluster.nodes(), pauseMillisMax, seed)) {
+            try (VerifiedClients clients = startClients.get()) {
                 clients.watch(cluster::nodes, seed);
                 clients.hold(cluster::nodes, seed);
                 String done = trouble.run(network);

@@ -1,0 +1,58 @@
+package io.raftkv.it.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.campaign.Campaign;
+import io.raftkv.it.clients.VerifiedClients;
+import io.raftkv.it.cluster.TestCluster;
+import io.raftkv.released.ReleasedAgent;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/**
+ * Checks the clients' history under faults while one of three members runs the last release. That release neither accepts
+ * forwarded batches nor sends commit notifications. Each version leads at least once.
+ */
+class MixedVersionLinearizabilityIT {
+    private static final int FAULTS_PER_LEADER = Campaign.scaled(1, 8);
+
+    /** Short enough for a follower to receive concurrent writes. */
+    private static final int PAUSE_MILLIS_MAX = 30;
+
+    @RegisterExtension
+    final TestCluster cluster = new TestCluster();
+
+    @Test
+    void shouldStayLinearizableWhicheverVersionLeads() {
+        Path released = ReleasedAgent.V1_1_0_WITH_SESSIONS.program();
+        Campaign.of("faults on mixed versions", 1, 5).forEachSeed(seed -> {
+            cluster.equip(node -> {
+                if (node.id().equals("node1")) {
+                    node.running(released);
+                }
+            });
+            VerifiedClusterRun.run(
+                    cluster,
+                    3,
+                    seed,
+                    3_000,
+                    network -> injectFaults(network, seed),
+                    () -> VerifiedClients.start(cluster.nodes(), PAUSE_MILLIS_MAX, seed));
+        });
+    }
+
+    private String injectFaults(NodeNetwork network, long seed) throws IOException {
+        assertThat(cluster.node("node1").json("/version").path("version").asText())
+                .isEqualTo("1.1.0");
+        // The released leader does not step down when its disk stalls.
+        Nemesis nemesis = new Nemesis(cluster, network, seed, 0).without(Fault.STALL_LEADER_DISK);
+        Operator operator = new Operator(cluster, new Random(seed));
+        operator.letLead(cluster.node("node1"));
+        nemesis.run(FAULTS_PER_LEADER);
+        operator.letLead(cluster.node("node2"));
+        return nemesis.run(FAULTS_PER_LEADER);
+    }
+}
