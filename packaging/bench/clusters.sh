@@ -1,7 +1,7 @@
 # Clusters of etcd and of raftkv-agent on loopback, in one temporary directory that is removed at the end. Sourced by the
 # scripts beside it, which set $here. Members are called etcd1, agent1 and so on; $pids holds their processes.
 # After "use closed" all functions mean a second pair of clusters, closed-etcd1 and closed-agent1 and so on, with TLS for
-# clients and members, and with tokens.
+# clients and members, and with tokens. After "use baseline" they mean a cluster of the build in $baseline_dist.
 # shellcheck shell=bash
 agent=$here/../../agent/target/dist/bin/raftkv-agent
 ctl=$here/../../ctl/target/dist/bin/raftkvctl
@@ -41,19 +41,30 @@ await() { # WHAT COMMAND...: until the command succeeds, for at most a minute
 
 ca=$work/ca/bench/ca.pem
 
-use() { # open|closed
-    if [ "$1" = closed ]; then side=closed- scheme=https port_offset=100; else side='' scheme=http port_offset=0; fi
+use() { # open|closed|baseline
+    case $1 in
+        closed) side=closed- scheme=https port_offset=100 ;;
+        baseline) side=baseline- scheme=http port_offset=200 ;;
+        *) side='' scheme=http port_offset=0 ;;
+    esac
 }
 use open
+
+use_cluster() { # [closed-|baseline-]agent|etcd: also sets $system to agent or etcd
+    system=${1#*-}
+    use "${1%-*}"
+}
 
 etcd_port() { echo $((23790 + port_offset + 10 * $1)); }
 http_port() { echo $((18080 + port_offset + $1)); }
 raft_port() { echo $((17000 + port_offset + $1)); }
 etcd_url() { echo "$scheme://127.0.0.1:$(etcd_port "$1")"; }
-peer_url() { echo "$scheme://127.0.0.1:$(($(etcd_port "$1") + 1))"; }
+peer_port() { echo $(($(etcd_port "$1") + 1)); }
+advertised() { echo $(($1 ${delay_micros:++ 1000})); } # PORT: with $delay_micros, other members connect to a relay
+peer_url() { echo "$scheme://127.0.0.1:$(advertised "$(peer_port "$1")")"; }
 agent_url() { echo "$scheme://127.0.0.1:$(http_port "$1")"; }
 
-ask() { curl -sf ${side:+--cacert "$ca"} "$@"; }
+ask() { if [ "$scheme" = https ]; then curl -sf --cacert "$ca" "$@"; else curl -sf "$@"; fi; }
 
 operate() { "$ctl" --config "$work/contexts.yaml" --context bench --quiet "$@" >/dev/null; }
 
@@ -75,10 +86,11 @@ administer() { operate --ca "$ca" --token-file "$work/admin.token" "$@"; }
 start_etcd() { # NODE COUNT
     local peers='' node name=${side}etcd$1 own=$work/node$1.pem tls=()
     for ((node = 1; node <= $2; node++)); do peers+="${peers:+,}m$node=$(peer_url "$node")"; done
-    [ -z "$side" ] || tls=(--cert-file "$own" --key-file "$own" --peer-cert-file "$own" --peer-key-file "$own"
+    [ "$scheme" = http ] || tls=(--cert-file "$own" --key-file "$own" --peer-cert-file "$own" --peer-key-file "$own"
         --peer-trusted-ca-file "$ca" --peer-client-cert-auth)
     etcd --name "m$1" --data-dir "$work/$name" --listen-client-urls "$(etcd_url "$1")" --advertise-client-urls "$(etcd_url "$1")" \
-        --listen-peer-urls "$(peer_url "$1")" --initial-advertise-peer-urls "$(peer_url "$1")" --initial-cluster "$peers" \
+        --listen-peer-urls "$scheme://127.0.0.1:$(peer_port "$1")" \
+        --initial-advertise-peer-urls "$(peer_url "$1")" --initial-cluster "$peers" \
         --logger zap --log-level error "${tls[@]}" >>"$work/$name.log" 2>&1 &
     pids[$name]=$!
 }
@@ -101,13 +113,6 @@ start_etcd_cluster() { # COUNT
     await "a leader of ${side}etcd" etcd_leader "$1"
 }
 
-# etcd 3.4 reads slower after a burst of writes, until it is restarted: to its advantage.
-restart_etcd_cluster() { # COUNT
-    local node
-    for ((node = 1; node <= $1; node++)); do kill "${pids[${side}etcd$node]}"; wait "${pids[${side}etcd$node]}" || true; done
-    start_etcd_cluster "$1"
-}
-
 # Switches authentication on, and gets the token of a user who may write the keys of kv-load: from "k" up to "l".
 make_etcd_token() {
     local path body
@@ -127,9 +132,10 @@ END
 }
 
 start_agent() { # NODE COUNT; with a COUNT of 1, each NODE is on its own
-    local join='' bootstrap=false name=${side}agent$1 section closing=() options=()
+    local join='' bootstrap=false name=${side}agent$1 section closing=() options=() launcher=$agent
+    [ "$side" != baseline- ] || launcher=${baseline_dist:?}/bin/raftkv-agent
     if [ "$1" = 1 ] || [ "$2" = 1 ]; then bootstrap=true; else join=$(agent_url 1); fi
-    if [ -n "$side" ]; then
+    if [ "$scheme" = https ]; then
         options=(--config "$work/closed.yaml")
         closing=("RAFTKV_JWT_SECRET_FILE=$work/secret" RAFTKV_RAFT__TLS__PEER_NAME=member.raftkv)
         for section in RAFTKV_TLS RAFTKV_RAFT__TLS; do
@@ -138,9 +144,10 @@ start_agent() { # NODE COUNT; with a COUNT of 1, each NODE is on its own
     fi
     RAFTKV_SERVER__HTTP_ADDR=127.0.0.1:$(http_port "$1") RAFTKV_STORAGE__DATA_DIR=$work/$name \
         RAFTKV_RAFT__ENABLED=$([ "$2" -gt 1 ] && echo true || echo false) RAFTKV_RAFT__NODE_ID=node$1 \
-        RAFTKV_RAFT__RAFT_ADDR=127.0.0.1:$(raft_port "$1") RAFTKV_RAFT__ADVERTISE_ADDR=127.0.0.1:$(raft_port "$1") \
+        RAFTKV_RAFT__RAFT_ADDR=127.0.0.1:$(raft_port "$1") RAFTKV_RAFT__ADVERTISE_ADDR=127.0.0.1:$(advertised "$(raft_port "$1")") \
+        RAFTKV_SERVER__ADVERTISE_HTTP=$scheme://127.0.0.1:$(advertised "$(http_port "$1")") \
         RAFTKV_RAFT__BOOTSTRAP=$bootstrap RAFTKV_RAFT__JOIN_ADDR=$join RAFTKV_LIMITS__MEMORY=${agent_memory:-1GiB} \
-        RAFTKV_STORAGE__RESERVE=64MiB env "${closing[@]}" "$agent" "${options[@]}" >>"$work/$name.log" 2>&1 &
+        RAFTKV_STORAGE__RESERVE=64MiB env "${closing[@]}" "$launcher" "${options[@]}" >>"$work/$name.log" 2>&1 &
     pids[$name]=$!
 }
 
@@ -166,11 +173,22 @@ start_agent_cluster() { # COUNT
     for ((node = 2; node <= $1; node++)); do start_agent "$node" "$1"; done
     await "$1 voters" agents_voting "$1"
     for ((node = 1; node <= $1; node++)); do await "${side}agent $node" agent_healthy "$node"; done
-    [ -z "$side" ] || administer token create load --write k --out "$work/agent.token"
+    [ "$scheme" = http ] || administer token create load --write k --out "$work/agent.token"
 }
 
 compile() { # PROGRAM [SOURCE...]: from PROGRAM.c beside this file, into $work
     cc -O2 -std=gnu11 -Wall -Wextra -o "$work/$1" "$here/$1.c" "${@:2}"
+}
+
+start_delay_relay() { # agent|etcd COUNT: delays the traffic between a cluster's members by $delay_micros in each direction
+    local node port ports=() routes=()
+    for ((node = 1; node <= $2; node++)); do
+        if [ "$1" = agent ]; then ports+=("$(raft_port $node)" "$(http_port $node)"); else ports+=("$(peer_port $node)"); fi
+    done
+    for port in "${ports[@]}"; do routes+=("$(advertised "$port"):$port"); done
+    [ -x "$work/delay-relay" ] || compile delay-relay
+    "$work/delay-relay" "${delay_micros:?}" "${routes[@]}" &
+    pids[relay-$side$1]=$!
 }
 
 target_of() { if [ "$1" = agent ]; then echo http; else echo etcd-grpc; fi; } # agent|etcd
@@ -194,8 +212,8 @@ load_member() { # TARGET NODE OPTIONS...: kv-load with what that cluster asks fo
     if [ "$target" = http ]; then system=agent port=$(http_port "$2"); else port=$(etcd_port "$2"); fi
     shift 2
     for pid in $(pids_of $system); do options+=(--pid "$pid"); done
-    [ -z "$side" ] || options+=(--ca "$ca")
-    [ -z "$side" ] || [ ! -e "$work/$system.token" ] || options+=(--token-file "$work/$system.token")
+    [ "$scheme" = http ] || options+=(--ca "$ca")
+    [ "$scheme" = http ] || [ ! -e "$work/$system.token" ] || options+=(--token-file "$work/$system.token")
     "$here/kv-load" --target "$target" --port "$port" "${options[@]}" "$@"
 }
 
