@@ -92,7 +92,9 @@ final class BatchResponseWriter {
                         InvocationType.NON_BLOCKING, () -> onFlushed(parts, null), cause -> onFlushed(parts, cause)));
     }
 
-    /** Completes the batch only after its last request, even after a failure, because the requests use its connection. */
+    /**
+     * Completes the batch only after its last request, even after a failure, because the requests use its connection.
+     */
     private synchronized void onFlushed(List<Part> parts, Throwable cause) {
         failure = cause;
         flushing = false;

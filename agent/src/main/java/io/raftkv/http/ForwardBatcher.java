@@ -1,13 +1,16 @@
 package io.raftkv.http;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.eclipse.jetty.http.HttpField;
 
 /**
- * Groups concurrent writes that are forwarded to the leader. A batch contains the writes that were read by the time a
- * selector thread has served all of its ready sockets, so a write never waits for a timer or for another write.
+ * Groups concurrent writes that are forwarded to one leader. A batch contains the writes that were read by the time a
+ * selector thread has served all of its ready sockets, so a write never waits for a batch to fill.
  */
 final class ForwardBatcher {
     /** Larger requests gain little from batching. */
@@ -15,12 +18,17 @@ final class ForwardBatcher {
 
     private static final int BATCH_BYTES_MAX = 128 << 10;
 
+    /** Further writes wait here, because they would use up the leader's limit on in-flight requests. */
+    static final int IN_FLIGHT_MAX = LeaderClient.CONNECTIONS_MAX;
+
     private final Consumer<List<PendingForward>> sender;
 
-    /** Guarded by this, and bounded by the limit on in-flight requests. */
-    private List<PendingForward> queued = new ArrayList<>();
+    // These fields are guarded by this. The limit on this node's in-flight requests bounds the queue.
+    private final Queue<PendingForward> queued = new ArrayDeque<>();
+    private int inFlight;
+    private boolean flushScheduled;
 
-    /** @param sender receives one or more requests for the same URL */
+    /** @param sender receives one or more requests */
     ForwardBatcher(Consumer<List<PendingForward>> sender) {
         this.sender = sender;
     }
@@ -34,36 +42,56 @@ final class ForwardBatcher {
     }
 
     void add(PendingForward forward) {
-        boolean first;
         synchronized (this) {
-            first = queued.isEmpty();
             queued.add(forward);
         }
-        if (first) {
-            forward.exchange().connection().execute(this::flush);
+        scheduleFlush(forward);
+    }
+
+    private void onEnded(PendingForward forward) {
+        synchronized (this) {
+            inFlight--;
         }
+        scheduleFlush(forward);
+    }
+
+    private void scheduleFlush(PendingForward trigger) {
+        synchronized (this) {
+            if (flushScheduled || queued.isEmpty()) {
+                return;
+            }
+            flushScheduled = true;
+        }
+        trigger.socket().execute(this::flush);
     }
 
     private void flush() {
-        List<PendingForward> batch = new ArrayList<>();
-        int bytes = 0;
-        for (PendingForward forward : takeQueued()) {
-            boolean full = batch.size() == ForwardBatchCodec.REQUESTS_MAX || bytes >= BATCH_BYTES_MAX;
-            if (full || (!batch.isEmpty() && !batch.get(0).url().equals(forward.url()))) {
-                sender.accept(batch);
-                batch = new ArrayList<>();
-                bytes = 0;
-            }
-            batch.add(forward);
-            bytes += sizeBytes(forward);
+        for (List<PendingForward> batch : takeBatches()) {
+            batch.forEach(forward -> forward.whenEnded(() -> onEnded(forward)));
+            sender.accept(batch);
         }
-        sender.accept(batch);
     }
 
-    private synchronized List<PendingForward> takeQueued() {
-        List<PendingForward> taken = queued;
-        queued = new ArrayList<>();
-        return taken;
+    private synchronized List<List<PendingForward>> takeBatches() {
+        flushScheduled = false;
+        return Stream.generate(this::takeBatch)
+                .takeWhile(batch -> !batch.isEmpty())
+                .toList();
+    }
+
+    private List<PendingForward> takeBatch() {
+        int sizeMax = Math.min(ForwardBatchCodec.REQUESTS_MAX, IN_FLIGHT_MAX - inFlight);
+        List<PendingForward> batch = new ArrayList<>();
+        int bytes = 0;
+        while (!queued.isEmpty() && batch.size() < sizeMax && bytes < BATCH_BYTES_MAX) {
+            PendingForward forward = queued.remove();
+            if (!forward.exchange().hasResponded()) {
+                batch.add(forward);
+                bytes += sizeBytes(forward);
+            }
+        }
+        inFlight += batch.size();
+        return batch;
     }
 
     private static int sizeBytes(PendingForward forward) {

@@ -1,16 +1,16 @@
 package io.raftkv.http;
 
-import io.raftkv.api.ErrorCode;
 import io.raftkv.node.cluster.PeerConnectionPolicy;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.client.BufferingResponseListener;
 import org.eclipse.jetty.client.BytesRequestContent;
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 
 /** Sends forwarded requests to the leader, individually or in batches. */
 public final class LeaderClient implements AutoCloseable {
-    private static final int CONNECTIONS_MAX = 256;
+    static final int CONNECTIONS_MAX = 256;
     private static final int QUEUED_MAX = 4096;
     private static final int RESPONSE_BYTES_MAX = 16 << 20;
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
@@ -50,7 +50,10 @@ public final class LeaderClient implements AutoCloseable {
     private final PeerConnectionPolicy calls;
     private final ForwardingAuthenticator mark;
     private final Duration requestTimeout;
-    private final ForwardBatcher batcher = new ForwardBatcher(this::sendBatch);
+
+    /** Keyed by URL, so that writes to an unresponsive former leader do not delay writes to its successor. */
+    private final Map<String, ForwardBatcher> batchers = new ConcurrentHashMap<>();
+
     private volatile long batchingResumesNanos = System.nanoTime();
 
     private LeaderClient(
@@ -107,7 +110,8 @@ public final class LeaderClient implements AutoCloseable {
         String url = calls.resolveRecordedUrl(leaderHttp);
         PendingForward forward = new PendingForward(exchange, url, proofFor(url), onNoEffect);
         if (System.nanoTime() - batchingResumesNanos >= 0 && ForwardBatcher.accepts(forward)) {
-            batcher.add(forward);
+            batchers.computeIfAbsent(url, unused -> new ForwardBatcher(this::sendBatch))
+                    .add(forward);
         } else {
             sendSingle(forward);
         }
@@ -163,7 +167,9 @@ public final class LeaderClient implements AutoCloseable {
         batch.forEach(this::sendSingle);
     }
 
-    /** Sends one HTTP request on behalf of {@code forwards}, unless any of them times out before it has a connection. */
+    /**
+     * Sends one HTTP request on behalf of {@code forwards}, unless any of them times out before it has a connection.
+     */
     private void submit(ForwardedRequest message, List<PendingForward> forwards, Response.CompleteListener listener) {
         long timeoutMillis = 1;
         for (PendingForward forward : forwards) {
@@ -181,11 +187,8 @@ public final class LeaderClient implements AutoCloseable {
                     .onRequestBegin(request -> begin(request, forwards))
                     .onRequestCommit(request -> forwards.forEach(PendingForward::onHeadersWritten))
                     .send(listener);
-        } catch (RejectedExecutionException e) {
-            forwards.forEach(forward -> forward.exchange()
-                    .error(ErrorCode.OVERLOADED, "too many requests are waiting to be forwarded", null));
         } catch (RuntimeException e) {
-            forwards.forEach(forward -> forward.exchange().fail(e));
+            forwards.forEach(forward -> forward.reject(e));
         }
     }
 

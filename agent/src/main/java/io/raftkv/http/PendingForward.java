@@ -1,13 +1,15 @@
 package io.raftkv.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
 import io.raftkv.node.write.RequestPhase;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import javax.net.ssl.SSLHandshakeException;
 import org.eclipse.jetty.client.Connection;
 import org.eclipse.jetty.client.Result;
@@ -36,11 +38,12 @@ final class PendingForward {
             HttpHeader.ALLOW);
 
     private final Exchange exchange;
+    private final ClientSocket socket;
     private final String url;
     private final ForwardedRequest request;
     private final Runnable onNoEffect;
     private final long startNanos = System.nanoTime();
-    private final AtomicBoolean ended = new AtomicBoolean();
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private volatile boolean begun;
     private volatile boolean written;
 
@@ -51,6 +54,7 @@ final class PendingForward {
      */
     PendingForward(Exchange exchange, String url, Optional<String> proof, Runnable onNoEffect) {
         this.exchange = exchange;
+        this.socket = exchange.connection().socket();
         this.url = url;
         this.onNoEffect = onNoEffect;
         this.request = new ForwardedRequest(
@@ -59,6 +63,15 @@ final class PendingForward {
 
     Exchange exchange() {
         return exchange;
+    }
+
+    /** Returns the client's socket, even after the exchange has completed. */
+    ClientSocket socket() {
+        return socket;
+    }
+
+    void whenEnded(Runnable listener) {
+        ended.thenRun(listener);
     }
 
     /** Returns the leader's base URL. */
@@ -117,8 +130,17 @@ final class PendingForward {
                 null);
     }
 
+    /** Ends an attempt that the HTTP client did not accept. */
+    void reject(RuntimeException cause) {
+        end();
+        exchange.fail(
+                cause instanceof RejectedExecutionException
+                        ? new ApiException(ErrorCode.OVERLOADED, "too many requests are waiting to be forwarded")
+                        : cause);
+    }
+
     private boolean end() {
-        boolean first = ended.compareAndSet(false, true);
+        boolean first = ended.complete(null);
         if (first) {
             exchange.trace().add(RequestPhase.FORWARD, System.nanoTime() - startNanos);
         }
@@ -177,9 +199,9 @@ final class PendingForward {
     }
 
     /**
-     * Jetty begins a request before the TLS handshake, but sends nothing of it until the handshake is complete. A failed
-     * handshake reaches Jetty's reader and writer in a race, and is sometimes reported as a plain end of file. The TLS session
-     * then shows that no cipher suite was negotiated.
+     * Jetty begins a request before the TLS handshake, but sends nothing of it until the handshake is complete. A
+     * failed handshake reaches Jetty's reader and writer in a race, and is sometimes reported as a plain end of file.
+     * The TLS session then shows that no cipher suite was negotiated.
      */
     private static boolean failedInHandshake(Result result) {
         if (result.getFailure() instanceof SSLHandshakeException) {

@@ -97,7 +97,10 @@ public record Route(
                 || isConsul();
     }
 
-    /** Returns whether followers may forward this route in batches: it writes one key or session, so its response is small. */
+    /**
+     * Returns whether followers may forward this route in batches: it writes one key or session, so its response is
+     * small.
+     */
     boolean isBatchable() {
         return effect == RouteEffect.WRITES && isData() && (hasPathVariable() || template.equals(RoutePaths.SESSIONS));
     }

@@ -10,8 +10,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Times out futures in a periodic sweep, up to 50 ms late. {@link CompletableFuture#orTimeout} wakes its timer thread for
- * every request of a sequential client, although almost none of them time out. No sweep runs while no future is pending.
+ * Times out futures in a periodic sweep, up to 50 ms late. {@link CompletableFuture#orTimeout} wakes its timer thread
+ * for every request of a sequential client, although almost none of them time out. No sweep runs while no future is
+ * pending.
  */
 public final class CoarseTimeouts {
     private static final Executor NEXT_SWEEP =

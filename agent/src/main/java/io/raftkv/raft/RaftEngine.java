@@ -84,7 +84,9 @@ public interface RaftEngine extends AutoCloseable {
      */
     default void compactLog() {}
 
-    /** Like {@link #compactLog}, but ignores {@code wal.compaction_margin} and returns when the segments are deleted. */
+    /**
+     * Like {@link #compactLog}, but ignores {@code wal.compaction_margin} and returns when the segments are deleted.
+     */
     default void purgeLog() {}
 
     /** Returns a write to the WAL, the vote file or the database that has stalled. Never waits. */

@@ -131,8 +131,8 @@ final class RocksDatabase implements AutoCloseable {
     }
 
     /**
-     * Drops a deleted table's blocks from the block cache. Otherwise, they would fill the whole cache even if the data is
-     * small. The Java binding has no setter for this option; RocksDB's documentation suggests the value.
+     * Drops a deleted table's blocks from the block cache. Otherwise, they would fill the whole cache even if the data
+     * is small. The Java binding has no setter for this option; RocksDB's documentation suggests the value.
      */
     private static ColumnFamilyOptions uncachingDeletedTables() {
         Properties options = new Properties();

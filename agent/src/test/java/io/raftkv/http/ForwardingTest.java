@@ -16,6 +16,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -88,6 +89,42 @@ final class ForwardingTest {
     }
 
     @Test
+    void shouldQueueWritesOnFollowerInsteadOfOverloadingLeader() throws IOException {
+        int writes = 3 * ForwardBatcher.IN_FLIGHT_MAX;
+        stop();
+        leader = new TestServer()
+                .limits(1 << 20, 2 * ForwardBatcher.IN_FLIGHT_MAX, Duration.ofMinutes(1), 0)
+                .start();
+        follower = new TestServer()
+                .limits(1 << 20, 2 * writes, Duration.ofMinutes(1), 0)
+                .start();
+        CompletableFuture<Void> arrived = new CompletableFuture<>();
+        CompletableFuture<Void> committed = new CompletableFuture<>();
+        follower.kv.before = () -> arrived;
+        leader.kv.beforeWrites = () -> committed;
+        List<RawClient> clients = new ArrayList<>();
+        for (int i = 0; i < writes; i++) {
+            clients.add(follower.client());
+            clients.get(i).send("PUT /keys/a HTTP/1.1\r\nHost: follower\r\nContent-Length: 0\r\n\r\n");
+        }
+        Await.that(() -> follower.kv.asked.get() == writes);
+
+        arrived.completeExceptionally(new NotLeaderException(Optional.of(leader.url())));
+        Await.that(() -> leader.kv.asked.get() >= ForwardBatcher.IN_FLIGHT_MAX);
+
+        try (RawClient direct = leader.client()) {
+            assertThat(direct.get("/keys/a").code()).isEqualTo("KEY_NOT_FOUND");
+        }
+        assertThat(leader.kv.asked).hasValue(ForwardBatcher.IN_FLIGHT_MAX);
+        committed.complete(null);
+        for (RawClient client : clients) {
+            try (client) {
+                assertThat(client.answer(false).status()).isEqualTo(201);
+            }
+        }
+    }
+
+    @Test
     void shouldForwardAtMostOnce() throws IOException {
         // Each takes the other for the leader.
         leader.kv.before = () -> CompletableFuture.failedFuture(new NotLeaderException(Optional.of(follower.url())));
@@ -119,8 +156,9 @@ final class ForwardingTest {
     }
 
     /**
-     * A node that has just started may still have the leader's URL from before TLS was disabled. Jetty reports about one failed
-     * handshake in 300 as an end of file, so the test makes many: the follower retries each put for three seconds.
+     * A node that has just started may still have the leader's URL from before TLS was disabled. Jetty reports about
+     * one failed handshake in 300 as an end of file, so the test makes many: the follower retries each put for three
+     * seconds.
      */
     @Test
     void shouldReturnNoLeaderWhenTlsHandshakeFails() throws Exception {

@@ -54,7 +54,10 @@ final class AppendEntriesProcessor extends NodeRequestProcessor<AppendEntriesReq
                 log == null ? request : skipCompacted(request), reportingWatchers(done));
     }
 
-    /** Returns a closure whose acknowledgment requests a {@linkplain CommitNotifier commit notification} if one is needed. */
+    /**
+     * Returns a closure whose acknowledgment requests a {@linkplain CommitNotifier commit notification} if one is
+     * needed.
+     */
     private RpcRequestClosure reportingWatchers(RpcRequestClosure done) {
         return new RpcRequestClosure(done.getRpcCtx(), defaultResp()) {
             @Override
@@ -70,9 +73,9 @@ final class AppendEntriesProcessor extends NodeRequestProcessor<AppendEntriesReq
     }
 
     /**
-     * Removes the entries that this node has already compacted. They are committed, so they match the leader's. A leader
-     * resends them if the acknowledgments were lost. The engine would report a conflict because it no longer knows their terms,
-     * and the leader would go back to entry 1, which corrupts the engine's log in memory.
+     * Removes the entries that this node has already compacted. They are committed, so they match the leader's. A
+     * leader resends them if the acknowledgments were lost. The engine would report a conflict because it no longer
+     * knows their terms, and the leader would go back to entry 1, which corrupts the engine's log in memory.
      */
     private AppendEntriesRequest skipCompacted(AppendEntriesRequest request) {
         long first = log.getFirstLogIndex();

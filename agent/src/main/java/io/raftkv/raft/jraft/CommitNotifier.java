@@ -98,7 +98,9 @@ final class CommitNotifier {
             awaitedIndex = Math.max(awaitedIndex, Math.max(index, matchIndex));
         }
 
-        /** Returns whether a heartbeat would help. A heartbeat commits only entries that the follower has acknowledged. */
+        /**
+         * Returns whether a heartbeat would help. A heartbeat commits only entries that the follower has acknowledged.
+         */
         synchronized boolean claimNotification(long leaderCommitIndex) {
             long index = Math.min(leaderCommitIndex, matchIndex);
             if (sentCommitIndex >= Math.min(awaitedIndex, index) || attemptedCommitIndex >= index) {

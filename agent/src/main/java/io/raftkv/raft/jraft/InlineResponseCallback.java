@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 
 /**
  * Completes a successful AppendEntries or ReadIndex request on the network thread, which saves a wakeup. Other results
- * go to the engine's executor: a rejection may make the engine store a new term, and a failure may be reported while the
- * sender still holds a replicator's lock.
+ * go to the engine's executor: a rejection may make the engine store a new term, and a failure may be reported while
+ * the sender still holds a replicator's lock.
  *
  * @param mayRunInline false if even a success may cause disk I/O
  * @param afterSuccess runs after the engine has processed a successful response

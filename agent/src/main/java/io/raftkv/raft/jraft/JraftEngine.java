@@ -233,8 +233,8 @@ public final class JraftEngine implements RaftEngine {
     }
 
     /**
-     * Votes are ordered with entries. If the winner's first entries overtook its vote request, the engine would clear its
-     * known leader. A vote needs an fsync, so it never runs on a network thread.
+     * Votes are ordered with entries. If the winner's first entries overtook its vote request, the engine would clear
+     * its known leader. A vote needs an fsync, so it never runs on a network thread.
      */
     private List<RpcProcessor<?>> consensusProcessors() {
         Executor inline = peerRequests::executeInlineIfIdle;

@@ -158,8 +158,9 @@ final class JraftLogStorage implements LogStorage {
     }
 
     /**
-     * Deletes the segments before an index that the engine no longer offers to replicators. A replicator may have passed
-     * the engine's range check just before, and the engine treats a missing entry as corruption, so its read finishes first.
+     * Deletes the segments before an index that the engine no longer offers to replicators. A replicator may have
+     * passed the engine's range check just before, and the engine treats a missing entry as corruption, so its read
+     * finishes first.
      */
     boolean deleteBefore(long index) {
         if (!compaction.enabled() || index <= wal.firstIndex()) {

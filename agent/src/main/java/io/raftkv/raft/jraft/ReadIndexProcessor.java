@@ -84,7 +84,10 @@ final class ReadIndexProcessor extends ReadIndexRequestProcessor {
                 && !leader.equals(reader);
     }
 
-    /** Selects the engine's only read mode that skips heartbeats. If its lease has expired, the engine sends them anyway. */
+    /**
+     * Selects the engine's only read mode that skips heartbeats. If its lease has expired, the engine sends them
+     * anyway.
+     */
     private static ReadIndexRequest withoutHeartbeats(ReadIndexRequest request) {
         return request.toBuilder()
                 .setReadOnlyOptions(ReadOnlyOption.convertMsgType(ReadOnlyOption.ReadOnlyLeaseBased))

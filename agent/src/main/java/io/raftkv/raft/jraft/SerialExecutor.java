@@ -5,7 +5,10 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** Runs tasks one at a time, in each submitting thread's order. A task may run on the submitting thread to save a wakeup. */
+/**
+ * Runs tasks one at a time, in each submitting thread's order. A task may run on the submitting thread to save a
+ * wakeup.
+ */
 final class SerialExecutor implements Executor {
     private final Executor thread;
     private final ReentrantLock running = new ReentrantLock();

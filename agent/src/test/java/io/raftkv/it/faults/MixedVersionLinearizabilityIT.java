@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Checks the clients' history under faults while one of three members runs the last release. That release neither accepts
- * forwarded batches nor sends commit notifications. Each version leads at least once.
+ * Checks the clients' history under faults while one of three members runs the last release. That release neither
+ * accepts forwarded batches nor sends commit notifications. Each version leads at least once.
  */
 class MixedVersionLinearizabilityIT {
     private static final int FAULTS_PER_LEADER = Campaign.scaled(1, 8);

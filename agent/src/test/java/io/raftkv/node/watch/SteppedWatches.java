@@ -22,7 +22,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Watches on a real state machine, without their thread: the test moves the clock, and answers for engine and clients. */
+/**
+ * Watches on a real state machine, without their thread: the test moves the clock, and answers for engine and clients.
+ */
 final class SteppedWatches implements WatchBackend {
     static final long HELD_BYTES = 1 << 20;
 
