@@ -26,6 +26,7 @@ import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.thread.Invocable.InvocationType;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -450,7 +451,7 @@ public final class Exchange implements Callback {
         request.getConnectionMetaData().getConnection().getEndPoint().close();
     }
 
-    /** Writes the response on the connection's thread, so that threads that produce results never wait for sockets. */
+    /** Writes the response, usually on the connection's thread, so that the thread that produced it can continue. */
     private void send(int status, HttpField contentType, byte[] content, HttpField extraHeader, int reservedBytes) {
         Runnable sending = () -> {
             if (status >= 400 && sendAsConsulError(status, content, extraHeader)) {
@@ -466,11 +467,18 @@ public final class Exchange implements Callback {
         Optional<CompletableFuture<Void>> audited = context.recorder().audit(this, status, content);
         if (audited.isPresent()) {
             audited.get().thenRun(() -> connection().execute(sending));
-        } else if (Thread.currentThread() == dispatchThread) {
+        } else if (Thread.currentThread() == dispatchThread || isLoneSmallResponse(content)) {
             sending.run();
         } else {
             connection().execute(sending);
         }
+    }
+
+    /** Returns whether a nonblocking write is faster than a wakeup that no other response would share. */
+    private boolean isLoneSmallResponse(byte[] content) {
+        return !parked
+                && ResponseWriter.weight(content) == 0
+                && context.recorder().inFlightCount() == 1;
     }
 
     /** Only the node that the client contacted translates an error, because a forwarding node reads the native form. */

@@ -57,6 +57,10 @@ public final class RequestRecorder {
         }
     }
 
+    int inFlightCount() {
+        return inFlight.count();
+    }
+
     void onStarted(Exchange exchange) {
         inFlight.add(exchange);
     }
