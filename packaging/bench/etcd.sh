@@ -6,7 +6,7 @@ etcd_cache=${XDG_CACHE_HOME:-$HOME/.cache}/raftkv/etcd
 has_current_etcd() { etcd --version 2>/dev/null | grep -E '^etcd Version: (3\.([5-9]|[1-9][0-9])|[4-9])' >/dev/null; }
 
 download_etcd() (
-    mkdir -p "$etcd_cache" && staging=$(mktemp -d "$etcd_cache/download.XXXXXX") && cd "$staging" || exit
+    mkdir -p "$etcd_cache" && staging=$(mktemp -d "$etcd_cache/download.XXXXXX") && CDPATH='' cd "$staging" || exit
     trap 'rm -rf "$staging"' EXIT
     mkdir lists
     echo 'deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] http://deb.debian.org/debian trixie main' >sources.list
