@@ -1,5 +1,6 @@
 package io.raftkv.http;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +22,10 @@ final class ForwardBatcher {
     /** Further writes wait here, because they would use up the leader's limit on in-flight requests. */
     static final int IN_FLIGHT_MAX = LeaderClient.CONNECTIONS_MAX;
 
+    private static final Duration SUSPENSION = Duration.ofMinutes(1);
+
     private final Consumer<List<PendingForward>> sender;
+    private volatile long resumesNanos = System.nanoTime();
 
     // These fields are guarded by this. The limit on this node's in-flight requests bounds the queue.
     private final Queue<PendingForward> queued = new ArrayDeque<>();
@@ -34,11 +38,17 @@ final class ForwardBatcher {
     }
 
     /** Returns whether a request may join a batch. A parked request may not, because it has no timeout of its own. */
-    static boolean accepts(PendingForward forward) {
-        return forward.exchange().route().isBatchable()
+    boolean accepts(PendingForward forward) {
+        return System.nanoTime() - resumesNanos >= 0
+                && forward.exchange().route().isBatchable()
                 && !forward.exchange().isParked()
                 && forward.request().headers().size() <= ForwardBatchCodec.HEADERS_MAX
                 && sizeBytes(forward) <= REQUEST_BYTES_MAX;
+    }
+
+    /** Stops accepting requests for a minute. Called when the leader rejects a batch, as older versions do. */
+    void suspend() {
+        resumesNanos = System.nanoTime() + SUSPENSION.toNanos();
     }
 
     void add(PendingForward forward) {

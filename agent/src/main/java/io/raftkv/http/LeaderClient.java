@@ -41,9 +41,6 @@ public final class LeaderClient implements AutoCloseable {
      */
     static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
 
-    /** How long requests are sent individually after a batch was rejected, usually by an older version. */
-    private static final Duration BATCH_RETRY_INTERVAL = Duration.ofMinutes(1);
-
     private static final Logger LOG = LoggerFactory.getLogger(LeaderClient.class);
 
     private final HttpClient client;
@@ -53,8 +50,6 @@ public final class LeaderClient implements AutoCloseable {
 
     /** Keyed by URL, so that writes to an unresponsive former leader do not delay writes to its successor. */
     private final Map<String, ForwardBatcher> batchers = new ConcurrentHashMap<>();
-
-    private volatile long batchingResumesNanos = System.nanoTime();
 
     private LeaderClient(
             HttpClient client, PeerConnectionPolicy calls, ForwardingAuthenticator mark, Duration requestTimeout) {
@@ -109,9 +104,9 @@ public final class LeaderClient implements AutoCloseable {
     void send(Exchange exchange, String leaderHttp, Runnable onNoEffect) {
         String url = calls.resolveRecordedUrl(leaderHttp);
         PendingForward forward = new PendingForward(exchange, url, proofFor(url), onNoEffect);
-        if (System.nanoTime() - batchingResumesNanos >= 0 && ForwardBatcher.accepts(forward)) {
-            batchers.computeIfAbsent(url, unused -> new ForwardBatcher(this::sendBatch))
-                    .add(forward);
+        ForwardBatcher batcher = batchers.computeIfAbsent(url, unused -> new ForwardBatcher(this::sendBatch));
+        if (batcher.accepts(forward)) {
+            batcher.add(forward);
         } else {
             sendSingle(forward);
         }
@@ -159,10 +154,9 @@ public final class LeaderClient implements AutoCloseable {
     }
 
     private void resendIndividually(List<PendingForward> batch) {
-        LOG.debug(
-                "the leader rejected a batch, forwarding requests individually leader={}",
-                batch.get(0).url());
-        batchingResumesNanos = System.nanoTime() + BATCH_RETRY_INTERVAL.toNanos();
+        String url = batch.get(0).url();
+        LOG.debug("the leader rejected a batch, forwarding requests individually leader={}", url);
+        batchers.get(url).suspend();
         batch.forEach(PendingForward::reset);
         batch.forEach(this::sendSingle);
     }

@@ -49,6 +49,14 @@ final class BatchForwardingTest {
 
     @BeforeEach
     void start() throws IOException {
+        follower.clusterToken = Optional.of("shared by the members");
+        follower.start();
+        startLeader();
+    }
+
+    private void startLeader() throws IOException {
+        batches.set(0);
+        firstBatch = null;
         leader = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
         leader.createContext("/keys/", put -> {
             servedNormally.add(put.getRequestURI().getPath());
@@ -57,8 +65,7 @@ final class BatchForwardingTest {
         leader.createContext(RoutePaths.FORWARD, this::serveBatch);
         leader.start();
         leaderUrl = "http://127.0.0.1:" + leader.getAddress().getPort();
-        follower.clusterToken = Optional.of("shared by the members");
-        follower.start().cluster.leader = new LeaderResponse("node2", "Follower", "node2:7000", leaderUrl, 3);
+        follower.cluster.leader = new LeaderResponse("node2", "Follower", "node2:7000", leaderUrl, 3);
     }
 
     @AfterEach
@@ -89,6 +96,18 @@ final class BatchForwardingTest {
         assertThat(responses).extracting(RawClient.Answer::status).containsOnly(201);
         assertThat(servedNormally).containsAll(firstBatch).doesNotHaveDuplicates();
         assertThat(batches).hasValue(batchesBefore);
+    }
+
+    @Test
+    void shouldBatchAgainWhenNewerMemberBecomesLeader() throws IOException {
+        responsesToFirstBatch(batch -> respond(batch, 404, error("UNKNOWN_PATH")));
+        HttpServer older = leader;
+        startLeader();
+        older.stop(0);
+
+        assertThat(responsesToFirstBatch(batch -> respond(batch, 200, successesInReverse(firstBatch))))
+                .extracting(RawClient.Answer::status)
+                .containsOnly(201);
     }
 
     @Test
