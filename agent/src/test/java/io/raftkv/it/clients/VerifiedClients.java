@@ -25,6 +25,10 @@ public final class VerifiedClients implements AutoCloseable {
     /** Where nodes start again and again, and need the processor more. */
     public static final int QUIET = Campaign.scaled(3_000, 500);
 
+    public static final int CLIENTS = 10;
+
+    private static final int BATCHING_CLIENTS = 45;
+    private static final int BATCHING_PAUSE_MILLIS_MAX = 30;
     private static final Duration OPERATIONS_WITHIN = Duration.ofMinutes(10);
 
     private final History history = new History();
@@ -34,16 +38,22 @@ public final class VerifiedClients implements AutoCloseable {
     private Optional<WatchWorkload> followers = Optional.empty();
     private Optional<LockWorkload> holders = Optional.empty();
 
-    private VerifiedClients(List<? extends Server> servers, int pauseMillisMax, long seed, boolean consulApi) {
+    private VerifiedClients(
+            List<? extends Server> servers, int clients, int pauseMillisMax, long seed, boolean consulApi) {
         this.consulApi = consulApi;
         KvClient nativeClient = new KvClient(history, false);
         client = consulApi ? nativeClient.withConsulApi() : nativeClient;
-        workload = Workload.start(servers, client, pauseMillisMax, seed);
+        workload = Workload.start(servers, client, clients, pauseMillisMax, seed);
     }
 
     /** @param pauseMillisMax how long a client may wait between two requests: {@link #BUSY}, {@link #QUIET} */
     public static VerifiedClients start(List<? extends Server> servers, int pauseMillisMax, long seed) {
-        return new VerifiedClients(servers, pauseMillisMax, seed, false);
+        return new VerifiedClients(servers, CLIENTS, pauseMillisMax, seed, false);
+    }
+
+    /** Starts so many clients that followers forward their writes in batches. */
+    public static VerifiedClients startBatching(List<? extends Server> servers, long seed) {
+        return new VerifiedClients(servers, BATCHING_CLIENTS, BATCHING_PAUSE_MILLIS_MAX, seed, false);
     }
 
     /** Enables the Consul API, and starts clients that use both APIs for the same keys and the same lock. */
@@ -53,7 +63,7 @@ public final class VerifiedClients implements AutoCloseable {
                 "the Consul API is enabled",
                 Duration.ofMinutes(1),
                 () -> enable.sendTo(servers.get(0), Duration.ofSeconds(10)).status() == 200);
-        return new VerifiedClients(servers, pauseMillisMax, seed, true);
+        return new VerifiedClients(servers, CLIENTS, pauseMillisMax, seed, true);
     }
 
     /** Adds clients that watch the keys, and are judged too. @param servers the members at the time of asking */

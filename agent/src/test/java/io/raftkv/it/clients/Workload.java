@@ -17,9 +17,8 @@ import java.util.function.Consumer;
  * the same keys at other nodes; and at every node a few that only read and do not wait long for an answer.
  */
 public final class Workload implements AutoCloseable {
-    private static final int CLIENTS = 10;
+
     private static final int READERS_OF_A_NODE = 3;
-    private static final int GROUPS_AT_A_TIME = 6;
     private static final int OPERATIONS_OF_A_GROUP = 60;
     private static final Duration READ_WITHIN = Duration.ofSeconds(60);
 
@@ -31,31 +30,36 @@ public final class Workload implements AutoCloseable {
     private final List<? extends Server> servers;
     private final KvClient client;
     private final int pauseMillisMax;
+    /** Grows with the clients, because checking takes exponential time in the concurrency within a group. */
+    private final int activeGroups;
+
     private final List<Thread> threads = new ArrayList<>();
     private final List<KeyGroup> groups = new ArrayList<>();
     private volatile boolean stopping;
     private volatile AssertionError failure;
 
-    private Workload(List<? extends Server> servers, KvClient client, int pauseMillisMax) {
+    private Workload(List<? extends Server> servers, KvClient client, int clients, int pauseMillisMax) {
         this.servers = servers;
         this.client = client;
         this.pauseMillisMax = pauseMillisMax;
+        this.activeGroups = clients * 3 / 5;
     }
 
     /** @param pauseMillisMax how long a client may wait between two requests */
-    public static Workload start(List<? extends Server> servers, KvClient client, int pauseMillisMax, long seed) {
-        Workload workload = new Workload(servers, client, pauseMillisMax);
-        for (int i = 0; i < GROUPS_AT_A_TIME; i++) {
+    public static Workload start(
+            List<? extends Server> servers, KvClient client, int clients, int pauseMillisMax, long seed) {
+        Workload workload = new Workload(servers, client, clients, pauseMillisMax);
+        for (int i = 0; i < workload.activeGroups; i++) {
             workload.add();
         }
-        for (int i = 0; i < CLIENTS; i++) {
+        for (int i = 0; i < clients; i++) {
             Server node = servers.get(i % servers.size());
-            Random random = new Random(seed * CLIENTS + i);
+            Random random = new Random(seed * clients + i);
             workload.begin("client" + (i + 1), name -> workload.write(name, node, random));
         }
         for (int i = 0; i < READERS_OF_A_NODE * servers.size(); i++) {
             Server node = servers.get(i % servers.size());
-            Random random = new Random(-seed * CLIENTS - i);
+            Random random = new Random(-seed * clients - i);
             workload.begin("reader" + (i + 1), name -> workload.read(name, node, random));
         }
         return workload;
@@ -127,15 +131,15 @@ public final class Workload implements AutoCloseable {
 
     private synchronized KeyGroup group(Random random) {
         while (true) {
-            int at = groups.size() - 1 - random.nextInt(GROUPS_AT_A_TIME);
+            int at = groups.size() - 1 - random.nextInt(activeGroups);
             KeyGroup group = groups.get(at);
             if (group.take()) {
                 return group;
             }
             KeyGroup fresh = add();
             // The last few are the current ones: an exhausted one changes places with the oldest of those.
-            groups.set(at, groups.get(groups.size() - 1 - GROUPS_AT_A_TIME));
-            groups.set(groups.size() - 1 - GROUPS_AT_A_TIME, group);
+            groups.set(at, groups.get(groups.size() - 1 - activeGroups));
+            groups.set(groups.size() - 1 - activeGroups, group);
             if (fresh.take()) {
                 return fresh;
             }
@@ -143,7 +147,7 @@ public final class Workload implements AutoCloseable {
     }
 
     private synchronized KeyGroup current(Random random) {
-        return groups.get(groups.size() - 1 - random.nextInt(GROUPS_AT_A_TIME));
+        return groups.get(groups.size() - 1 - random.nextInt(activeGroups));
     }
 
     private synchronized KeyGroup lookBack(Random random) {

@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.campaign.Campaign;
 import io.raftkv.it.clients.VerifiedClients;
+import io.raftkv.it.cluster.Await;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.released.ReleasedAgent;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Random;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -18,9 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 class MixedVersionLinearizabilityIT {
     private static final int FAULTS_PER_LEADER = Campaign.scaled(1, 8);
-
-    /** Short enough for a follower to receive concurrent writes. */
-    private static final int PAUSE_MILLIS_MAX = 30;
+    private static final Pattern BATCH_SERVED = Pattern.compile("route=\"/cluster/forward\",status=\"2xx\"} [1-9]");
 
     @RegisterExtension
     final TestCluster cluster = new TestCluster();
@@ -40,7 +41,7 @@ class MixedVersionLinearizabilityIT {
                     seed,
                     3_000,
                     network -> injectFaults(network, seed),
-                    () -> VerifiedClients.start(cluster.nodes(), PAUSE_MILLIS_MAX, seed));
+                    () -> VerifiedClients.startBatching(cluster.nodes(), seed));
         });
     }
 
@@ -53,6 +54,14 @@ class MixedVersionLinearizabilityIT {
         operator.letLead(cluster.node("node1"));
         nemesis.run(FAULTS_PER_LEADER);
         operator.letLead(cluster.node("node2"));
+
+        Await.that(
+                "the new version serves a batch",
+                Duration.ofMinutes(1),
+                () -> BATCH_SERVED
+                        .matcher(cluster.node("node2").getServed("/metrics").text())
+                        .find());
+
         return nemesis.run(FAULTS_PER_LEADER);
     }
 }

@@ -33,8 +33,8 @@ class StaleReadIT {
         try (NodeNetwork network = FaultCluster.network(3)) {
             FaultCluster.start(cluster, network);
             TestNode leader = cluster.awaitLeader();
-            try (Workload workload =
-                    Workload.start(cluster.nodes(), new KvClient(history, true), VerifiedClients.BUSY, 1)) {
+            try (Workload workload = Workload.start(
+                    cluster.nodes(), new KvClient(history, true), VerifiedClients.CLIENTS, VerifiedClients.BUSY, 1)) {
                 network.ids().stream()
                         .filter(id -> !id.equals(leader.id()))
                         .forEach(other -> network.cutBothWays(leader.id(), other));
