@@ -8,6 +8,7 @@ import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.ManagedSelector;
 import org.eclipse.jetty.io.SocketChannelEndPoint;
 import org.eclipse.jetty.util.thread.Invocable;
+import org.eclipse.jetty.util.thread.Invocable.InvocationType;
 import org.eclipse.jetty.util.thread.Scheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,8 +21,7 @@ import org.slf4j.LoggerFactory;
  * <p>The selector is level-triggered, so nothing is lost if a read is skipped or data arrives before a reader is
  * waiting.
  *
- * <p>The selector thread does all the work for its sockets: it reads requests and, through {@link #execute}, writes
- * responses.
+ * <p>The selector thread reads its sockets' requests and, through {@link #execute}, writes most of their responses.
  */
 public final class ClientSocket extends SocketChannelEndPoint {
     private static final Logger LOG = LoggerFactory.getLogger(ClientSocket.class);

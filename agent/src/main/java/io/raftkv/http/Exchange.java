@@ -37,6 +37,8 @@ import org.slf4j.LoggerFactory;
 public final class Exchange implements Callback {
     public static final HttpField JSON = new PreEncodedHttpField(HttpHeader.CONTENT_TYPE, "application/json");
     public static final HttpField BINARY = new PreEncodedHttpField(HttpHeader.CONTENT_TYPE, "application/octet-stream");
+    /** Prevents nginx from holding back a streamed response until its buffer is full. */
+    public static final HttpField NO_BUFFERING = new PreEncodedHttpField("X-Accel-Buffering", "no");
     /** Prevents a caching proxy from serving a stale value for a linearizable read. */
     private static final HttpField NO_CACHE = new PreEncodedHttpField(HttpHeader.CACHE_CONTROL, "no-cache, no-store");
 
@@ -474,11 +476,15 @@ public final class Exchange implements Callback {
         }
     }
 
-    /** Returns whether a nonblocking write is faster than a wakeup that no other response would share. */
+    /**
+     * Returns whether a nonblocking write is faster than a wakeup that no other response would share. Logged requests
+     * are excluded, because a blocked log must not stall the Raft thread that has the result.
+     */
     private boolean isLoneSmallResponse(byte[] content) {
         return !parked
                 && ResponseWriter.weight(content) == 0
-                && context.recorder().inFlightCount() == 1;
+                && context.recorder().inFlightCount() == 1
+                && !context.recorder().isLogged(this);
     }
 
     /** Only the node that the client contacted translates an error, because a forwarding node reads the native form. */

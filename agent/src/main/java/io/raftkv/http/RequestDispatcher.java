@@ -64,6 +64,7 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking {
         } catch (IllegalArgumentException e) {
             throw new ApiException(ErrorCode.BAD_REQUEST, "the body is not a batch of requests: " + e.getMessage());
         }
+        batch.responseHeader(Exchange.NO_BUFFERING);
         Response stream = batch.stream(Exchange.BINARY);
         if (stream == null) {
             return;

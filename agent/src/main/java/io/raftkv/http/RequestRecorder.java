@@ -121,6 +121,11 @@ public final class RequestRecorder {
         return isSlow(exchange, nanos) ? slow.serverTiming(exchange.trace(), nanos) : null;
     }
 
+    /** Returns whether finishing the exchange now would write to the access log or the slow operation log. */
+    boolean isLogged(Exchange exchange) {
+        return accessLog || isSlow(exchange, System.nanoTime() - exchange.startNanos());
+    }
+
     private boolean isSlow(Exchange exchange, long nanos) {
         return slow.isSlow(nanos) && !exchange.isParked();
     }

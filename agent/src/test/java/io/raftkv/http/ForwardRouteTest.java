@@ -82,8 +82,10 @@ final class ForwardRouteTest {
         CompletableFuture<Void> first = delayFirstWrite();
         leader.start();
 
-        try (InputStream body = post(request("PUT", "/keys/a", "write"), request("PUT", "/keys/b", "write"))
-                .body()) {
+        HttpResponse<InputStream> response =
+                post(request("PUT", "/keys/a", "write"), request("PUT", "/keys/b", "write"));
+        try (InputStream body = response.body()) {
+            assertThat(response.headers().firstValue("X-Accel-Buffering")).hasValue("no");
             assertThat(next(body).position()).isEqualTo(1);
             first.complete(null);
             assertThat(next(body).headers().get("ETag")).isEqualTo("\"2\"");

@@ -27,8 +27,7 @@ import org.eclipse.jetty.util.thread.Invocable.InvocationType;
  */
 final class WatchStream implements WatchSink {
     private static final HttpField NDJSON = new PreEncodedHttpField(HttpHeader.CONTENT_TYPE, "application/x-ndjson");
-    /** Prevents nginx from holding back lines until its buffer is full. */
-    private static final HttpField NO_BUFFERING = new PreEncodedHttpField("X-Accel-Buffering", "no");
+
     /** When a stream ends, its client should use another node and must not delay this node's shutdown. */
     private static final HttpField CONNECTION_CLOSE = new PreEncodedHttpField(HttpHeader.CONNECTION, "close");
     /**
@@ -78,7 +77,7 @@ final class WatchStream implements WatchSink {
 
     /** @return false if the request received a different response */
     private boolean begin() {
-        exchange.responseHeader(NO_BUFFERING);
+        exchange.responseHeader(Exchange.NO_BUFFERING);
         if (exchange.method().equals("HEAD")) {
             exchange.respond(200, NDJSON, Exchange.EMPTY);
             return false;
