@@ -93,6 +93,34 @@ final class LaunchersTest {
         assertThat(commandLine).contains("UseG1GC").doesNotContain("UseSerialGC");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "JAVA_OPTS, -XX:MinHeapFreeRatio=60",
+        "JAVA_TOOL_OPTIONS, -XX:MaxHeapFreeRatio=10",
+        "JAVA_OPTS, -Xminf0.6"
+    })
+    void shouldNotContradictOperatorsHeapFreeRatio(String variable, String option) throws Exception {
+        Path launcher = Path.of("src/main/dist/bin/raftkv-agent");
+        String[] defaults = {"-XX:MinHeapFreeRatio=20", "-XX:MaxHeapFreeRatio=40"};
+
+        assertThat(start(launcher, variable, "")).contains(defaults);
+        assertThat(start(launcher, variable, option))
+                .contains("-XX:G1PeriodicGCInterval=")
+                .doesNotContain(defaults);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"17.0.8, false", "21.0.1, false", "25.0.3, true"})
+    void shouldTrimNativeHeapOnlyIfJavaSupportsIt(String version, boolean trims) throws Exception {
+        Files.writeString(
+                Files.createDirectories(directory.resolve("jdk")).resolve("release"),
+                "JAVA_VERSION=\"" + version + "\"\n");
+
+        String commandLine = start(Path.of("src/main/dist/bin/raftkv-agent"), "JAVA_OPTS", "");
+
+        assertThat(commandLine.contains("-XX:TrimNativeHeapInterval=")).isEqualTo(trims);
+    }
+
     /** Java 25.0.3 would take the cache, and run the classes of the program that was there before. */
     @ParameterizedTest
     @ValueSource(strings = {"raftkv-agent-1.2.0.jar", "raftkv-core-1.2.0.jar"})
