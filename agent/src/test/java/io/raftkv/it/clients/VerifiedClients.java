@@ -76,9 +76,12 @@ public final class VerifiedClients implements AutoCloseable {
         holders = Optional.of(new LockWorkload(servers, seed, consulApi));
     }
 
-    /** Waits until that many operations are recorded. */
+    /** Waits until that many operations are recorded, or until a client fails, which {@link #judge} then reports. */
     public void await(int operations) {
-        Await.that(operations + " operations", OPERATIONS_WITHIN, () -> history.size() >= operations);
+        Await.that(
+                operations + " operations",
+                OPERATIONS_WITHIN,
+                () -> history.size() >= operations || workload.hasFailed());
     }
 
     /**

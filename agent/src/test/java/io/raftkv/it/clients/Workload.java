@@ -82,6 +82,10 @@ public final class Workload implements AutoCloseable {
         }
     }
 
+    boolean hasFailed() {
+        return failure != null;
+    }
+
     /** Reads everything that was ever written, at nodes taken in turn. */
     void readEverything() {
         List<KeyGroup> all = everyGroup();
