@@ -27,8 +27,9 @@ stop_all() {
     for name in "${!pids[@]}"; do wait "${pids[$name]}" 2>/dev/null || true; done
     pids=()
 }
-trap 'stop_all; rm -rf "$work"' EXIT
-trap 'exit 130' INT TERM
+# The cleanup ignores further signals, because an etcd leader holds its ports for several seconds while it stops.
+trap 'trap "" INT TERM; stop_all; rm -rf "$work"' EXIT
+trap 'trap "" INT TERM; exit 130' INT TERM
 
 await() { # WHAT COMMAND...: until the command succeeds, for at most a minute
     local what=$1 deadline=$((SECONDS + 60))
