@@ -27,8 +27,14 @@ stop_all() {
     for name in "${!pids[@]}"; do wait "${pids[$name]}" 2>/dev/null || true; done
     pids=()
 }
-# The cleanup ignores further signals, because an etcd leader holds its ports for several seconds while it stops.
-trap 'trap "" INT TERM; stop_all; rm -rf "$work"' EXIT
+# Uses SIGKILL because the data is discarded, and a graceful shutdown can take seconds or hang.
+clean_up() {
+    trap '' INT TERM
+    kill -KILL "${pids[@]}" || true
+    stop_all
+    rm -rf "$work"
+}
+trap 'clean_up 2>/dev/null' EXIT
 trap 'trap "" INT TERM; exit 130' INT TERM
 
 await() { # WHAT COMMAND...: until the command succeeds, for at most a minute
