@@ -113,7 +113,7 @@ class MixedVersionsIT {
                 .running(ReleasedAgent.V1_1_0_WITH_SESSIONS.program())
                 .launch();
         Await.that(
-                "the last release is refused",
+                "a release without the Consul API is refused",
                 SOON,
                 () -> node.logText().contains("from version 1 to 2, but this cluster writes version 3"));
     }

@@ -12,12 +12,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Test;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Checks the clients' history under faults while one of three members runs the last release. That release neither
- * accepts forwarded batches nor sends commit notifications. Each version leads at least once.
+ * Checks the clients' history under faults while one of three members runs an earlier release. Each version leads at
+ * least once.
  */
 class MixedVersionLinearizabilityIT {
     private static final int FAULTS_PER_LEADER = Campaign.scaled(1, 8);
@@ -26,9 +28,16 @@ class MixedVersionLinearizabilityIT {
     @RegisterExtension
     final TestCluster cluster = new TestCluster();
 
-    @Test
-    void shouldStayLinearizableWhicheverVersionLeads() {
-        Path released = ReleasedAgent.V1_1_0_WITH_SESSIONS.program();
+    /** Long runs add 1.1.0, which neither accepts forwarded batches nor sends commit notifications. */
+    static Stream<ReleasedAgent> releases() {
+        return Stream.of(ReleasedAgent.V1_2_0, ReleasedAgent.V1_1_0_WITH_SESSIONS)
+                .limit(Campaign.scaled(1, 2));
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void shouldStayLinearizableWhicheverVersionLeads(ReleasedAgent release) {
+        Path released = release.program();
         Campaign.of("faults on mixed versions", 1, 5).forEachSeed(seed -> {
             cluster.equip(node -> {
                 if (node.id().equals("node1")) {
@@ -40,15 +49,15 @@ class MixedVersionLinearizabilityIT {
                     3,
                     seed,
                     3_000,
-                    network -> injectFaults(network, seed),
+                    network -> injectFaults(release, network, seed),
                     () -> VerifiedClients.startBatching(cluster.nodes(), seed));
         });
     }
 
-    private String injectFaults(NodeNetwork network, long seed) throws IOException {
+    private String injectFaults(ReleasedAgent release, NodeNetwork network, long seed) throws IOException {
         assertThat(cluster.node("node1").json("/version").path("version").asText())
-                .isEqualTo("1.1.0");
-        // The released leader does not step down when its disk stalls.
+                .isEqualTo(release.version());
+        // A leader of version 1.1.0 does not step down when its disk stalls.
         Nemesis nemesis = new Nemesis(cluster, network, seed, 0).without(Fault.STALL_LEADER_DISK);
         Operator operator = new Operator(cluster, new Random(seed));
         operator.letLead(cluster.node("node1"));

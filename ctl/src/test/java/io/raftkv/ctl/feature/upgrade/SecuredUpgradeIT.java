@@ -70,7 +70,7 @@ final class SecuredUpgradeIT {
 
     /** This release reports 1.1.0, a version without tokens or locks, so only its announced formats permit the rollback. */
     @Test
-    void shouldUpgradeTheLastReleaseAndRollBackUntilConsulApiIsEnabled() throws Exception {
+    void shouldUpgradeReleaseWithSessionsAndRollBackUntilConsulApiIsEnabled() throws Exception {
         startClusterAndJob(ReleasedAgent.V1_1_0_WITH_SESSIONS.program());
 
         assertThat(upgrade().out()).contains("rollback becomes impossible once the Consul API is enabled");
