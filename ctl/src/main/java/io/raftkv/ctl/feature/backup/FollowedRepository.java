@@ -14,6 +14,7 @@ import io.raftkv.ctl.service.repository.RepositoryStorage;
 import io.raftkv.ctl.service.repository.RetentionDecision;
 import java.io.IOException;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +33,18 @@ record FollowedRepository(
         KeySource keySource,
         Clock clock,
         BackupProgressListener progress,
-        Consumer<String> warnings) {
+        Consumer<String> warnings,
+        PruneScope pruneScope) {
+
+    FollowedRepository(
+            RepositoryStorage storage,
+            NamedRepository location,
+            KeySource keySource,
+            Clock clock,
+            BackupProgressListener progress,
+            Consumer<String> warnings) {
+        this(storage, location, keySource, clock, progress, warnings, new PruneScope());
+    }
 
     /** Opens the repository and checks that archives can be written to it. */
     Repository open() throws IOException {
@@ -44,6 +56,7 @@ record FollowedRepository(
 
     /** See {@link ChainWriter#start}. */
     BackupChain start(BackupFetcher origin, Optional<String> gapCause) throws IOException {
+        pruneScope.startingChain();
         Repository repository = Repository.open(storage);
         try (RepositoryLock lock = lockToAdd(repository)) {
             repository.renewMarker(warnings);
@@ -53,17 +66,21 @@ record FollowedRepository(
 
     /** See {@link ChainWriter#extend}. Returns empty if the chain's end is no longer a usable parent. */
     Optional<BackupChain> extend(BackupChain chain, BackupFetcher origin, int mergeLevel) throws IOException {
+        pruneScope.extending();
         Repository repository = Repository.open(storage);
         try (RepositoryLock lock = lockToAdd(repository)) {
-            return repository.isStillVerified(chain.end())
-                    ? Optional.of(writer(lock, origin).extend(chain, Optional.of(mergeLevel)))
-                    : Optional.empty();
+            if (!repository.isStillVerified(chain.end())) {
+                return Optional.empty();
+            }
+            BackupChain extended = writer(lock, origin).extend(chain, Optional.of(mergeLevel));
+            pruneScope.extended(extended);
+            return Optional.of(extended);
         }
     }
 
     /** Returns whether every archive of the chain still exists and has not failed a check. */
     boolean isIntact(BackupChain chain) throws IOException {
-        return Repository.open(storage).verifiedEntries().stream()
+        return Repository.open(storage.since(PruneScope.startOf(chain)).orElse(storage)).verifiedEntries().stream()
                 .anyMatch(entry -> entry.id().equals(chain.end().id()));
     }
 
@@ -74,18 +91,27 @@ record FollowedRepository(
      * @return whether nothing remains to be deleted
      */
     boolean prune(FollowSettings settings, String clusterId) throws IOException {
-        Repository repository = Repository.open(storage);
+        Optional<Instant> start = pruneScope.start(clock.instant());
+        Optional<RepositoryStorage> recent = start.flatMap(storage::since);
+        Repository repository = Repository.open(recent.orElse(storage));
         try (RepositoryLock lock = repository.lockExclusive(RepositoryLock.FOLLOW_OPERATION, warnings)) {
             repository.cleanUpAbandoned(lock);
             BackupPruner pruner = new BackupPruner(repository, lock, clock);
             Set<String> clusters = new HashSet<>(settings.prunedClusters());
             clusters.add(clusterId);
-            List<RetentionDecision> decisions = settings.retention().isPresent()
-                    ? pruner.decide(settings.retention().get(), clusters)
-                    : pruner.decideMerged(settings.gracePeriod(), clusters);
+            // Retention rules count backups, so they need the whole catalog.
+            List<RetentionDecision> decisions =
+                    recent.isEmpty() && settings.retention().isPresent()
+                            ? pruner.decide(settings.retention().get(), clusters)
+                            : pruner.decideMerged(
+                                    settings.gracePeriod(), clusters, recent.isEmpty() ? Instant.MIN : start.get());
             boolean finished = pruner.execute(
                     decisions, deleted -> {}, Deadline.in(settings.interval().dividedBy(2))::isExpired);
             repository.renewMarker(warnings);
+            if (finished && recent.isEmpty()) {
+                pruneScope.prunedCompletely(clock.instant());
+                storage.performanceWarning().ifPresent(warnings);
+            }
             return finished;
         }
     }

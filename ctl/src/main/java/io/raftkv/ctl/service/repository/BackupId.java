@@ -15,6 +15,8 @@ import java.util.regex.Pattern;
  * second. Parsing is strict: files with other names do not belong to the repository and are left untouched.
  */
 public record BackupId(String value) implements Comparable<BackupId> {
+    public static final String PREFIX = "b-";
+
     private static final Pattern VALUE = Pattern.compile("b-\\d{8}T\\d{6}Z(-[2-9]|-[1-9]\\d)?");
     private static final Pattern ARCHIVE = Pattern.compile("(" + VALUE.pattern() + ")\\.tar\\.gz(\\.enc)?");
     private static final Pattern ID_PREFIX = Pattern.compile("b-\\d{1,8}(T(\\d{1,6}(Z(-\\d?)?)?)?)?");
@@ -38,7 +40,7 @@ public record BackupId(String value) implements Comparable<BackupId> {
      *
      * @param number the sequence number within the second, starting at 1
      */
-    static BackupId of(Instant startedAt, int number) {
+    public static BackupId of(Instant startedAt, int number) {
         return new BackupId(TIME.format(startedAt) + (number == 1 ? "" : "-" + number));
     }
 

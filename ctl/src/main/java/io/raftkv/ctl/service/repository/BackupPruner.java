@@ -44,10 +44,20 @@ public final class BackupPruner {
                 (entries, present, pinned) -> RetentionEvaluator.evaluate(entries, present, policy, pinned), clusters);
     }
 
-    /** Like {@link #decide(BackupRetentionPolicy, Set)}, but keeps everything that no merge has superseded. */
-    public List<RetentionDecision> decideMerged(Duration gracePeriod, Set<String> clusters) throws IOException {
+    /**
+     * Like {@link #decide(BackupRetentionPolicy, Set)}, but keeps everything that no merge has superseded.
+     *
+     * @param since older backups are kept, because {@link RepositoryStorage#since} may not list their descendants
+     */
+    public List<RetentionDecision> decideMerged(Duration gracePeriod, Set<String> clusters, Instant since)
+            throws IOException {
         return decide(
-                (entries, present, pinned) -> RetentionEvaluator.evaluateMerges(entries, present, gracePeriod, pinned),
+                (entries, present, pinned) -> {
+                    entries.stream()
+                            .filter(entry -> entry.backupId().startedAt().isBefore(since))
+                            .forEach(entry -> pinned.put(entry.id(), "older than the current chain"));
+                    return RetentionEvaluator.evaluateMerges(entries, present, gracePeriod, pinned);
+                },
                 clusters);
     }
 
@@ -57,13 +67,14 @@ public final class BackupPruner {
     }
 
     private List<RetentionDecision> decide(Rules rules, Set<String> clusters) throws IOException {
-        for (RepositoryIssue each : new CatalogConsistencyCheck(repository).run()) {
-            if (each.kind() == RepositoryIssueKind.ENTRY_MISSING || each.kind() == RepositoryIssueKind.ENTRY_DAMAGED) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
-                        each.name() + ": " + each.kind().description() + ", so its dependencies are unknown",
-                        "raftkvctl repo check --rebuild --repo " + repository.location());
-            }
+        Catalog catalog = repository.catalog();
+        List<RepositoryIssue> unknown = new CatalogConsistencyCheck(repository).unknownBackups(catalog);
+        if (!unknown.isEmpty()) {
+            RepositoryIssue first = unknown.get(0);
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    first.name() + ": " + first.kind().description() + ", so its dependencies are unknown",
+                    "raftkvctl repo check --rebuild --repo " + repository.location());
         }
         Map<String, String> pinned = new HashMap<>();
         for (IncomingBackupMarker mark : IncomingBackup.listMarkers(repository, lock.now())) {
@@ -71,11 +82,11 @@ public final class BackupPruner {
                 pinned.put(mark.maker().parent(), "needed by a backup in progress");
             }
         }
-        List<CatalogEntry> entries = repository.catalog().entries();
+        List<CatalogEntry> entries = catalog.entries();
         entries.stream()
                 .filter(entry -> !clusters.isEmpty() && !clusters.contains(entry.clusterId()))
                 .forEach(entry -> pinned.put(entry.id(), "belongs to another cluster"));
-        List<CatalogEntry> present = repository.availableEntries();
+        List<CatalogEntry> present = repository.available(catalog);
         List<RetentionDecision> decisions = rules.evaluate(entries, present, pinned);
         Map<String, Instant> locked = repository.lockedUntil(decisions.stream()
                 .filter(decision -> !decision.kept())

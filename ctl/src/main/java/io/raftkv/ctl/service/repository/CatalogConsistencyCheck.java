@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BinaryOperator;
 
 /** Compares the catalog with the archives, using only file names, sizes and catalog entries. */
@@ -44,19 +45,32 @@ public final class CatalogConsistencyCheck {
         checkLeftovers(issues);
         Set<String> known = new HashSet<>();
         catalog.entries().forEach(entry -> known.add(entry.id()));
-        catalog.entries().forEach(entry -> checkEntry(entry, archives.remove(entry.id()), known, issues));
+        catalog.entries().forEach(entry -> checkEntry(entry, archives.get(entry.id()), known, issues));
         checkObjectLocks(catalog.entries(), issues);
         for (CatalogEntry leaving : catalog.leaving()) {
-            archives.remove(leaving.id());
             issues.add(new RepositoryIssue(RepositoryIssueKind.DELETION_UNFINISHED, leaving.id()));
         }
         checkForeignCatalogFiles(issues);
+        issues.addAll(unknownBackups(catalog, archives.keySet()));
+        return issues;
+    }
+
+    /** Reports only the backups whose entries are missing or corrupt. The caller locks as for {@link #run}. */
+    List<RepositoryIssue> unknownBackups(Catalog catalog) throws IOException {
+        return unknownBackups(catalog, archives(new ArrayList<>()).keySet());
+    }
+
+    private List<RepositoryIssue> unknownBackups(Catalog catalog, Set<String> archiveIds) throws IOException {
+        List<RepositoryIssue> issues = new ArrayList<>();
+        Set<String> uncataloged = new TreeSet<>(archiveIds);
+        catalog.entries().forEach(entry -> uncataloged.remove(entry.id()));
+        catalog.leaving().forEach(entry -> uncataloged.remove(entry.id()));
         for (CorruptCatalogException damaged : catalog.damaged()) {
             String id = idOf(damaged);
-            archives.remove(id);
+            uncataloged.remove(id);
             issues.add(new RepositoryIssue(RepositoryIssueKind.ENTRY_DAMAGED, id));
         }
-        for (String id : archives.keySet().stream().sorted().toList()) {
+        for (String id : uncataloged) {
             if (!isInProgress(id) && !hasPendingEntry(id) && !hasEntry(id)) {
                 issues.add(new RepositoryIssue(RepositoryIssueKind.ENTRY_MISSING, id));
             }

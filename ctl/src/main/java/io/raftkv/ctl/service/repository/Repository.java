@@ -218,7 +218,7 @@ public final class Repository {
     }
 
     /** Lists the archives after the catalog was read, because a concurrent backup publishes its archive first. */
-    private List<CatalogEntry> available(Catalog catalog) throws IOException {
+    List<CatalogEntry> available(Catalog catalog) throws IOException {
         Map<String, Long> sizes = new HashMap<>();
         storage.list("").forEach(item -> sizes.put(item.name(), item.sizeBytes()));
         return catalog.entries().stream()

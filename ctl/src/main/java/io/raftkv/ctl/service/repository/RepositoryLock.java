@@ -103,9 +103,10 @@ public final class RepositoryLock implements AutoCloseable {
             String ownName,
             Consumer<String> onTakeover)
             throws IOException {
-        Instant now = modified(storage, ownName);
+        List<StorageItem> items = storage.list(DIRECTORY);
+        Instant now = modified(storage, items, ownName);
         Optional<RepositoryLockFile> conflict = Optional.empty();
-        for (RepositoryLockFile other : holders(storage, times, now)) {
+        for (RepositoryLockFile other : holders(storage, items, times, now)) {
             if (other.name().equals(ownName)) {
                 continue;
             }
@@ -120,8 +121,8 @@ public final class RepositoryLock implements AutoCloseable {
     }
 
     /** Returns the modification time of a file that was just written, which serves as the storage's clock. */
-    private static Instant modified(RepositoryStorage storage, String name) throws IOException {
-        return storage.list(DIRECTORY).stream()
+    private static Instant modified(RepositoryStorage storage, List<StorageItem> items, String name) {
+        return items.stream()
                 .filter(item -> name.equals(DIRECTORY + "/" + item.name()))
                 .map(StorageItem::modified)
                 .findFirst()
@@ -132,8 +133,14 @@ public final class RepositoryLock implements AutoCloseable {
     /** Lists all lock files, including stale ones. */
     static List<RepositoryLockFile> holders(RepositoryStorage storage, RepositoryLockTiming times, Instant now)
             throws IOException {
+        return holders(storage, storage.list(DIRECTORY), times, now);
+    }
+
+    private static List<RepositoryLockFile> holders(
+            RepositoryStorage storage, List<StorageItem> items, RepositoryLockTiming times, Instant now)
+            throws IOException {
         List<RepositoryLockFile> holders = new ArrayList<>();
-        for (StorageItem item : storage.list(DIRECTORY)) {
+        for (StorageItem item : items) {
             if (item.directory() || !item.name().endsWith(SUFFIX) || item.name().startsWith(".")) {
                 continue;
             }
@@ -191,16 +198,20 @@ public final class RepositoryLock implements AutoCloseable {
     /** Refreshes the lock. After a storage error, the next heartbeat retries. A deleted lock file is not recreated. */
     private void sendHeartbeat() {
         try {
-            refresh();
+            renew(storage::refresh);
         } catch (IOException ignored) {
             // requireHeld checks again, taking the elapsed time into account.
         }
     }
 
-    private synchronized void refresh() throws IOException {
+    private interface Renewal {
+        boolean renew(String file, byte[] content) throws IOException;
+    }
+
+    private synchronized void renew(Renewal renewal) throws IOException {
         long started = System.nanoTime();
         for (Map.Entry<String, byte[]> each : heartbeatFiles.entrySet()) {
-            if (!storage.refresh(each.getKey(), each.getValue())) {
+            if (!renewal.renew(each.getKey(), each.getValue())) {
                 lost = true;
             }
         }
@@ -228,10 +239,10 @@ public final class RepositoryLock implements AutoCloseable {
         onRelease = action;
     }
 
-    /** Returns the current time by the storage's clock. */
+    /** Returns the current time by the storage's clock, or a time up to one heartbeat earlier. */
     Instant now() throws IOException {
         requireHeld();
-        return modified(storage, name);
+        return modified(storage, storage.list(DIRECTORY), name);
     }
 
     /**
@@ -242,7 +253,7 @@ public final class RepositoryLock implements AutoCloseable {
      */
     void requireHeld() throws IOException {
         if (isTrusted() && !lost) {
-            refresh();
+            renew(storage::confirm);
         }
         // Check again, because the refresh may have been slow.
         if (!isTrusted() || lost) {

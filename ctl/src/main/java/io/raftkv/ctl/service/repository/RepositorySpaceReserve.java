@@ -19,7 +19,9 @@ record RepositorySpaceReserve(RepositoryStorage storage) {
         // Zeros would reserve no space on a compressing file system.
         ThreadLocalRandom.current().nextBytes(content);
         try {
-            storage.put(FILE, content);
+            if (storage.size(FILE).orElse(0L) < BYTES) {
+                storage.put(FILE, content);
+            }
         } catch (IOException noSpace) {
             // No space is available. The next prune frees some.
         }

@@ -2,6 +2,7 @@ package io.raftkv.ctl.service.repository;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +33,19 @@ public interface RepositoryStorage {
     /** Lists a directory's direct children, sorted by name. A missing directory is empty; {@code ""} is the root. */
     List<StorageItem> list(String directory) throws IOException;
 
+    /**
+     * Returns a view whose listings skip older backups, or empty if deleted files do not slow down this storage's
+     * listings. The view lists all locks, and the files of the backups since {@code start} and of their descendants.
+     */
+    default Optional<RepositoryStorage> since(Instant start) {
+        return Optional.empty();
+    }
+
+    /** Describes a setting that has been found to slow down frequent uploads over time, with its remedy. */
+    default Optional<String> performanceWarning() {
+        return Optional.empty();
+    }
+
     /** Returns a file's size without listing its directory, or empty if the file does not exist. */
     Optional<Long> size(String name) throws IOException;
 
@@ -55,7 +69,7 @@ public interface RepositoryStorage {
     }
 
     /**
-     * Creates a small file. At most one of several concurrent callers succeeds.
+     * Creates a lock or an in-progress marker. At most one of several concurrent callers succeeds.
      *
      * @return false if the file already exists
      */
@@ -70,6 +84,11 @@ public interface RepositoryStorage {
      * @return false if the file was revoked; it is not recreated
      */
     boolean refresh(String name, byte[] content) throws IOException;
+
+    /** Like {@link #refresh}, but may skip the write if the file was written within the last heartbeat interval. */
+    default boolean confirm(String name, byte[] content) throws IOException {
+        return refresh(name, content);
+    }
 
     /**
      * Deletes a file.

@@ -5,7 +5,10 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.RemoteStorageException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -19,10 +22,12 @@ import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CommonPrefix;
+import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectVersionsResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.ObjectVersion;
+import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
@@ -32,6 +37,8 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 final class S3BucketClient {
     /** The size limit for reads. All objects other than archives are smaller than two kilobytes. */
     private static final int SMALL_BYTES_MAX = 1 << 20;
+
+    private static final int NOT_FOUND = 404;
 
     private final S3Client client;
     private final String name;
@@ -72,15 +79,20 @@ final class S3BucketClient {
 
     /** Lists the keys that start with the prefix, using a slash as the delimiter. */
     BucketListing list(String prefix) throws IOException {
-        return asOf.isPresent() ? listAsOf(prefix, asOf.get()) : listCurrent(prefix);
+        return asOf.isPresent() ? listAsOf(prefix, asOf.get()) : listAfter(prefix, null);
     }
 
-    private BucketListing listCurrent(String prefix) throws IOException {
+    /**
+     * Like {@link #list}, but always lists the current objects.
+     *
+     * @param startAfter the key after which the listing starts, or {@code null} for all keys
+     */
+    BucketListing listAfter(String prefix, String startAfter) throws IOException {
         return execute(S3Action.LIST, () -> {
             List<S3Object> objects = new ArrayList<>();
             List<String> folders = new ArrayList<>();
-            for (ListObjectsV2Response page : client.listObjectsV2Paginator(
-                    list -> list.bucket(name).prefix(prefix).delimiter("/"))) {
+            for (ListObjectsV2Response page : client.listObjectsV2Paginator(list ->
+                    list.bucket(name).prefix(prefix).startAfter(startAfter).delimiter("/"))) {
                 objects.addAll(page.contents());
                 page.commonPrefixes().stream().map(CommonPrefix::prefix).forEach(folders::add);
             }
@@ -139,7 +151,64 @@ final class S3BucketClient {
         return versions.get(key);
     }
 
+    /** Looks up one object, with a HEAD request if possible, because a listing costs about twelve times as much. */
     Optional<S3Object> find(String key) throws IOException {
+        if (asOf.isPresent()) {
+            return findByListing(key);
+        }
+        try {
+            Optional<HeadObjectResponse> found = head(key);
+            if (found.filter(head -> head.contentLength() == null || head.eTag() == null)
+                    .isPresent()) {
+                return findByListing(key); // a compressing proxy removes these headers
+            }
+            return found.map(head -> S3Object.builder()
+                    .key(key)
+                    .size(head.contentLength())
+                    .eTag(head.eTag())
+                    .lastModified(head.lastModified())
+                    .build());
+        } catch (S3Exception withoutDetails) {
+            return findByListing(key); // a HEAD response has no body that could name the cause
+        } catch (SdkException e) {
+            throw errorTranslator.translate(e, S3Action.READ);
+        }
+    }
+
+    /** Returns whether the object is known to exist and to be younger than the given age, by the store's clock. */
+    boolean isYoungerThan(String key, Duration age) throws IOException {
+        return execute(S3Action.READ, () -> {
+            try {
+                return head(key)
+                        .flatMap(S3BucketClient::age)
+                        .filter(actual -> actual.compareTo(age) < 0)
+                        .isPresent();
+            } catch (S3Exception | DateTimeParseException unknown) {
+                return false;
+            }
+        });
+    }
+
+    private static Optional<Duration> age(HeadObjectResponse head) {
+        return head.sdkHttpResponse()
+                .firstMatchingHeader("Date")
+                .filter(date -> head.lastModified() != null)
+                .map(date -> DateTimeFormatter.RFC_1123_DATE_TIME.parse(date, Instant::from))
+                .map(now -> Duration.between(head.lastModified(), now));
+    }
+
+    private Optional<HeadObjectResponse> head(String key) {
+        try {
+            return Optional.of(client.headObject(head -> head.bucket(name).key(key)));
+        } catch (S3Exception e) {
+            if (e.statusCode() == NOT_FOUND) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    private Optional<S3Object> findByListing(String key) throws IOException {
         return list(key).objects().stream()
                 .filter(object -> object.key().equals(key))
                 .findFirst();
@@ -181,15 +250,26 @@ final class S3BucketClient {
         }
     }
 
-    void put(String key, byte[] content) throws IOException {
-        execute(
+    /** Writes an object, and returns its version ID if the bucket is versioned. */
+    Optional<String> put(String key, byte[] content) throws IOException {
+        return Optional.ofNullable(execute(
                 S3Action.WRITE,
-                () -> client.putObject(put -> put.bucket(name).key(key), RequestBody.fromBytes(content)));
+                () -> client.putObject(put -> put.bucket(name).key(key), RequestBody.fromBytes(content))
+                        .versionId()));
     }
 
     void delete(String key) throws IOException {
+        delete(key, null);
+    }
+
+    /**
+     * Deletes a version of an object permanently.
+     *
+     * @param version the version ID, or {@code null} for a plain deletion
+     */
+    void delete(String key, String version) throws IOException {
         execute(
                 S3Action.DELETE,
-                () -> client.deleteObject(delete -> delete.bucket(name).key(key)));
+                () -> client.deleteObject(delete -> delete.bucket(name).key(key).versionId(version)));
     }
 }

@@ -4,10 +4,13 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.RepositoryAddress;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.RemoteStorageException;
+import io.raftkv.ctl.service.repository.BackupId;
 import io.raftkv.ctl.service.repository.LocalArchiveCache;
 import io.raftkv.ctl.service.repository.ObjectRetention;
+import io.raftkv.ctl.service.repository.RepositoryLockTiming;
 import io.raftkv.ctl.service.repository.RepositoryStorage;
 import io.raftkv.ctl.service.repository.StorageItem;
+import io.raftkv.util.Check;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
@@ -35,24 +38,27 @@ import software.amazon.awssdk.services.s3.model.S3Object;
  * <p>This class does not use conditional writes, which many stores lack or ignore. It relies only on list-after-write
  * consistency: to create a name exclusively, a process writes first and then lists, as the repository lock does. Each
  * such file has a unique key, {@code NAME.<uuid>}, so a delayed write cannot overwrite another process's file. A hidden
- * marker object next to the file records that the name is claimed or that the file was revoked.
+ * marker object next to the file records that the file was revoked.
  */
 public final class S3Storage implements RepositoryStorage {
     private static final String UUID_PATTERN = "[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}";
     private static final Pattern OWNED = Pattern.compile("(.+)\\.(" + UUID_PATTERN + ")");
-    private static final Pattern MARKER = Pattern.compile("\\.((.+)\\." + UUID_PATTERN + ")\\.(claim|gone)\\.new");
-    private static final Pattern UNIQUE = Pattern.compile(".*" + UUID_PATTERN + ".*");
-    private static final String CLAIM = "claim";
-    private static final String REVOKED = "gone";
+    /** Also matches the claims that versions up to 1.2.0 write before they create a file. */
+    private static final Pattern MARKER = Pattern.compile("\\..+\\." + UUID_PATTERN + "\\.(?:claim|gone)\\.new");
 
-    /** The longest time that may pass between claiming a name and creating the file. */
-    private static final Duration CLAIM_TTL = Duration.ofMinutes(5);
+    private static final Pattern UNIQUE = Pattern.compile(".*" + UUID_PATTERN + ".*");
+
+    /** A file that was written this recently is confirmed without being rewritten. */
+    private static final Duration FRESH_AGE_MAX = RepositoryLockTiming.DEFAULT.heartbeat();
+    /** S3 rejects a client whose clock is off by 15 minutes, so two clients differ by half of this at most. */
+    private static final Duration CLOCK_SKEW_MARGIN = Duration.ofHours(1);
     /** Markers older than this are listed as temporary files, so that the next backup removes them. */
     private static final Duration MARKER_TTL = Duration.ofDays(1);
 
-    private static final int MAX_CLAIM_ATTEMPTS = 6;
+    private static final int CREATE_ATTEMPTS_MAX = 6;
     private static final long BACK_OFF_MILLIS = 150;
     private static final String INCOMING = "incoming/";
+    private static final String LOCKS = "locks/";
 
     private final S3Address address;
     private final String location;
@@ -66,6 +72,9 @@ public final class S3Storage implements RepositoryStorage {
 
     private final Map<String, PendingUpload> uploads = new ConcurrentHashMap<>();
     private final SmallObjectCache objectCache;
+    private final TransientObjects transientObjects;
+    /** The ID at which listings start, if this is a view from {@link #since}. */
+    private final Optional<BackupId> firstListed;
 
     S3Storage(S3Client client, S3Address address, String location, LocalArchiveCache copies) {
         this.address = address;
@@ -74,6 +83,19 @@ public final class S3Storage implements RepositoryStorage {
         this.transfer = new S3ArchiveClient(bucket);
         this.copies = copies;
         this.objectCache = new SmallObjectCache(bucket);
+        this.transientObjects = new TransientObjects(bucket);
+        this.firstListed = Optional.empty();
+    }
+
+    private S3Storage(S3Storage whole, BackupId firstListed) {
+        this.address = whole.address;
+        this.location = whole.location;
+        this.bucket = whole.bucket;
+        this.transfer = whole.transfer;
+        this.copies = whole.copies;
+        this.objectCache = whole.objectCache;
+        this.transientObjects = whole.transientObjects;
+        this.firstListed = Optional.of(firstListed);
     }
 
     /**
@@ -104,6 +126,30 @@ public final class S3Storage implements RepositoryStorage {
         return Optional.of(new ObjectLockRetention(bucket, this::key));
     }
 
+    @Override
+    public Optional<RepositoryStorage> since(Instant start) {
+        return address.asOf().isPresent()
+                ? Optional.empty()
+                : Optional.of(new S3Storage(this, BackupId.of(start.minus(CLOCK_SKEW_MARGIN), 1)));
+    }
+
+    @Override
+    public Optional<String> performanceWarning() {
+        if (!transientObjects.isVersionDeletionDenied()) {
+            return Optional.empty();
+        }
+        String objects = address.bucket() + "/" + address.prefix();
+        return Optional.of("each upload leaves delete markers in " + address.url()
+                + " that slow down later uploads; allow s3:DeleteObjectVersion on " + objects + LOCKS + "* and "
+                + objects + INCOMING + "* only, remove any default retention period from the bucket, and restart"
+                + " this command");
+    }
+
+    /** Returns whether the file is in a directory of {@link #create}, where its key may differ from its name. */
+    private static boolean isTransient(String name) {
+        return name.startsWith(LOCKS) || name.startsWith(INCOMING);
+    }
+
     private String key(String name) {
         return address.prefix() + name;
     }
@@ -116,13 +162,10 @@ public final class S3Storage implements RepositoryStorage {
         private final List<String> folders;
 
         DirectoryListing(String directory) throws IOException {
-            this(directory, "");
-        }
-
-        /** Lists only the names that start with the prefix. */
-        DirectoryListing(String directory, String prefix) throws IOException {
             this.name = directory.isEmpty() || directory.endsWith("/") ? directory : directory + "/";
-            BucketListing listing = bucket.list(key(name + prefix));
+            BucketListing listing = firstListed.isEmpty() || name.equals(LOCKS)
+                    ? bucket.list(key(name))
+                    : bucket.listAfter(key(name + BackupId.PREFIX), key(name + firstListed.get()));
             this.folders = listing.folders();
             for (S3Object object : listing.objects()) {
                 // Web consoles represent a folder as an empty object.
@@ -130,7 +173,7 @@ public final class S3Storage implements RepositoryStorage {
                     (MARKER.matcher(relativeName(object.key())).matches() ? markers : files).add(object);
                 }
             }
-            files.removeIf(file -> hasMarker(file.key(), REVOKED));
+            files.removeIf(file -> markers.stream().map(S3Object::key).anyMatch(tombstone(file.key())::equals));
         }
 
         /** Returns the directory that contains the file. */
@@ -144,59 +187,37 @@ public final class S3Storage implements RepositoryStorage {
 
         /** Returns the name that the file was created with, without the UUID suffix. */
         String fileName(S3Object file) {
-            Matcher matcher = OWNED.matcher(relativeName(file.key()));
-            return matcher.matches() ? matcher.group(1) : relativeName(file.key());
-        }
-
-        boolean hasMarker(String key, String kind) {
-            return markers.stream().anyMatch(marker -> marker.key().equals(marker(key, kind)));
-        }
-
-        List<S3Object> filesNamed(String file) {
-            return files.stream()
-                    .filter(object -> (name + fileName(object)).equals(file))
-                    .toList();
-        }
-
-        boolean has(String key) {
-            return files.stream().anyMatch(file -> file.key().equals(key));
-        }
-
-        /** Returns whether another process has also claimed this name. */
-        boolean isClaimedByOther(String file, String ownClaim) {
-            Instant now = markers.stream()
-                    .filter(marker -> marker.key().equals(ownClaim))
-                    .map(S3Object::lastModified)
-                    .findFirst()
-                    .orElse(Instant.EPOCH);
-            return markers.stream()
-                    .filter(marker -> !marker.key().equals(ownClaim))
-                    .anyMatch(marker -> {
-                        Matcher matcher = MARKER.matcher(relativeName(marker.key()));
-                        return matcher.matches()
-                                && matcher.group(3).equals(CLAIM)
-                                && (name + matcher.group(2)).equals(file)
-                                && marker.lastModified().plus(CLAIM_TTL).isAfter(now);
-                    });
+            return withoutOwner(relativeName(file.key()));
         }
     }
 
-    /**
-     * Lists the objects that may hold a file. The whole directory is listed only for a file from {@link #create}, whose
-     * markers have another prefix, so the cost of handling one archive does not depend on the number of archives.
-     */
-    private DirectoryListing listFile(String name) throws IOException {
-        String directory = DirectoryListing.parentOf(name);
-        DirectoryListing matches = new DirectoryListing(directory, name.substring(directory.length()));
-        boolean owned = matches.files.stream()
-                .anyMatch(file -> OWNED.matcher(file.key()).matches());
-        return owned ? new DirectoryListing(directory) : matches;
+    private static String withoutOwner(String key) {
+        Matcher matcher = OWNED.matcher(key);
+        return matcher.matches() ? matcher.group(1) : key;
     }
 
-    /** Returns the key of an object's marker. */
-    private static String marker(String key, String kind) {
+    /** Returns the keys that hold a file. The cost does not depend on the directory's other files or delete markers. */
+    private List<String> keysOf(String name) throws IOException {
+        if (!isTransient(name)) {
+            return bucket.find(key(name)).map(S3Object::key).stream().toList();
+        }
+        List<String> keys = new ArrayList<>();
+        for (S3Object object : bucket.list(key(name)).objects()) {
+            if (withoutOwner(object.key()).equals(key(name)) && !isRevoked(object.key())) {
+                keys.add(object.key());
+            }
+        }
+        return keys;
+    }
+
+    private boolean isRevoked(String key) throws IOException {
+        return bucket.find(tombstone(key)).isPresent();
+    }
+
+    /** Returns the key of the marker that revokes an object. */
+    private static String tombstone(String key) {
         int name = key.lastIndexOf('/') + 1;
-        return key.substring(0, name) + "." + key.substring(name) + "." + kind + ".new";
+        return key.substring(0, name) + "." + key.substring(name) + ".gone.new";
     }
 
     @Override
@@ -231,13 +252,11 @@ public final class S3Storage implements RepositoryStorage {
     @Override
     public Optional<byte[]> read(String name) throws IOException {
         Optional<byte[]> content = bucket.read(listedKeys.getOrDefault(name, key(name)));
-        if (content.isPresent()) {
+        if (content.isPresent() || !isTransient(name)) {
             return content;
         }
-        List<S3Object> existing = listFile(name).filesNamed(name);
-        return existing.isEmpty()
-                ? Optional.empty()
-                : bucket.read(existing.get(0).key());
+        List<String> keys = keysOf(name);
+        return keys.isEmpty() ? Optional.empty() : bucket.read(keys.get(0));
     }
 
     @Override
@@ -252,51 +271,39 @@ public final class S3Storage implements RepositoryStorage {
 
     @Override
     public void put(String name, byte[] content) throws IOException {
-        bucket.put(key(name), content);
+        if (isTransient(name)) {
+            transientObjects.put(key(name), content);
+        } else {
+            bucket.put(key(name), content);
+        }
     }
 
+    /** Concurrent callers may see each other and all withdraw. They then retry after a random delay. */
     @Override
     public boolean create(String name, byte[] content) throws IOException {
-        String key = key(name) + "." + UUID.randomUUID();
-        if (UNIQUE.matcher(name).matches()) { // a unique name cannot be contended
-            bucket.put(key, content);
-            ownedKeys.put(name, key);
-            return true;
-        }
-        String claim = marker(key, CLAIM);
-        for (int attempt = 1; attempt <= MAX_CLAIM_ATTEMPTS; attempt++) {
-            bucket.put(claim, new byte[0]);
+        Check.argument(isTransient(name), "%s is neither a lock nor an in-progress marker", name);
+        for (int attempt = 1; attempt <= CREATE_ATTEMPTS_MAX; attempt++) {
+            String key = key(name) + "." + UUID.randomUUID();
+            transientObjects.put(key, content);
+            boolean created = false;
             try {
-                DirectoryListing now = new DirectoryListing(DirectoryListing.parentOf(name));
-                if (!now.filesNamed(name).isEmpty()) {
-                    return false;
-                }
-                if (!now.isClaimedByOther(name, claim)) {
-                    return createExclusively(name, key, content);
-                }
+                // A unique name cannot be contended.
+                created = UNIQUE.matcher(name).matches() || keysOf(name).equals(List.of(key));
             } finally {
-                bucket.delete(claim);
+                if (!created) {
+                    transientObjects.delete(key);
+                }
+            }
+            if (created) {
+                ownedKeys.put(name, key);
+                return true;
             }
             backOff(attempt);
+            if (!keysOf(name).isEmpty()) {
+                return false;
+            }
         }
         return false;
-    }
-
-    /**
-     * Creates the file and lists again, because another process may have taken the name if this one was paused after
-     * its claim.
-     */
-    private boolean createExclusively(String name, String key, byte[] content) throws IOException {
-        bucket.put(key, content);
-        if (new DirectoryListing(DirectoryListing.parentOf(name))
-                        .filesNamed(name)
-                        .size()
-                > 1) {
-            bucket.delete(key);
-            return false;
-        }
-        ownedKeys.put(name, key);
-        return true;
     }
 
     private static void backOff(int attempt) {
@@ -316,15 +323,26 @@ public final class S3Storage implements RepositoryStorage {
     @Override
     public boolean refresh(String name, byte[] content) throws IOException {
         String key = ownedKeys.get(name);
-        if (key == null || !new DirectoryListing(DirectoryListing.parentOf(name)).has(key)) {
+        if (key == null || !isLive(key)) {
             return false;
         }
-        bucket.put(key, content);
-        if (new DirectoryListing(DirectoryListing.parentOf(name)).has(key)) {
+        transientObjects.put(key, content);
+        if (isLive(key)) {
             return true;
         }
-        bucket.delete(key);
+        transientObjects.delete(key);
         return false;
+    }
+
+    private boolean isLive(String key) throws IOException {
+        return bucket.find(key).isPresent() && !isRevoked(key);
+    }
+
+    /** Measures the file's age by the store's clock, because this host's clocks may stop while it is suspended. */
+    @Override
+    public boolean confirm(String name, byte[] content) throws IOException {
+        String key = ownedKeys.get(name);
+        return key != null && bucket.isYoungerThan(key, FRESH_AGE_MAX) ? !isRevoked(key) : refresh(name, content);
     }
 
     @Override
@@ -334,7 +352,7 @@ public final class S3Storage implements RepositoryStorage {
             return remove(name, false);
         }
         listedKeys.remove(name);
-        bucket.delete(owned);
+        transientObjects.delete(owned);
         return true;
     }
 
@@ -345,15 +363,12 @@ public final class S3Storage implements RepositoryStorage {
 
     private boolean remove(String name, boolean revoked) throws IOException {
         ownedKeys.remove(name);
-        DirectoryListing now = listFile(name);
-        List<String> keys =
-                new ArrayList<>(now.filesNamed(name).stream().map(S3Object::key).toList());
-        now.markers.stream().map(S3Object::key).filter(key(name)::equals).forEach(keys::add);
+        List<String> keys = keysOf(name);
         for (String key : keys) {
             if (revoked) {
-                bucket.put(marker(key, REVOKED), new byte[0]);
+                bucket.put(tombstone(key), new byte[0]);
             }
-            bucket.delete(key);
+            transientObjects.delete(key);
         }
         listedKeys.remove(name);
         return !keys.isEmpty();
@@ -398,12 +413,21 @@ public final class S3Storage implements RepositoryStorage {
                 throw e;
             }
         }
-        for (S3Object leftover : bucket.list(key(INCOMING + archive)).objects()) {
-            String rest = leftover.key().substring(key(INCOMING + archive).length());
-            if (rest.isEmpty() || rest.startsWith(".")) {
-                bucket.delete(leftover.key());
-            }
+        for (String leftover : accompanyingKeys(key(INCOMING + archive))) {
+            transientObjects.delete(leftover);
         }
+    }
+
+    /** Returns the keys that belong to a staged archive. Only another process's keys must be listed. */
+    private List<String> accompanyingKeys(String staged) throws IOException {
+        List<String> own = transientObjects.keysStartingWith(staged + ".");
+        if (!own.isEmpty()) {
+            return own;
+        }
+        return bucket.list(staged).objects().stream()
+                .map(S3Object::key)
+                .filter(key -> key.equals(staged) || key.startsWith(staged + "."))
+                .toList();
     }
 
     /** Returns a local copy of the archive, or a nonexistent path if there is no such archive. */

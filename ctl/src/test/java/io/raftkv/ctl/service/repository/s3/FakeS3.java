@@ -15,7 +15,10 @@ import java.net.InetSocketAddress;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -29,6 +32,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -49,6 +53,9 @@ public final class FakeS3 implements Closeable {
     private final Map<String, Instant> locks = new ConcurrentHashMap<>();
 
     private volatile Trouble trouble = request -> null;
+    private final AtomicInteger skippedDeleteMarkers = new AtomicInteger();
+    private volatile boolean deniesVersionDeletion;
+    private volatile Duration addedAge = Duration.ZERO;
 
     public FakeS3() throws IOException {
         this(HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 50));
@@ -108,7 +115,7 @@ public final class FakeS3 implements Closeable {
         locks.replaceAll((version, until) -> Instant.now().minusSeconds(1));
     }
 
-    void keep(String key, byte[] content) {
+    synchronized void keep(String key, byte[] content) {
         versions.add(0, new Version(key, "v" + written.incrementAndGet(), content, Instant.now()));
         if (content == null) {
             objects.remove(key);
@@ -171,6 +178,10 @@ public final class FakeS3 implements Closeable {
         try (exchange) {
             byte[] body = exchange.getRequestBody().readAllBytes();
             Request request = request(exchange);
+            requests.add(
+                    request.query().containsKey("prefix")
+                            ? "LIST " + request.query().get("prefix")
+                            : request.method() + " " + request.key());
             Answer instead = trouble.instead(request);
             if (instead == null) {
                 answer(exchange, request, body);
@@ -204,6 +215,8 @@ public final class FakeS3 implements Closeable {
                     uploads.get(id).put(Integer.valueOf(request.query().get("partNumber")), body);
                 } else {
                     keep(key, body);
+                    exchange.getResponseHeaders()
+                            .set("x-amz-version-id", current(key).id());
                 }
                 exchange.getResponseHeaders().set("ETag", eTag(body));
                 send(exchange, 200, new byte[0]);
@@ -218,7 +231,12 @@ public final class FakeS3 implements Closeable {
                     send(exchange, 200, xml("CompleteMultipartUploadResult", "<Key>" + key + "</Key>"));
                 }
             }
+            case "HEAD" -> head(exchange, key);
             case "DELETE" -> {
+                if (request.query().containsKey("versionId")) {
+                    deleteVersion(exchange, key, request.query().get("versionId"));
+                    return;
+                }
                 if (id.isEmpty()) {
                     keep(key, null);
                 } else {
@@ -245,6 +263,44 @@ public final class FakeS3 implements Closeable {
         }
     }
 
+    private synchronized void head(HttpExchange exchange, String key) throws IOException {
+        byte[] content = objects.get(key);
+        if (content != null) {
+            Instant modified = current(key).written().minus(addedAge);
+            exchange.getResponseHeaders().set("Content-Length", String.valueOf(content.length));
+            exchange.getResponseHeaders().set("ETag", eTag(content));
+            exchange.getResponseHeaders()
+                    .set("Last-Modified", DateTimeFormatter.RFC_1123_DATE_TIME.format(modified.atZone(ZoneOffset.UTC)));
+        }
+        send(exchange, content == null ? 404 : 200, new byte[0]);
+    }
+
+    private synchronized void deleteVersion(HttpExchange exchange, String key, String id) throws IOException {
+        if (deniesVersionDeletion || locks.containsKey(id)) {
+            send(exchange, 403, xml("Error", "<Code>AccessDenied</Code>"));
+            return;
+        }
+        versions.removeIf(version -> version.id().equals(id));
+        boolean hasVersions =
+                versions.stream().anyMatch(version -> version.key().equals(key));
+        objects.compute(key, (same, previous) -> hasVersions ? current(key).content() : null);
+        send(exchange, 204, new byte[0]);
+    }
+
+    public void denyVersionDeletion() {
+        deniesVersionDeletion = true;
+    }
+
+    /** Makes HEAD requests report that much more time since each object was written. */
+    void age(Duration time) {
+        addedAge = time;
+    }
+
+    /** Returns how many delete markers listings had to skip since the last call. */
+    public int takeSkippedDeleteMarkers() {
+        return skippedDeleteMarkers.getAndSet(0);
+    }
+
     void complete(String key, String id) {
         ByteArrayOutputStream whole = new ByteArrayOutputStream();
         uploads.remove(id).values().forEach(whole::writeBytes);
@@ -268,13 +324,18 @@ public final class FakeS3 implements Closeable {
         if (request.query().containsKey("versions")) {
             return listVersions(prefix);
         }
+        String startAfter = request.query().getOrDefault("start-after", "");
+        Predicate<String> inRange = key -> key.startsWith(prefix) && key.compareTo(startAfter) > 0;
+        skippedDeleteMarkers.addAndGet((int) versions.stream()
+                .filter(version -> version.content() == null && inRange.test(version.key()))
+                .count());
         StringBuilder found = new StringBuilder();
         TreeMap<String, Boolean> folders = new TreeMap<>();
         objects.forEach((key, content) -> {
             int slash = key.indexOf('/', prefix.length());
-            if (key.startsWith(prefix) && slash >= 0) {
+            if (inRange.test(key) && slash >= 0) {
                 folders.put(key.substring(0, slash + 1), true);
-            } else if (key.startsWith(prefix)) {
+            } else if (inRange.test(key)) {
                 found.append("<Contents><Key>" + key + "</Key><Size>" + content.length + "</Size><ETag>" + eTag(content)
                         + "</ETag><LastModified>" + Instant.now() + "</LastModified></Contents>");
             }
@@ -316,8 +377,9 @@ public final class FakeS3 implements Closeable {
     }
 
     private static void send(HttpExchange exchange, int status, byte[] body) throws IOException {
-        exchange.sendResponseHeaders(status, body.length == 0 ? -1 : body.length);
-        if (body.length > 0) {
+        boolean hasBody = body.length > 0 && !exchange.getRequestMethod().equals("HEAD");
+        exchange.sendResponseHeaders(status, hasBody ? body.length : -1);
+        if (hasBody) {
             exchange.getResponseBody().write(body);
         }
     }
@@ -328,15 +390,8 @@ public final class FakeS3 implements Closeable {
         threads.shutdownNow();
     }
 
-    /** Opens the storage {@code s3://backups/raftkv}, and starts recording requests. */
+    /** Opens the storage {@code s3://backups/raftkv}. */
     public RepositoryStorage storage(Path scratch) {
-        trouble(request -> {
-            requests.add(
-                    request.query().containsKey("prefix")
-                            ? "LIST " + request.query().get("prefix")
-                            : request.method() + " " + request.key());
-            return null;
-        });
         RepositoryAddress address = new RepositoryAddress("s3://backups/raftkv");
         return S3Storage.open(
                 address, environment(), address.text(), new LocalArchiveCache(scratch, S3StorageTest.silence()));
@@ -351,8 +406,18 @@ public final class FakeS3 implements Closeable {
 
     /** Runs the action once, while the first archive is being uploaded. */
     public void duringFirstUpload(Runnable action) {
+        beforeFirst(Request::completes, action);
+    }
+
+    /** Runs the action once, just before the first archive is deleted. */
+    public void duringFirstDeletion(Runnable action) {
+        beforeFirst(
+                request -> request.method().equals("DELETE") && request.key().endsWith(".tar.gz"), action);
+    }
+
+    private void beforeFirst(Predicate<Request> matches, Runnable action) {
         trouble(request -> {
-            if (request.completes()) {
+            if (matches.test(request)) {
                 trouble(later -> null);
                 action.run();
             }

@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -43,6 +44,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What a store does wrong, and what its user is told. */
 final class S3FailuresTest {
     private static final String ARCHIVE = "b-20261122T020001Z.tar.gz";
+    private static final String LOCK = "locks/one.json";
     private static final String PASSWORD = "changeit";
     /** Two parts. */
     private static final int BYTES = 20_000_000;
@@ -364,6 +366,51 @@ final class S3FailuresTest {
                 .isInstanceOfSatisfying(
                         RemoteStorageException.class,
                         e -> assertThat(e.exitCode()).isEqualTo(ExitCode.NOT_WRITABLE));
+    }
+
+    @Test
+    void shouldReleaseALockWhoseRetriedWriteCreatedTwoVersions() throws Exception {
+        store.trouble(request -> {
+            store.trouble(later -> null);
+            store.keep(request.key(), new byte[1]);
+            return Answer.error(500, "InternalError", "We encountered an internal error");
+        });
+        S3Storage storage = user();
+        assertThat(storage.create(LOCK, new byte[1])).isTrue();
+
+        storage.delete(LOCK);
+
+        assertThat(store.objects()).isEmpty();
+    }
+
+    @Test
+    void shouldRewriteALockBeforeRelyingOnItAfterASuspension() throws Exception {
+        S3Storage storage = user();
+        storage.create(LOCK, new byte[1]);
+        store.takeRequests();
+        store.age(Duration.ofMinutes(4));
+
+        assertThat(storage.confirm(LOCK, new byte[1])).isTrue();
+
+        assertThat(store.takeRequests()).anyMatch(request -> request.startsWith("PUT raftkv/" + LOCK));
+    }
+
+    @Test
+    void shouldNotConfirmARevokedLockThatADelayedWriteRecreated() throws Exception {
+        S3Storage storage = user();
+        storage.create(LOCK, new byte[1]);
+        Map<String, byte[]> delayed = Map.copyOf(store.objects());
+        user().revoke(LOCK);
+        delayed.forEach(store::keep);
+
+        assertThat(storage.confirm(LOCK, new byte[1])).isFalse();
+    }
+
+    @Test
+    void shouldNotMistakeARejectedLookupForAMissingArchive() {
+        store.trouble(request -> Answer.error(400, "ExpiredToken", "expired"));
+
+        assertThatThrownBy(() -> user().size(ARCHIVE)).hasMessageContaining("have expired");
     }
 
     /** Otherwise a missing permission would end all backups once one was killed. */
