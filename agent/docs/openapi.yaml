@@ -3108,6 +3108,22 @@ components:
         applied_index: {type: integer, format: int64}
         lag_ms: {type: integer, format: int64}
         positions: {type: array, items: {$ref: '#/components/schemas/BackupPositionStatus'}}
+        history:
+          type: object
+          description: The node's current state, which identifies the backups of the same history.
+          required: [cluster_id, epoch, position, stamp_millis, lineage]
+          properties:
+            cluster_id: {type: string}
+            epoch: {type: integer, format: int64}
+            position:
+              type: object
+              required: [term, index]
+              properties:
+                term: {type: integer, format: int64}
+                index: {type: integer, format: int64}
+            stamp_millis: {type: integer, format: int64}
+            state_hash: {type: string}
+            lineage: {type: string}
     LeaseRequest:
       type: object
       additionalProperties: false

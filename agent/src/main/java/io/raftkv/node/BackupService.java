@@ -2,10 +2,12 @@ package io.raftkv.node;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
+import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.backup.ArchivedStateSummary;
 import io.raftkv.backup.BackupSource;
 import io.raftkv.backup.BackupStart;
 import io.raftkv.backup.PreparedBackup;
+import io.raftkv.command.Lineage;
 import io.raftkv.command.LogPosition;
 import io.raftkv.command.StateHeader;
 import io.raftkv.disk.Disk;
@@ -21,6 +23,8 @@ import io.raftkv.snapshot.SnapshotHold;
 import io.raftkv.snapshot.SnapshotStore;
 import io.raftkv.wal.LogHold;
 import io.raftkv.wal.Wal;
+import io.raftkv.wal.WalEntry;
+import io.raftkv.wal.WalEntryType;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.management.ManagementFactory;
@@ -50,6 +54,7 @@ public final class BackupService {
     private final Wal wal;
     private final SnapshotStore snapshots;
     private final Supplier<StateHeader> state;
+    private final Supplier<Lineage> lineage;
     private final Supplier<Optional<PublishedSnapshot>> newestSnapshot;
     private final ServingGate gate;
     private final LeaderTracker leaderTracker;
@@ -60,6 +65,7 @@ public final class BackupService {
             NodeResources parts,
             RaftEngine engine,
             Supplier<StateHeader> state,
+            Supplier<Lineage> lineage,
             Supplier<Optional<PublishedSnapshot>> newestSnapshot,
             ServingGate gate,
             LeaderTracker leaderTracker,
@@ -71,6 +77,7 @@ public final class BackupService {
         this.wal = parts.wal().wal();
         this.snapshots = parts.snapshots();
         this.state = state;
+        this.lineage = lineage;
         this.newestSnapshot = newestSnapshot;
         this.gate = gate;
         this.leaderTracker = leaderTracker;
@@ -110,6 +117,22 @@ public final class BackupService {
         }
         logHold.close();
         return prepareFull();
+    }
+
+    /** Returns the point that this node's state has reached. */
+    HistoryPoint currentPoint() {
+        StateHeader header = state.get();
+        return new HistoryPoint(
+                self.clusterId().toString(),
+                self.epoch(),
+                header.applied(),
+                header.stampMillis(),
+                header.hash().toHex(),
+                lineageAt(header));
+    }
+
+    private Lineage lineageAt(StateHeader header) {
+        return lineage.get().upTo(header.applied().index());
     }
 
     /** Fails unless this node can supply a backup with the given consistency. */
@@ -166,7 +189,7 @@ public final class BackupService {
                                 + " already ends with " + last.index() + "; use another node, or try this one later");
             }
             awaitLog(end);
-            requireSameHistory(parent);
+            requireParentEntry(parent);
             BackupStart start = new BackupStart.Continuation(
                     parent.name(), parent.clusterId(), parent.epoch(), last, end.stampMillis());
             return pinnedBackup(start, end, logHold, null);
@@ -196,10 +219,10 @@ public final class BackupService {
     }
 
     /**
-     * Verifies the parent's last entry. It must still be in the log, because only its term proves that both histories
-     * match.
+     * Checks that the log has an entry at the parent's last position. Only the parent's holder can compare the content,
+     * with {@link io.raftkv.backup.VerifiedBackup#continues}.
      */
-    private void requireSameHistory(ParentBackup parent) {
+    private void requireParentEntry(ParentBackup parent) {
         LogPosition last = parent.last();
         if (wal.firstIndex() > last.index()) {
             throw cannotContinue(
@@ -213,6 +236,17 @@ public final class BackupService {
                     parent,
                     "its last entry " + last.index() + " has term " + last.term() + ", but term " + term + " here");
         }
+    }
+
+    /** Returns the last timestamp in the log up to the index, or {@code null} if the log no longer has one. */
+    private Long stampAt(long index) throws IOException {
+        for (long at = index; at >= wal.firstIndex(); at--) {
+            WalEntry entry = wal.read(at);
+            if (entry != null && entry.type() == WalEntryType.DATA) {
+                return entry.stampMillis();
+            }
+        }
+        return null;
     }
 
     private static ApiException cannotContinue(ParentBackup parent, String reason) {
@@ -229,7 +263,11 @@ public final class BackupService {
                 dataDirectory,
                 new ArchivedStateSummary(
                         end.applied().index(), end.keyCount(), end.hash().toHex()),
-                self.nodeId() + " raftkv-agent/" + self.version());
+                self.nodeId() + " raftkv-agent/" + self.version(),
+                lineageAt(end),
+                start instanceof BackupStart.Continuation parent
+                        ? stampAt(parent.last().index())
+                        : null);
         return new PinnedBackup(PreparedBackup.of(disk, source, Instant.now()), logHold, snapshotHold);
     }
 

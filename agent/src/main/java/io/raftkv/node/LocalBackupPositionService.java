@@ -30,6 +30,7 @@ record LocalBackupPositionService(
                 self.epoch(),
                 applied,
                 afterIndex.flatMap(lag::after).map(Duration::toMillis).orElse(null),
-                retention.status());
+                retention.status(),
+                backups.currentPoint());
     }
 }

@@ -68,6 +68,7 @@ import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.Proposer;
 import io.raftkv.raft.RaftEngine;
 import io.raftkv.raft.ReplicatedStateMachine;
+import io.raftkv.statemachine.KvStateMachine;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -401,8 +402,15 @@ public final class RunningNode implements AutoCloseable {
                 cache,
                 reserve,
                 state::newestSnapshot);
-        BackupService backups =
-                new BackupService(parts, engine, state::header, state::newestSnapshot, gate, leaderTracker, reserve);
+        BackupService backups = new BackupService(
+                parts,
+                engine,
+                state::header,
+                () -> KvStateMachine.lineage(parts.state()),
+                state::newestSnapshot,
+                gate,
+                leaderTracker,
+                reserve);
         backupPositions = new LocalBackupPositionService(self, backups, backupRetention, backupLag, appliedIndex);
         status = new LocalNodeService(
                 self,

@@ -10,6 +10,7 @@ import io.raftkv.backup.BackupStart;
 import io.raftkv.backup.BackupWriter;
 import io.raftkv.backup.PreparedBackup;
 import io.raftkv.backup.WrittenArchive;
+import io.raftkv.command.Lineage;
 import io.raftkv.command.StateHeader;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.TemporaryDirectory;
@@ -282,7 +283,7 @@ final class BackupCommand extends OfflineSubcommand {
                     RebuiltState.of(disk, plan.reading(), plan.base(), plan.lastIndex(), workDirectory)) {
                 state.verifyTotals(plan.reading());
                 return new OfflineBackupFiles(
-                        source(plan, snapshot.get().directory(), state.header()), Optional.empty());
+                        source(plan, snapshot.get().directory(), state.header(), state.lineage()), Optional.empty());
             }
         }
 
@@ -296,7 +297,9 @@ final class BackupCommand extends OfflineSubcommand {
                 Check.invariant(StateTotals.of(state).matches(header), "the rebuilt state does not match its header");
                 SnapshotPublisher publisher = new SnapshotPublisher(disk, new SnapshotStore(disk, directory.path()));
                 PublishedSnapshot snapshot = publisher.create(state, origin(disk, plan.reading(), header));
-                return new OfflineBackupFiles(source(plan, snapshot.directory(), header), Optional.of(directory));
+                return new OfflineBackupFiles(
+                        source(plan, snapshot.directory(), header, KvStateMachine.lineage(state)),
+                        Optional.of(directory));
             } catch (IOException | RuntimeException e) {
                 directory.close();
                 throw e;
@@ -316,11 +319,11 @@ final class BackupCommand extends OfflineSubcommand {
             return new SnapshotOrigin(clusterId, header.epoch(), CREATED_BY, state -> members);
         }
 
-        private static BackupSource source(OfflineBackupPlan plan, Path snapshot, StateHeader end) {
+        private static BackupSource source(OfflineBackupPlan plan, Path snapshot, StateHeader end, Lineage lineage) {
             ArchivedStateSummary state = new ArchivedStateSummary(
                     end.applied().index(), end.keyCount(), end.hash().toHex());
             return new BackupSource(
-                    new BackupStart.Snapshot(snapshot), plan.reading().path(), state, CREATED_BY);
+                    new BackupStart.Snapshot(snapshot), plan.reading().path(), state, CREATED_BY, lineage, null);
         }
 
         @Override

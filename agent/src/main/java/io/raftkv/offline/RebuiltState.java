@@ -2,6 +2,7 @@ package io.raftkv.offline;
 
 import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.OfflineException;
+import io.raftkv.command.Lineage;
 import io.raftkv.command.StateHeader;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.TemporaryDirectory;
@@ -74,6 +75,10 @@ final class RebuiltState implements AutoCloseable {
 
     StateHeader header() {
         return keySpace.header();
+    }
+
+    Lineage lineage() {
+        return KvStateMachine.lineage(keySpace);
     }
 
     /**

@@ -3,9 +3,11 @@ package io.raftkv.statemachine;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.command.CommandResult;
+import io.raftkv.command.Lineage;
 import io.raftkv.command.LogPosition;
 import io.raftkv.command.StateHash;
 import io.raftkv.command.StateHeader;
+import io.raftkv.command.TermStart;
 import io.raftkv.util.Check;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,13 +17,17 @@ import java.util.function.Consumer;
 /** Applies committed entries to a key space, in order, on one thread. */
 public final class KvStateMachine {
 
+    /** The name of the local value that holds the {@link Lineage}. */
+    private static final String LINEAGE = "lineage";
+
     private final KeySpace keySpace;
     private final Consumer<KeyChange> listener;
     private final StateHasher hasher = new StateHasher();
     private final ValueMetadataCache recent =
             new ValueMetadataCache(Runtime.getRuntime().maxMemory());
     private Optional<ConsulRecord> consul = Optional.empty();
-    /** Hash of the state that {@link #recent} and {@link #consul} reflect, or {@code null} during an apply. */
+    private Lineage lineage = Lineage.UNKNOWN;
+    /** Hash of the state that the cached fields reflect, or {@code null} during an apply. */
     private StateHash cachedStateHash;
 
     public KvStateMachine(KeySpace keySpace) {
@@ -36,6 +42,12 @@ public final class KvStateMachine {
     public KvStateMachine(KeySpace keySpace, Consumer<KeyChange> listener) {
         this.keySpace = keySpace;
         this.listener = listener;
+    }
+
+    /** Returns the lineage of the log that produced the state. */
+    public static Lineage lineage(KeySpaceReader state) {
+        Bytes stored = state.local(LINEAGE);
+        return stored == null ? Lineage.UNKNOWN : Lineage.parse(stored.toUtf8());
     }
 
     /** The effect of one entry: a result per command, and the net changes that were committed. */
@@ -57,13 +69,17 @@ public final class KvStateMachine {
             // This is the first batch, or a snapshot replaced the state.
             recent.clear();
             consul = ConsulRecord.read(keySpace);
+            lineage = lineage(keySpace);
         }
         cachedStateHash = null;
         PendingState pending = new PendingState(keySpace, before, consul, recent, hasher, listener);
         BatchApplier applier = new BatchApplier(pending);
         List<List<CommandResult>> results = new ArrayList<>(entries.size());
         for (CommittedEntry entry : entries) {
-            results.add(isApplied(entry.position(), pending.position()) ? List.of() : applier.apply(entry));
+            results.add(
+                    isApplied(entry.position(), pending.position())
+                            ? List.of()
+                            : applyAndTrace(entry, applier, pending));
         }
         StateHeader after = pending.header();
         if (!after.applied().equals(before.applied())) {
@@ -72,6 +88,29 @@ public final class KvStateMachine {
         consul = pending.consul();
         cachedStateHash = after.hash();
         return new ApplyResult(results, pending.changes(), pending.appliedChanges(), after);
+    }
+
+    /** Applies an entry, and updates the lineage if the entry starts a term or an epoch. */
+    private List<CommandResult> applyAndTrace(CommittedEntry entry, BatchApplier applier, PendingState pending) {
+        LogPosition previous = pending.position();
+        long previousEpoch = pending.epoch();
+        List<CommandResult> results = applier.apply(entry);
+        if (entry.position().term() > previous.term()) {
+            String stateHash = pending.header().hash().toHex();
+            setLineage(
+                    lineage.plus(TermStart.of(
+                            previous, entry.position(), entry.group().stampMillis(), stateHash)),
+                    pending);
+        }
+        if (pending.epoch() != previousEpoch) {
+            setLineage(lineage.forNewEpoch(), pending);
+        }
+        return results;
+    }
+
+    private void setLineage(Lineage changed, PendingState pending) {
+        lineage = changed;
+        pending.changes().putLocal(LINEAGE, Bytes.utf8(changed.toString()));
     }
 
     /** Advances the applied position past an entry without commands. */

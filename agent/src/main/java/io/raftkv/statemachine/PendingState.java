@@ -107,6 +107,10 @@ final class PendingState {
         return new StateHeader(position, revision, stampMillis, epoch, keyCount, dataBytes, hash);
     }
 
+    long epoch() {
+        return epoch;
+    }
+
     KeySpaceReader reader() {
         return state;
     }

@@ -70,7 +70,7 @@ final class PackageDependencies {
             entry("rocks", Set.of("statemachine", "command", "disk")),
             entry("wal", Set.of("disk")),
             entry("statemachine", Set.of("command")),
-            entry("api", Set.of()),
+            entry("api", Set.of("command")),
             entry("audit", Set.of()),
             entry("auth", Set.of("api")),
             entry("util", Set.of()),

@@ -21,6 +21,6 @@ record FakeBackupPositions(FakeRecords records) implements BackupPositionService
     @Override
     public BackupPositionsResponse current(Optional<Long> afterIndex) {
         return new BackupPositionsResponse(
-                new UUID(0, 1), 1, 7, afterIndex.map(index -> 0L).orElse(null), recent());
+                new UUID(0, 1), 1, 7, afterIndex.map(index -> 0L).orElse(null), recent(), null);
     }
 }

@@ -9,6 +9,7 @@ import io.raftkv.api.HealthProblem;
 import io.raftkv.backup.BackupInvalidException;
 import io.raftkv.backup.BackupProgressListener;
 import io.raftkv.backup.BackupVerifier;
+import io.raftkv.command.Lineage;
 import io.raftkv.command.LogPosition;
 import io.raftkv.command.StateHeader;
 import io.raftkv.disk.LocalDisk;
@@ -74,6 +75,7 @@ final class BackupServiceTest {
                 FakeBackupEngine.parts(directory.resolve("data"), prepared),
                 engine,
                 () -> state.get(),
+                () -> Lineage.UNKNOWN,
                 () -> newest,
                 gate,
                 new LeaderTracker(engine, new MemberRecordCache()),

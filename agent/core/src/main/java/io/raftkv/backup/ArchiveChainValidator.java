@@ -48,6 +48,11 @@ final class ArchiveChainValidator {
                     "it continues after " + describe(next.follows()) + ", but the other one ends with "
                             + describe(end.last()));
         }
+        if (!next.continues(end.end())) {
+            throw invalid(
+                    next,
+                    "it is from another history, for example because the node's data directory was reverted in between");
+        }
         end = next;
         stampMillis = Math.max(stampMillis, next.lastStampMillis());
     }

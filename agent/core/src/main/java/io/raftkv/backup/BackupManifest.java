@@ -2,6 +2,7 @@ package io.raftkv.backup;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import io.raftkv.command.Lineage;
 import io.raftkv.command.LogPosition;
 import io.raftkv.snapshot.SnapshotMember;
 import io.raftkv.util.Check;
@@ -26,6 +27,9 @@ import java.util.UUID;
  * @param stateHash the hash of the same state, as 32 hexadecimal digits
  * @param parent the parent backup's name; absent for a full backup
  * @param files all other files, by path relative to the top-level directory
+ * @param lineage the log's lineage at {@code last}; absent before version 1.3.0
+ * @param followsStampMillis for an incremental backup, the last timestamp up to {@code follows} in the node's own log;
+ *     absent if the node did not report it
  */
 public record BackupManifest(
         int formatVersion,
@@ -41,7 +45,9 @@ public record BackupManifest(
         String parent,
         List<BackupFileEntry> files,
         long createdMillis,
-        String createdBy) {
+        String createdBy,
+        Lineage lineage,
+        Long followsStampMillis) {
     public static final int FORMAT_VERSION = 2;
     /**
      * The version of an archive whose WAL contains commands of format 3. The fields are those of version 2. Older

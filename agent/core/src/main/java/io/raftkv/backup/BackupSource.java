@@ -1,5 +1,6 @@
 package io.raftkv.backup;
 
+import io.raftkv.command.Lineage;
 import java.nio.file.Path;
 
 /**
@@ -10,5 +11,19 @@ import java.nio.file.Path;
  * @param end the last entry to include and the state after it: the state that a running node reports, or the snapshot's
  *     state for a snapshot-only backup
  * @param createdBy a human-readable description of the node and binary
+ * @param lineage the log's lineage at {@code end}, or {@code null} if it is unknown
+ * @param followsStampMillis see {@link BackupManifest#followsStampMillis}
  */
-public record BackupSource(BackupStart start, Path walDirectory, ArchivedStateSummary end, String createdBy) {}
+public record BackupSource(
+        BackupStart start,
+        Path walDirectory,
+        ArchivedStateSummary end,
+        String createdBy,
+        Lineage lineage,
+        Long followsStampMillis) {
+
+    /** Creates a source whose history is identified only by its log positions. */
+    public BackupSource(BackupStart start, Path walDirectory, ArchivedStateSummary end, String createdBy) {
+        this(start, walDirectory, end, createdBy, null, null);
+    }
+}

@@ -83,7 +83,9 @@ public final class PreparedBackup implements BackupContent {
                 base.parent().orElse(null),
                 files,
                 created.toEpochMilli(),
-                source.createdBy());
+                source.createdBy(),
+                source.lineage(),
+                source.followsStampMillis());
         return new PreparedBackup(disk, source, created, manifest);
     }
 

@@ -1,5 +1,6 @@
 package io.raftkv.backup;
 
+import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.command.LogPosition;
 import io.raftkv.snapshot.SnapshotManifest;
 import java.nio.file.Path;
@@ -50,6 +51,26 @@ public record VerifiedBackup(
     /** Returns the parent backup's name. */
     public Optional<String> parent() {
         return manifest.map(BackupManifest::parent);
+    }
+
+    /** Returns the point at which the archive ends. */
+    public HistoryPoint end() {
+        return new HistoryPoint(
+                clusterId.toString(),
+                epoch,
+                last,
+                lastStampMillis,
+                state.map(ArchivedStateSummary::stateHash).orElse(null),
+                manifest.map(BackupManifest::lineage).orElse(null));
+    }
+
+    /**
+     * Returns whether this incremental backup comes from the same history as its parent. The timestamp at the joint also
+     * exposes a fork within one term, and a fork from a parent that has no lineage.
+     */
+    public boolean continues(HistoryPoint parent) {
+        return parent.leadsTo(end())
+                && manifest.map(BackupManifest::followsStampMillis).orElse(0L) <= parent.stampMillis();
     }
 
     /** Returns the number of bytes that a restore writes. */

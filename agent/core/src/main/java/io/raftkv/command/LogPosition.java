@@ -14,6 +14,11 @@ public record LogPosition(long term, long index) implements Comparable<LogPositi
         Check.argument(index >= 0, "index is negative: %s", index);
     }
 
+    /** Returns whether one log cannot contain both positions, because its terms never decrease. */
+    public boolean contradicts(LogPosition other) {
+        return term != other.term && Long.compare(term, other.term) != Long.compare(index, other.index);
+    }
+
     @Override
     public int compareTo(LogPosition other) {
         int byTerm = Long.compare(term, other.term);

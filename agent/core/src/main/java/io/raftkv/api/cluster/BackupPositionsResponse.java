@@ -9,9 +9,20 @@ import java.util.UUID;
  *
  * @param lagMs the age of the first change after the requested index, or 0 if there is none; {@code null} if no index
  *     was requested or this node's WAL does not contain it
+ * @param history the node's current state; only the start of its epoch if the agent is older than 1.3.0
  */
 public record BackupPositionsResponse(
-        UUID clusterId, long epoch, long appliedIndex, Long lagMs, List<BackupPositionStatus> positions) {
+        UUID clusterId,
+        long epoch,
+        long appliedIndex,
+        Long lagMs,
+        List<BackupPositionStatus> positions,
+        HistoryPoint history) {
+
+    public BackupPositionsResponse {
+        history = history == null ? HistoryPoint.startOfEpoch(String.valueOf(clusterId), epoch) : history;
+    }
+
     public Optional<BackupPosition> find(UUID repository) {
         return positions.stream()
                 .map(BackupPositionStatus::position)

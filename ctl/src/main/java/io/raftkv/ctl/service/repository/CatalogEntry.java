@@ -1,8 +1,11 @@
 package io.raftkv.ctl.service.repository;
 
+import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.backup.ArchivedStateSummary;
+import io.raftkv.backup.BackupManifest;
 import io.raftkv.backup.BackupStart;
 import io.raftkv.backup.VerifiedBackup;
+import io.raftkv.command.Lineage;
 import io.raftkv.command.LogPosition;
 import io.raftkv.snapshot.SnapshotManifest;
 import io.raftkv.util.Check;
@@ -39,6 +42,7 @@ import java.util.function.BinaryOperator;
  * @param mergeLevel the {@link MergePolicy} level of an incremental archive from continuous backup; otherwise
  *     {@code null}
  * @param fullReason why the previous chain could not be continued up to this full backup; otherwise {@code null}
+ * @param lineage the log's lineage at {@code last}; {@code null} if an older version wrote the archive or the entry
  */
 public record CatalogEntry(
         String id,
@@ -63,7 +67,8 @@ public record CatalogEntry(
         BackupCheckResult drill,
         Long deletingSinceMillis,
         Integer mergeLevel,
-        String fullReason) {
+        String fullReason,
+        Lineage lineage) {
     public CatalogEntry {
         Check.argument(BackupId.isId(id), "'%s' is not a backup ID", id);
         Check.argument(
@@ -128,11 +133,23 @@ public record CatalogEntry(
                 null,
                 null,
                 null,
-                null);
+                null,
+                read.manifest().map(BackupManifest::lineage).orElse(null));
     }
 
     public BackupId backupId() {
         return new BackupId(id);
+    }
+
+    /** Returns the point at which the backup ends. */
+    public HistoryPoint end() {
+        return new HistoryPoint(
+                clusterId,
+                epoch,
+                last,
+                lastStampMillis,
+                effectiveStateIndex() == last.index() ? stateHash : null,
+                lineage);
     }
 
     /** Returns the starting point for an incremental backup based on this backup. */
@@ -244,6 +261,7 @@ public record CatalogEntry(
                 drilled,
                 deleting,
                 level,
-                reason);
+                reason,
+                lineage);
     }
 }

@@ -55,7 +55,8 @@ final class FakeFollowedCluster implements FollowedCluster, BackupFetcher {
                 afterIndex < lastChange ? 1L : 0L,
                 Stream.ofNullable(position)
                         .map(known -> new BackupPositionStatus(known, 0, true, false))
-                        .toList());
+                        .toList(),
+                null);
     }
 
     /** Keeps no more of the log than the position requires. */

@@ -170,6 +170,7 @@ final class SimulatedWeek {
                 null,
                 null,
                 level,
+                null,
                 null);
     }
 }

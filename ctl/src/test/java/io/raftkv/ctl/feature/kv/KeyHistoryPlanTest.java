@@ -63,6 +63,7 @@ final class KeyHistoryPlanTest {
                         null,
                         null,
                         null,
+                        null,
                         null));
         return id;
     }

@@ -37,6 +37,7 @@ final class CatalogEntryFixtures {
                 null,
                 null,
                 null,
+                null,
                 null);
     }
 

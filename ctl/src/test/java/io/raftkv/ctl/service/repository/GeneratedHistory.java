@@ -99,6 +99,7 @@ final class GeneratedHistory {
                 null,
                 null,
                 null,
+                null,
                 null);
     }
 }

@@ -79,6 +79,7 @@ final class MergePolicyTest {
                 null,
                 null,
                 level,
+                null,
                 null);
     }
 }
