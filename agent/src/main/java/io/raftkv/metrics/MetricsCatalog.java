@@ -173,7 +173,7 @@ public enum MetricsCatalog {
     BACKUP_BEHIND(
             "raftkv_backup_repositories_behind",
             GAUGE,
-            "Continuous backups whose lag exceeds three intervals plus one minute."),
+            "Continuous backups whose lag exceeds three intervals, plus one minute unless uploads are failing."),
 
     DISK_FREE("raftkv_data_dir_free_bytes", GAUGE, "Free bytes on the file system of the data directory."),
     DISK_SIZE("raftkv_data_dir_size_bytes", GAUGE, "Size of the file system of the data directory."),

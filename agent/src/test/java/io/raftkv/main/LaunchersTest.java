@@ -146,6 +146,20 @@ final class LaunchersTest {
         assertThat(start(launcher, "JAVA_OPTS", "")).doesNotContain("AOTCache");
     }
 
+    @ParameterizedTest
+    @CsvSource({"backup follow, true", "kv watch a/ -- reload, true", "lock a -- watch date, false"})
+    void shouldNotDependOnJspawnhelperInCommandsThatOutliveAJavaUpdate(String arguments, boolean forks)
+            throws Exception {
+        String commandLine = start(
+                Path.of("../ctl/src/main/dist/bin/raftkvctl"),
+                Map.of(),
+                "#!/bin/sh\necho \"$@\"\n",
+                List.of("sh", "-c", "\"$@\" " + arguments, "sh"),
+                0);
+
+        assertThat(commandLine.contains("launchMechanism=FORK")).isEqualTo(forks);
+    }
+
     /** @return the command line with which it starts Java */
     private String start(Path launcher, String variable, String value) throws Exception {
         return start(launcher, Map.of(variable, value), "#!/bin/sh\necho \"$@\"\n", List.of(), 0);

@@ -11,6 +11,7 @@ import io.raftkv.ctl.base.cluster.HeldLease;
 import io.raftkv.ctl.base.cluster.HostRecorder;
 import io.raftkv.ctl.base.cluster.NodeAddressSelector;
 import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.context.ClientTlsFiles;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.ContextStore;
 import io.raftkv.ctl.base.context.NoContextSelectedException;
@@ -33,11 +34,16 @@ import io.raftkv.ctl.service.credentials.SelectedContext;
 import io.raftkv.ctl.service.history.HistoryClient;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 
 /**
@@ -49,7 +55,8 @@ public final class Invocation implements Closeable {
     private final GlobalOptions options;
     private final Map<String, String> environment;
     private final Output output;
-    private final NodeAddressSelector addresses = new NodeAddressSelector();
+    private final Deque<Runnable> closeActions = new ConcurrentLinkedDeque<>();
+    private NodeAddressSelector addresses = new NodeAddressSelector();
     private Context context;
     private AgentClient client;
     private AgentClient leasedClient;
@@ -174,6 +181,39 @@ public final class Invocation implements Closeable {
         context = null;
     }
 
+    /**
+     * Reads the context and its credentials again and replaces the {@link #client}, for long-running commands. The
+     * command stays with its context, even if the user has selected another one since. If a file is unusable or is a
+     * pipe, which can be read only once, the previous settings remain.
+     */
+    public void reconnect() {
+        Context previous = context();
+        AgentClient previousClient = client();
+        addresses = new NodeAddressSelector();
+        client = previousClient.withTimeout(timeout()); // the copy accepts a new epoch
+        if (credentialFiles().anyMatch(file -> Files.exists(file) && !Files.isRegularFile(file))) {
+            return;
+        }
+        try {
+            if (!options.context(environment).name().equals(previous.name())) {
+                options.selectContext(previous.name());
+            }
+            context = options.context(environment);
+            client = newClient();
+            previousClient.close();
+        } catch (CtlException e) {
+            context = previous;
+            output.verbose("the context was not reloaded: " + e.getMessage());
+        }
+    }
+
+    private Stream<Path> credentialFiles() {
+        ClientTlsFiles tls = context().tls();
+        return Stream.of(
+                        options.tokenFile(environment).or(context()::tokenFile), tls.ca(), tls.certificate(), tls.key())
+                .flatMap(Optional::stream);
+    }
+
     /** Switches to a context that is not stored in any file. */
     public void useContext(Context unstored) {
         reloadContext();
@@ -248,15 +288,17 @@ public final class Invocation implements Closeable {
     /** Returns the cluster's client, which uses the held lease, if any. Callers must not cache it across steps. */
     public AgentClient client() {
         if (client == null) {
-            OperatorIdentity self = OperatorIdentity.of(environment);
-            Context target = anyCluster ? context().withoutClusterId() : context();
-            client = AgentClient.of(target, options.tokenSource(context(), environment), timeout())
-                    .withHeader(AgentClient.OPERATOR_HEADER, self.user() + "@" + self.host());
-            if (operation != null) {
-                client = client.withHeader(AgentClient.OPERATION_HEADER, operation);
-            }
+            client = newClient();
         }
         return leasedClient == null ? client : leasedClient;
+    }
+
+    private AgentClient newClient() {
+        OperatorIdentity self = OperatorIdentity.of(environment);
+        Context target = anyCluster ? context().withoutClusterId() : context();
+        AgentClient created = AgentClient.of(target, options.tokenSource(context(), environment), timeout())
+                .withHeader(AgentClient.OPERATOR_HEADER, self.user() + "@" + self.host());
+        return operation == null ? created : created.withHeader(AgentClient.OPERATION_HEADER, operation);
     }
 
     /** Returns a client for one node, or the cluster's client if that node is the only one. */
@@ -389,8 +431,14 @@ public final class Invocation implements Closeable {
                 && output.console().errTerminal();
     }
 
+    /** Registers an action that releases a resource. Actions run in reverse order and must not fail. */
+    void onClose(Runnable action) {
+        closeActions.push(action);
+    }
+
     @Override
     public void close() {
+        closeActions.forEach(Runnable::run);
         if (client != null) {
             client.close();
         }

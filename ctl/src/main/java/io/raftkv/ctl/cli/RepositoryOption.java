@@ -182,7 +182,7 @@ public final class RepositoryOption {
     }
 
     /**
-     * Returns the storage backend for an address.
+     * Returns the storage backend for an address. Its connections and local files are released with the invocation.
      *
      * @throws CtlException if the scheme is not supported
      */
@@ -191,25 +191,30 @@ public final class RepositoryOption {
             case "" -> DirectoryStorage.of(address.directory().orElseThrow(), invocation::warn);
             case SftpLocation.SCHEME -> {
                 SftpLocation place = SftpLocation.of(address, invocation.environment());
-                yield new SftpStorage(
+                SftpStorage storage = new SftpStorage(
                         place,
                         displayAddress(invocation, address),
                         invocation.hosts().fileServer(place.login()),
-                        LocalArchiveCache.of(invocation.environment(), invocation.output()),
+                        cache(invocation),
                         invocation.output());
+                invocation.onClose(storage::close);
+                yield storage;
             }
             case "s3" ->
                 S3ClassLoader.open(
-                        address,
-                        invocation.environment(),
-                        displayAddress(invocation, address),
-                        LocalArchiveCache.of(invocation.environment(), invocation.output()));
+                        address, invocation.environment(), displayAddress(invocation, address), cache(invocation));
             default ->
                 throw new CtlException(
                         ExitCode.USAGE,
                         address.scheme().orElseThrow() + ":// is not supported for repositories",
                         "specify a directory, or a URL such as s3://BUCKET/PREFIX or sftp://USER@HOST/PATH");
         };
+    }
+
+    private static LocalArchiveCache cache(Invocation invocation) {
+        LocalArchiveCache cache = LocalArchiveCache.of(invocation.environment(), invocation.output());
+        invocation.onClose(cache::close);
+        return cache;
     }
 
     /**

@@ -18,14 +18,14 @@ public final class SftpHost {
         this.name = name;
     }
 
-    /** @throws HostException if ssh is not installed locally; all other failures surface on the channel */
+    /** @throws HostException if ssh cannot be started; all other failures surface on the channel */
     public SftpChannel connect() {
         try {
             ProcessBuilder builder = new ProcessBuilder(SetsidCommandWrapper.of(ssh.subsystem(SERVICE)));
             CommandLocale.applyTo(builder.environment());
             return new SftpChannel(ssh, name, builder.start());
         } catch (IOException e) {
-            throw ssh.notInstalled(e);
+            throw ssh.startFailure(e);
         }
     }
 

@@ -58,7 +58,7 @@ final class SshCommandRunner implements CommandRunner {
         try {
             termination = ChildProcess.run(arguments(command), command.input(), commandOutput, command.timeout());
         } catch (IOException e) {
-            throw notInstalled(e);
+            throw startFailure(e);
         }
         if (termination.isEmpty()) {
             throw new HostException(
@@ -85,11 +85,11 @@ final class SshCommandRunner implements CommandRunner {
         return new CommandExit(exitStatus, errors.isBlank() ? commandOutput.precedingText() : errors);
     }
 
-    HostException notInstalled(IOException e) {
+    HostException startFailure(IOException e) {
         return new HostException(
                 HostProblem.COMMAND_NOT_FOUND,
-                "there is no " + connections.program() + " on this machine: " + e.getMessage(),
-                "install the OpenSSH client",
+                "cannot start " + connections.program() + " on this machine: " + e.getMessage(),
+                "install the OpenSSH client; if Java was updated while this command ran, start the command again",
                 e);
     }
 

@@ -106,6 +106,22 @@ final class BackupFollower {
         }
     }
 
+    /** Uploads the pending changes, without pruning, merging or creating a full backup. */
+    void flush() throws IOException {
+        BackupPositionsResponse state =
+                cluster.state(chain == null ? 0 : chain.end().last().index());
+        if (chain == null || chain.end().epoch() != state.epoch()) {
+            throw new CtlException(ExitCode.REFUSED, "there is no backup chain to continue");
+        }
+        if (state.lagMs() == null || state.lagMs() > 0) {
+            chain = repository
+                    .extend(chain, cluster.fetcher(settings.interval()), MergePolicy.FIRST_LEVEL)
+                    .orElseThrow(() -> new CtlException(ExitCode.DAMAGED, "the last archive is no longer usable"));
+            listener.stored(chain);
+        }
+        recordPosition(state);
+    }
+
     /**
      * Returns the time before which a failed step must not be retried, because each attempt at a full backup is
      * expensive.

@@ -196,6 +196,7 @@ final class BackupStatusCommand extends CtlCommand {
         }
         RecoveryStatus recovery = RecoveryStatus.of(
                 invocation,
+                opened.marker().id(),
                 clusters.stream()
                         .map(cluster -> RecoveryWindow.of(cluster, catalog, entries))
                         .toList(),
@@ -243,7 +244,8 @@ final class BackupStatusCommand extends CtlCommand {
                             TextStyle.BAD),
                     ": " + failed.problem());
         }
-        if (run != null) {
+        // A full repository cannot record a failure, so its last successful run would be misleading.
+        if (run != null && (run.exitCode() != 0 || !recovery.hasFailingUploads())) {
             report.line(
                     "last run        ",
                     CatalogEntryFormatter.age(run.endedMillis(), now) + " ago, exit " + run.exitCode()

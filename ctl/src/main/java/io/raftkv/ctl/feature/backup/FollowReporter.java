@@ -20,13 +20,15 @@ import io.raftkv.ctl.service.repository.RepositoryStorage;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
-/** Reports continuous backup on the console, in the metrics file and as the repository's last run. */
+/** Reports continuous backup on the console, in the metrics file, in the cluster and as the repository's last run. Outcomes are also passed to the {@link FollowRecovery}. */
 final class FollowReporter implements FollowListener {
     private static final Duration REPEAT_INTERVAL = Duration.ofMinutes(10);
 
@@ -35,6 +37,8 @@ final class FollowReporter implements FollowListener {
     private final MetricsDirOption metrics;
     private final String cluster;
     private final RepositoryIdentity owner;
+    private final Consumer<String> clusterErrors;
+    private final FollowRecovery recovery;
     private ExitCode outcome = ExitCode.OK;
     private Deadline nextRepeat = Deadline.in(Duration.ZERO);
     private long stepStartNanos;
@@ -45,12 +49,16 @@ final class FollowReporter implements FollowListener {
             RepositoryStorage storage,
             MetricsDirOption metrics,
             String cluster,
-            RepositoryIdentity owner) {
+            RepositoryIdentity owner,
+            Consumer<String> clusterErrors,
+            FollowRecovery recovery) {
         this.output = output;
         this.storage = storage;
         this.metrics = metrics;
         this.cluster = cluster;
         this.owner = owner;
+        this.clusterErrors = clusterErrors;
+        this.recovery = recovery;
     }
 
     void stepStarted() {
@@ -58,6 +66,7 @@ final class FollowReporter implements FollowListener {
     }
 
     void stepSucceeded() {
+        recovery.stepSucceeded();
         if (outcome != ExitCode.OK) {
             outcome = ExitCode.OK;
             output.warn("continuous backup has resumed");
@@ -67,10 +76,12 @@ final class FollowReporter implements FollowListener {
 
     /** Reports a failure when it starts, and then only occasionally, because an outage fails every step. */
     void stepFailed(Exception failure) {
+        recovery.failed(failure);
+        clusterErrors.accept(ErrorMessages.of(failure));
         ExitCode code = CtlException.exitCodeOf(failure);
         if (code != outcome || nextRepeat.isExpired()) {
             nextRepeat = Deadline.in(REPEAT_INTERVAL);
-            taskFailed("continuous backup", failure);
+            reportFailure("continuous backup", failure);
         }
         outcome = code;
     }
@@ -82,6 +93,7 @@ final class FollowReporter implements FollowListener {
 
     @Override
     public void stored(BackupChain chain) {
+        recovery.archiveStored();
         CatalogEntry entry = chain.end();
         newestId = entry.id();
         String kind = entry.parent() == null
@@ -109,6 +121,11 @@ final class FollowReporter implements FollowListener {
 
     @Override
     public void taskFailed(String task, Exception failure) {
+        recovery.failed(failure);
+        reportFailure(task, failure);
+    }
+
+    private void reportFailure(String task, Exception failure) {
         ExitCode code = CtlException.exitCodeOf(failure);
         String problem = task + " failed: " + ErrorMessages.of(failure);
         Optional<String> remedy = failure instanceof CtlException known
@@ -134,7 +151,7 @@ final class FollowReporter implements FollowListener {
         try {
             Repository.open(storage)
                     .record(new LastBackupRun(System.currentTimeMillis(), code.value(), newestId, problem));
-        } catch (IOException | CtlException unavailable) {
+        } catch (IOException | UncheckedIOException | CtlException unavailable) {
             // The next upload reports that the repository is unavailable.
         }
     }

@@ -7,11 +7,13 @@ import io.raftkv.ctl.base.client.BackupPositionClient;
 import io.raftkv.ctl.base.client.BackupRequestOptions;
 import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.cluster.SourceNode;
+import io.raftkv.ctl.base.host.HostOutputRedactor;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.UUID;
 
 /** Implements {@link FollowedCluster} over HTTP. It probes all nodes only occasionally and after a failure. */
 final class LiveFollowedCluster implements FollowedCluster {
@@ -25,13 +27,20 @@ final class LiveFollowedCluster implements FollowedCluster {
     private List<BackupSourceAgent> sources = List.of();
     private volatile Deadline nextProbe = Deadline.in(Duration.ZERO);
 
-    LiveFollowedCluster(Invocation invocation, BackupRequestOptions options) {
+    /** The ID under which the position is recorded. It changes if the repository is initialized again. */
+    private UUID repository;
+
+    private boolean reachable;
+
+    LiveFollowedCluster(Invocation invocation, BackupRequestOptions options, UUID repository) {
         this.invocation = invocation;
         this.options = options;
+        this.repository = repository;
     }
 
     @Override
     public BackupPositionsResponse state(long afterIndex) {
+        reachable = true;
         try {
             if (nextProbe.isExpired()) {
                 sources = SourceNode.inPreferenceOrder(invocation.clusterProbe().collect()).stream()
@@ -46,15 +55,34 @@ final class LiveFollowedCluster implements FollowedCluster {
                             "the cluster's leader is too old for continuous backup",
                             "upgrade the agents: raftkvctl runbook show upgrade"));
         } catch (CtlException e) {
+            reachable = false;
             probeNextTime();
-            invocation.reloadContext(); // a client accepts only one epoch, and the context may list other nodes by now
+            invocation.reconnect(); // a client accepts only one epoch, and the context may list other nodes by now
             throw e;
         }
     }
 
     @Override
     public void record(BackupPosition position) {
+        repository = position.repository();
         leader().put(position);
+    }
+
+    /** Adds an error to the recorded position, because a full or unreachable repository cannot store the error. */
+    void recordError(String error) {
+        if (!reachable) {
+            return;
+        }
+        try {
+            leader().read().flatMap(state -> state.find(repository)).ifPresent(position -> {
+                BackupPosition failed = position.withLastError(HostOutputRedactor.of(error));
+                if (!failed.equals(position)) {
+                    leader().put(failed);
+                }
+            });
+        } catch (CtlException unavailable) {
+            // The next failed step records its error.
+        }
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.raftkv.ctl.feature.backup;
 
+import io.raftkv.api.cluster.BackupPositionStatus;
 import io.raftkv.api.cluster.BackupPositionsResponse;
 import io.raftkv.ctl.base.client.BackupPositionClient;
 import io.raftkv.ctl.base.output.Cell;
@@ -15,6 +16,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 
 /**
  * The part of {@code backup status} that shows which moments can be restored, and what would be lost now.
@@ -22,45 +24,59 @@ import java.util.Optional;
  * @param lagMillis the age of the oldest change that cannot be restored, or {@code null} if there is no usable backup
  * @param lagUnconfirmed why the cluster did not report the lag, which is then the age of the last restorable moment;
  *     otherwise {@code null}
+ * @param continuous the cluster's view of continuous backup to this repository, or {@code null} if it has none
  */
-record RecoveryStatus(List<RecoveryWindow> windows, Long lagMillis, String lagUnconfirmed) {
+record RecoveryStatus(
+        List<RecoveryWindow> windows, Long lagMillis, String lagUnconfirmed, BackupPositionStatus continuous) {
     /** The status of a repository must not take long when its cluster is down. */
     private static final Duration CLUSTER_TIMEOUT = Duration.ofSeconds(3);
 
     /**
      * Measures the lag of the live cluster if it responds, and otherwise that of the cluster with the newest backup.
      */
-    static RecoveryStatus of(Invocation invocation, List<RecoveryWindow> windows, Instant now) {
-        Optional<RecoveryRange> last = windows.stream()
-                .flatMap(window -> window.last().stream())
-                .max(Comparator.comparingLong(RecoveryRange::toMillis));
-        if (last.isEmpty()) {
-            return new RecoveryStatus(windows, null, null);
-        }
+    static RecoveryStatus of(Invocation invocation, UUID repository, List<RecoveryWindow> windows, Instant now) {
         try {
             BackupPositionClient client = new BackupPositionClient(
                     invocation.client().withTimeout(invocation.explicitTimeout().orElse(CLUSTER_TIMEOUT)));
-            return ofLiveCluster(client, windows, last.get(), now);
+            return client.read()
+                    .map(cluster -> ofLiveCluster(client, cluster, windows, now).withPosition(cluster, repository))
+                    .orElseGet(() -> ofNewestBackup(windows, now, "the agent is too old to report it"));
         } catch (CtlException e) {
-            return estimated(windows, last.get(), now, e.getMessage());
+            return ofNewestBackup(windows, now, e.getMessage());
         }
     }
 
+    private RecoveryStatus(List<RecoveryWindow> windows, Long lagMillis, String lagUnconfirmed) {
+        this(windows, lagMillis, lagUnconfirmed, null);
+    }
+
+    private RecoveryStatus withPosition(BackupPositionsResponse cluster, UUID repository) {
+        return cluster.positions().stream()
+                .filter(status -> status.position().repository().equals(repository)
+                        && status.position().intervalMs() > 0)
+                .findFirst()
+                .map(status -> new RecoveryStatus(windows, lagMillis, lagUnconfirmed, status))
+                .orElse(this);
+    }
+
+    private static RecoveryStatus ofNewestBackup(List<RecoveryWindow> windows, Instant now, String reason) {
+        return windows.stream()
+                .flatMap(window -> window.last().stream())
+                .max(Comparator.comparingLong(RecoveryRange::toMillis))
+                .map(last -> estimated(windows, last, now, reason))
+                .orElseGet(() -> new RecoveryStatus(windows, null, null));
+    }
+
     private static RecoveryStatus ofLiveCluster(
-            BackupPositionClient client, List<RecoveryWindow> windows, RecoveryRange newest, Instant now) {
-        Optional<BackupPositionsResponse> cluster = client.read();
-        if (cluster.isEmpty()) {
-            return estimated(windows, newest, now, "the agent is too old to report it");
-        }
+            BackupPositionClient client, BackupPositionsResponse cluster, List<RecoveryWindow> windows, Instant now) {
         Optional<RecoveryRange> last = windows.stream()
-                .filter(window ->
-                        window.clusterId().equals(cluster.get().clusterId().toString()))
+                .filter(window -> window.clusterId().equals(cluster.clusterId().toString()))
                 .findFirst()
                 .flatMap(RecoveryWindow::last);
         if (last.isEmpty()) {
             return new RecoveryStatus(windows, null, null);
         }
-        if (last.get().epoch() != cluster.get().epoch()) {
+        if (last.get().epoch() != cluster.epoch()) {
             return estimated(windows, last.get(), now, "the cluster has started a new epoch");
         }
         return client.read(last.get().toIndex())
@@ -91,6 +107,15 @@ record RecoveryStatus(List<RecoveryWindow> windows, Long lagMillis, String lagUn
         report.line(
                 "would lose now  ",
                 lagAcceptable ? Cell.of(describeLoss()) : Cell.of(describeLoss() + "  TOO FAR BEHIND", TextStyle.BAD));
+        if (hasFailingUploads() || (continuous != null && continuous.behind())) {
+            String cause =
+                    hasFailingUploads() ? "FAILING: " + continuous.position().lastError() : "STALLED";
+            report.line("continuous      ", Cell.of(duration(continuous.lagMs()) + " behind  " + cause, TextStyle.BAD));
+        }
+    }
+
+    boolean hasFailingUploads() {
+        return continuous != null && continuous.position().lastError() != null;
     }
 
     private static void addRanges(CommandReport report, RecoveryWindow window, String cluster) {

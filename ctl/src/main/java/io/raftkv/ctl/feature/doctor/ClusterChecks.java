@@ -91,6 +91,9 @@ final class ClusterChecks {
         token(invocation).ifPresent(findings::add);
         findings.addAll(checkOperations(invocation));
         findings.addAll(checkBackups(invocation, facts.status()));
+        if (facts.status().hasLeader()) {
+            findings.addAll(BackupFailureCheck.of(invocation.client()));
+        }
         return findings;
     }
 

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -32,9 +33,11 @@ final class ReconnectingWatch implements Closeable {
      */
     private static final int ROUNDS_BEFORE_GAP = 2;
 
+    private static final int ROUNDS_PER_RECONNECT = 3;
+
     private final Invocation invocation;
-    private final List<Endpoint> endpoints;
     private final Deadline initialDeadline;
+    private List<Endpoint> endpoints;
     private WatchStreamQuery query;
     private WatchStream stream;
     private int current;
@@ -119,6 +122,24 @@ final class ReconnectingWatch implements Closeable {
             invocation.warn("no node can serve the watch (" + bestError.getMessage() + "); retrying");
         }
         Deadline.in(RETRY_DELAY).pause(RETRY_DELAY);
+        if (established && (round + 1) % ROUNDS_PER_RECONNECT == 0) {
+            reconnect();
+        }
+    }
+
+    /** Reads the context again, because the nodes may have been replaced since the watch started. */
+    private void reconnect() {
+        Optional<String> cluster = invocation.pinnedCluster();
+        invocation.reconnect();
+        if (cluster.isPresent() && !cluster.equals(invocation.pinnedCluster())) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "context '" + invocation.context().name() + "' no longer refers to cluster " + cluster.get()
+                            + ", so the watch cannot resume at its revision",
+                    "start the watch again");
+        }
+        endpoints = invocation.client().endpoints();
+        current = 0;
     }
 
     private static CtlException watchesUnsupported(CtlException cause) {

@@ -29,6 +29,7 @@ import io.raftkv.ctl.service.audit.CommandAuditEntry;
 import io.raftkv.ctl.service.audit.NodeAuditLogReader;
 import io.raftkv.ctl.service.audit.UserAuditLog;
 import io.raftkv.ctl.service.credentials.SecurityMode;
+import io.raftkv.ctl.service.diagnosis.StalledBackup;
 import io.raftkv.ctl.service.history.FiredAlert;
 import io.raftkv.ctl.service.history.HistoryClient;
 import io.raftkv.ctl.service.history.NodeHistory;
@@ -110,8 +111,22 @@ final class ReportCollector {
                 queryAgents(ReportCollector::security),
                 tokens(),
                 repositories,
+                stalledBackups(),
                 kit(),
                 signOffs);
+    }
+
+    private PartialResult<StalledBackup> stalledBackups() {
+        return status.nodes().stream()
+                .filter(node -> node.id().equals(status.leader()))
+                .findFirst()
+                .map(leader -> queryNode(leader, ReportCollector::stalledBackup))
+                .orElse(PartialResult.failure("no leader reported the lag of continuous backup"));
+    }
+
+    private static PartialResult<StalledBackup> stalledBackup(String id, AgentClient agent) {
+        return PartialResult.of(
+                StalledBackup.of(MetricsSample.parse(agent.metrics())).stream().toList());
     }
 
     private KitStatus kit() {

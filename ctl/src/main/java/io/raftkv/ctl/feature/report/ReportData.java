@@ -5,6 +5,7 @@ import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.TimeRange;
+import io.raftkv.ctl.service.diagnosis.StalledBackup;
 import io.raftkv.ctl.service.history.CapacityForecast;
 import io.raftkv.ctl.service.history.FiredAlert;
 import io.raftkv.ctl.service.history.LeaderlessPeriod;
@@ -47,6 +48,7 @@ record ReportData(
         PartialResult<NodeSecuritySummary> security,
         PartialResult<TokenUsageSummary> tokens,
         PartialResult<ClusterBackupSummary> repositories,
+        PartialResult<StalledBackup> stalledBackups,
         KitStatus kit,
         Map<ChecklistItem, SignOff> signOffs) {
 
@@ -154,7 +156,16 @@ record ReportData(
 
     /** Returns whether a source that should have responded failed. */
     boolean isIncomplete() {
-        return Stream.of(histories, alerts, requests, commands, snapshots, security, tokens, repositories)
+        return Stream.of(
+                        histories,
+                        alerts,
+                        requests,
+                        commands,
+                        snapshots,
+                        security,
+                        tokens,
+                        repositories,
+                        stalledBackups)
                 .anyMatch(PartialResult::failed);
     }
 

@@ -1,6 +1,7 @@
 package io.raftkv.ctl.feature.report;
 
 import io.raftkv.api.history.HistoryMetric;
+import io.raftkv.ctl.service.diagnosis.StalledBackup;
 import io.raftkv.ctl.service.kit.KitStatus;
 import java.time.Duration;
 import java.time.Instant;
@@ -102,6 +103,8 @@ final class WeeklyChecks extends MaintenanceChecks {
         ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.BACKUPS);
         item.unchecked(reportData.repositories().gaps());
         reportData.repositories().found().forEach(clusterBackupSummary -> backups(item, clusterBackupSummary));
+        item.unchecked(reportData.stalledBackups().gaps());
+        reportData.stalledBackups().found().forEach(backup -> item.due(backup.describe(), StalledBackup.REMEDY));
         String kit = ReportValueFormat.redact(reportData.kit().description());
         switch (reportData.kit().state()) {
             case CURRENT -> item.summary(kit);

@@ -57,7 +57,7 @@ public final class StatusCommand extends CtlCommand {
 
         static Notices of(Invocation invocation, ClusterStatus status) {
             return new Notices(
-                    CredentialExpiryCheck.of(invocation, status),
+                    StatusReminders.of(invocation, status),
                     ClusterNote.of(invocation.context(), invocation.hosts(), invocation::agentOf, status),
                     new FindingStartTimeAnnotator(invocation, status),
                     Deadline.in(CACHE_TTL));

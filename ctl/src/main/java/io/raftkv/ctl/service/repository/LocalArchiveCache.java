@@ -13,7 +13,7 @@ import java.util.Map;
 
 /**
  * Holds local copies of a remote repository's archives, either staged for upload or downloaded for reading. The copies
- * are deleted when the process exits.
+ * are deleted by {@link #close}, or when the process exits.
  */
 public final class LocalArchiveCache {
     private static final Path DEFAULT_PARENT = Path.of("/var/tmp");
@@ -21,6 +21,7 @@ public final class LocalArchiveCache {
     private final Path parent;
     private final Output output;
     private ScratchDirectory scratch;
+    private InterruptHook exitHook;
 
     /** Creates a cache under {@code TMPDIR}, or {@code /var/tmp} by default. */
     public static LocalArchiveCache of(Map<String, String> environment, Output output) {
@@ -45,17 +46,10 @@ public final class LocalArchiveCache {
 
     private synchronized Path directory() throws IOException {
         if (scratch == null) {
-            ScratchDirectory claimed = ScratchDirectory.create(
+            scratch = ScratchDirectory.create(
                     parent,
                     leftover -> output.warnUnlessQuiet("removed the files of a command that was killed: " + leftover));
-            InterruptHook.run(() -> {
-                try {
-                    claimed.close();
-                } catch (IOException ignored) {
-                    // The next process removes these files, which it recognizes as unused by their lock.
-                }
-            });
-            scratch = claimed;
+            exitHook = InterruptHook.run(this::close);
         }
         return scratch.path();
     }
@@ -102,9 +96,22 @@ public final class LocalArchiveCache {
     }
 
     /** Deletes the archive's local copy, whether or not it is complete. */
-    public void release(String archive) throws IOException {
+    public synchronized void release(String archive) throws IOException {
         if (scratch != null) {
             Files.deleteIfExists(staged(archive));
+        }
+    }
+
+    /** Deletes all copies and their directory. The cache cannot be used afterward. */
+    public synchronized void close() {
+        if (exitHook != null) {
+            exitHook.close();
+            exitHook = null;
+            try {
+                scratch.close();
+            } catch (IOException ignored) {
+                // The next process removes these files, which it recognizes as unused by their lock.
+            }
         }
     }
 }

@@ -32,6 +32,8 @@ final class KvWatchCommandTest {
     private final List<HttpServer> nodes = new ArrayList<>();
     private final List<String> asked = new CopyOnWriteArrayList<>();
 
+    private volatile Runnable onRequest = () -> {};
+
     @AfterEach
     void stop() {
         nodes.forEach(node -> node.stop(0));
@@ -138,6 +140,33 @@ final class KvWatchCommandTest {
         assertThat(asked).contains("values=true&prefix=b/");
     }
 
+    @Test
+    void shouldResumeOnTheNewNodesOfItsOwnContext() throws IOException {
+        String draining = "503 {'code':'DRAINING','error':'drained'}";
+        node("200 {'revision':10}\n", draining, draining);
+        node("200 {'revision':11,'changes':[" + PUT.formatted("a", "1", 11) + "]}\n");
+        node();
+        useContext("prod", 0);
+        onRequest = () -> {
+            onRequest = () -> {};
+            useContext("prod", 1);
+            useContext("staging", 2);
+        };
+
+        CtlRun run = CtlRun.with(home).run("kv", "watch", "a/", "--once");
+
+        assertThat(run.outLines()).as(run.err()).containsExactly("11  put     a/a  1");
+        assertThat(asked).endsWith("values=true&prefix=a/&after=10");
+    }
+
+    private void useContext(String name, int node) {
+        String entry =
+                "id=node1,http=http://127.0.0.1:" + nodes.get(node).getAddress().getPort();
+        CtlRun added = CtlRun.with(home).run("context", "add", name, "--replace", "--node", entry);
+        assertThat(added.code()).as(added.err()).isEqualTo(ExitCode.OK);
+        CtlRun.with(home).run("context", "use", name);
+    }
+
     private CtlRun watch(String... arguments) {
         List<String> words = new ArrayList<>(List.of("kv", "watch"));
         words.addAll(List.of(arguments));
@@ -161,6 +190,7 @@ final class KvWatchCommandTest {
 
     private void answer(HttpExchange exchange, String next) throws IOException {
         String answer = next == null ? "401 {'code':'UNAUTHENTICATED','error':'the script is over'}" : next;
+        onRequest.run();
         asked.add(exchange.getRequestURI().getQuery());
         try (exchange) {
             exchange.sendResponseHeaders(Integer.parseInt(answer.substring(0, 3)), 0);

@@ -12,6 +12,7 @@ import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.output.TimeRange;
 import io.raftkv.ctl.service.audit.MassDeletion;
 import io.raftkv.ctl.service.credentials.SecurityMode;
+import io.raftkv.ctl.service.diagnosis.StalledBackup;
 import io.raftkv.ctl.service.history.FiredAlert;
 import io.raftkv.ctl.service.history.NodeHistory;
 import io.raftkv.ctl.service.kit.KitState;
@@ -52,6 +53,7 @@ final class ClusterReportFixture {
     PartialResult<FiredAlert> alerts = PartialResult.of(List.of());
     PartialResult<TokenUsageSummary> tokens = PartialResult.of(List.of(token("ada", 40, 325)));
     PartialResult<ClusterBackupSummary> shelves = shelf(ago(5), Optional.of(daysAgo(9)), Optional.empty());
+    List<StalledBackup> stalledBackups = List.of();
     SecurityMode securityMode = SecurityMode.SECURED;
     KitStatus kit = new KitStatus(KitState.CURRENT, "the recovery kit is current");
     Instant certificateEnd = daysAgo(-300);
@@ -153,6 +155,7 @@ final class ClusterReportFixture {
                         .toList()),
                 tokens,
                 shelves,
+                PartialResult.of(stalledBackups),
                 kit,
                 signOffs);
     }

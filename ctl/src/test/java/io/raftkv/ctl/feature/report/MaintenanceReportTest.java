@@ -16,6 +16,7 @@ import io.raftkv.ctl.base.cluster.ClusterFinding;
 import io.raftkv.ctl.base.cluster.FindingSeverity;
 import io.raftkv.ctl.service.audit.MassDeletion;
 import io.raftkv.ctl.service.credentials.SecurityMode;
+import io.raftkv.ctl.service.diagnosis.StalledBackup;
 import io.raftkv.ctl.service.history.FiredAlert;
 import io.raftkv.ctl.service.history.NodeHistory;
 import io.raftkv.ctl.service.kit.KitState;
@@ -280,5 +281,16 @@ final class MaintenanceReportTest {
         cluster.kit = new KitStatus(KitState.OUTDATED, "old kit");
         assertThat(due()).containsExactly(ChecklistItem.BACKUPS);
         assertThat(cluster.item(ChecklistItem.BACKUPS).actions()).containsExactly(KitStatus.REMEDY);
+    }
+
+    @Test
+    void shouldMakeAStalledContinuousBackupDueDespiteARecentBackup() {
+        cluster.stalledBackups = List.of(new StalledBackup(Duration.ofSeconds(125)));
+
+        assertThat(due()).containsExactly(ChecklistItem.BACKUPS);
+        assertThat(cluster.item(ChecklistItem.BACKUPS).reasons())
+                .singleElement()
+                .asString()
+                .contains("continuous backup is 2m");
     }
 }

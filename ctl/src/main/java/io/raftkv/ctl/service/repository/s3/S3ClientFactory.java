@@ -3,6 +3,7 @@ package io.raftkv.ctl.service.repository.s3;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.TlsSockets;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.util.DaemonThreads;
 import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.net.URI;
@@ -15,6 +16,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import javax.net.ssl.TrustManager;
@@ -57,6 +60,12 @@ final class S3ClientFactory {
     /** The default region, from which any bucket can be located. */
     private static final String DEFAULT_REGION = "us-east-1";
 
+    /** The SDK's default. Aborting a request can block, so one thread is not enough. */
+    private static final int TIMEOUT_THREADS = 5;
+
+    /** Runs the timeouts of all clients. A client therefore owns no threads, and can be replaced without closing it. */
+    private static final ScheduledExecutorService TIMEOUTS = timeoutScheduler();
+
     private final S3Address explicitAddress;
     private final S3Address address;
     private final Map<String, String> environment;
@@ -89,6 +98,13 @@ final class S3ClientFactory {
         }
     }
 
+    private static ScheduledExecutorService timeoutScheduler() {
+        ScheduledThreadPoolExecutor scheduler =
+                new ScheduledThreadPoolExecutor(TIMEOUT_THREADS, DaemonThreads.factory("s3-timeout"));
+        scheduler.setRemoveOnCancelPolicy(true);
+        return scheduler;
+    }
+
     private S3Client client() {
         Optional<URI> endpoint = endpoint().map(URI::create);
         S3ClientBuilder builder = S3Client.builder()
@@ -111,6 +127,7 @@ final class S3ClientFactory {
                 .overrideConfiguration(options -> options.defaultProfileFile(files)
                         .defaultProfileName(profile)
                         .retryStrategy(AwsRetryStrategy.standardRetryStrategy())
+                        .scheduledExecutorService(TIMEOUTS)
                         .apiCallTimeout(REQUEST_TIMEOUT)
                         .apiCallAttemptTimeout(ATTEMPT_TIMEOUT));
         endpoint.ifPresent(builder::endpointOverride);

@@ -59,6 +59,10 @@ final class SftpClient {
         this.session = session;
     }
 
+    void close() {
+        session.close();
+    }
+
     boolean isLost() {
         return session.isLost();
     }

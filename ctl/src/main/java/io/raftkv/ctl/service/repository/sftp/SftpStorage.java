@@ -62,7 +62,8 @@ public final class SftpStorage implements RepositoryStorage {
     private final LocalArchiveCache local;
     private final Output output;
     private final Set<String> knownDirectories = new HashSet<>();
-    private SftpClient files;
+    private volatile SftpClient files;
+    private volatile boolean closed;
     private boolean hasShell = true;
 
     /** @param shown the address to display, in a form that can be pasted into a shell */
@@ -87,6 +88,9 @@ public final class SftpStorage implements RepositoryStorage {
     }
 
     private synchronized SftpClient client() throws IOException {
+        if (closed) {
+            throw new IOException("the connection to " + shown + " is closed");
+        }
         if (files == null || files.isLost()) {
             boolean first = files == null;
             files = new SftpClient(session());
@@ -121,7 +125,7 @@ public final class SftpStorage implements RepositoryStorage {
             try {
                 return retryableOperation.run(client(), attempt > 1);
             } catch (SftpConnectionLostException e) {
-                if (!e.isRetryable() || attempt == ATTEMPTS_MAX || neverConnected()) {
+                if (!e.isRetryable() || attempt == ATTEMPTS_MAX || neverConnected() || closed) {
                     throw e;
                 }
                 output.warnUnlessQuiet(e.getMessage() + "; reconnecting");
@@ -546,5 +550,13 @@ public final class SftpStorage implements RepositoryStorage {
     @Override
     public void release(String archive) throws IOException {
         local.release(archive);
+    }
+
+    /** Ends the session without waiting for requests in progress, which then fail. */
+    public void close() {
+        closed = true;
+        if (files != null) {
+            files.close();
+        }
     }
 }

@@ -13,6 +13,7 @@ import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.service.diagnosis.ResponsiveAgent;
 import io.raftkv.ctl.service.diagnosis.ResponsiveAgentSelector;
+import io.raftkv.ctl.service.diagnosis.StalledBackup;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,22 +22,23 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Warns about certificates and tokens that expire soon, based on the agents' metrics. The warnings do not affect the
+ * Warns about certificates and tokens that expire soon and about a stalled backup, based on the agents' metrics. The warnings do not affect the
  * health verdict.
  */
-final class CredentialExpiryCheck {
+final class StatusReminders {
     private static final String TOKEN_EXPIRY_METRIC = "raftkv_token_expiry_timestamp_seconds";
     private static final Duration TOKEN_WARNING_PERIOD = Duration.ofDays(14);
 
-    private CredentialExpiryCheck() {}
+    private StatusReminders() {}
 
-    private record NodeExpiries(String node, Optional<Duration> certificate, Optional<Duration> token) {}
+    private record NodeReminders(
+            String node, Optional<Duration> certificate, Optional<Duration> token, Optional<StalledBackup> backup) {}
 
     static List<ClusterFinding> of(Invocation invocation, ClusterStatus status) {
-        List<NodeExpiries> expiries =
-                Parallel.map(ResponsiveAgentSelector.of(invocation::agentOf, status), CredentialExpiryCheck::expiries);
+        List<NodeReminders> reminders =
+                Parallel.map(ResponsiveAgentSelector.of(invocation::agentOf, status), StatusReminders::reminders);
         List<ClusterFinding> findings = new ArrayList<>();
-        for (NodeExpiries each : expiries) {
+        for (NodeReminders each : reminders) {
             each.certificate()
                     .ifPresent(remaining -> findings.add(warning(
                             "CERTIFICATE",
@@ -45,7 +47,7 @@ final class CredentialExpiryCheck {
                             "raftkvctl tls renew   # if an external CA issued the certificate, renew it"
                                     + " with that CA")));
         }
-        expiries.stream()
+        reminders.stream()
                 .flatMap(each -> each.token().stream())
                 .min(Comparator.naturalOrder())
                 .filter(remaining -> remaining.compareTo(TOKEN_WARNING_PERIOD) < 0)
@@ -54,16 +56,25 @@ final class CredentialExpiryCheck {
                         null,
                         "a token that is in use " + describe(remaining),
                         "raftkvctl token list; then: raftkvctl token rotate NAME")));
+        reminders.stream()
+                .filter(each -> each.node().equals(status.leader()))
+                .flatMap(each -> each.backup().stream())
+                .forEach(backup ->
+                        findings.add(warning("BACKUP_LAGGING", null, backup.describe(), StalledBackup.REMEDY)));
         return findings;
     }
 
-    private static NodeExpiries expiries(ResponsiveAgent agent) {
+    private static NodeReminders reminders(ResponsiveAgent agent) {
         String node = agent.node().id();
         try {
             MetricsSample metrics = MetricsSample.parse(agent.client().metrics());
-            return new NodeExpiries(node, expiringCertificate(metrics), remaining(metrics, TOKEN_EXPIRY_METRIC));
+            return new NodeReminders(
+                    node,
+                    expiringCertificate(metrics),
+                    remaining(metrics, TOKEN_EXPIRY_METRIC),
+                    StalledBackup.of(metrics));
         } catch (CtlException unavailable) {
-            return new NodeExpiries(node, Optional.empty(), Optional.empty());
+            return new NodeReminders(node, Optional.empty(), Optional.empty(), Optional.empty());
         }
     }
 

@@ -1,0 +1,67 @@
+package io.raftkv.ctl.feature.backup;
+
+import io.raftkv.ctl.base.context.RepositoryAddress;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.RepositoryOption;
+import io.raftkv.ctl.service.repository.RepositoryStorage;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+
+/** Owns a repository's storage, and can replace it together with its credentials, connections, caches and temporary files. */
+final class ReopenableStorage implements AutoCloseable {
+    private final Invocation invocation;
+    private final RepositoryAddress address;
+    private volatile Opened current;
+
+    /** @param resources owns everything that the storage has allocated */
+    private record Opened(RepositoryStorage storage, Invocation resources) {}
+
+    ReopenableStorage(Invocation invocation, RepositoryAddress address) {
+        this.invocation = invocation;
+        this.address = address;
+        this.current = open();
+    }
+
+    /** Returns a view that forwards every call, including those of default methods, to the current storage. */
+    RepositoryStorage view() {
+        return (RepositoryStorage) Proxy.newProxyInstance(
+                RepositoryStorage.class.getClassLoader(),
+                new Class<?>[] {RepositoryStorage.class},
+                (proxy, method, arguments) -> forward(method, arguments));
+    }
+
+    private Object forward(Method method, Object[] arguments) throws Throwable {
+        try {
+            return method.invoke(current.storage(), arguments);
+        } catch (InvocationTargetException e) {
+            throw e.getCause();
+        }
+    }
+
+    /**
+     * Replaces the storage without sending any request. Call only while no transfer is running.
+     *
+     * @throws CtlException if the settings are unusable, in which case the previous storage remains
+     */
+    void reopen() {
+        Opened previous = current;
+        current = open();
+        previous.resources().close();
+    }
+
+    private Opened open() {
+        Invocation resources = invocation.nested();
+        try {
+            return new Opened(RepositoryOption.storage(resources, address), resources);
+        } catch (RuntimeException e) {
+            resources.close();
+            throw e;
+        }
+    }
+
+    @Override
+    public void close() {
+        current.resources().close();
+    }
+}
