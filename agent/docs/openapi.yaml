@@ -2652,6 +2652,10 @@ components:
         data_bytes: {type: integer, format: int64}
         revision: {type: integer, format: int64}
         state_hash: {type: string}
+        last_stamp_millis:
+          type: integer
+          format: int64
+          description: The highest timestamp of any applied log entry, in Unix milliseconds.
 
     CacheStats:
       type: object

@@ -87,8 +87,10 @@ public final class BackupService {
 
     /** See {@link NodeService#backup}. */
     OutgoingBackup prepare(ReadConsistency consistency, Optional<ParentBackup> parent) throws IOException {
+        // The clock is read before the read barrier, so the backup has every write that was acknowledged by then.
+        Long currentAtMillis = consistency == ReadConsistency.LINEARIZABLE ? System.currentTimeMillis() : null;
         requireReady(consistency);
-        return parent.isPresent() ? prepareIncremental(parent.get()) : prepareFull();
+        return parent.isPresent() ? prepareIncremental(parent.get(), currentAtMillis) : prepareFull(currentAtMillis);
     }
 
     /** See {@link NodeService#backupFromOldest}. */
@@ -102,21 +104,25 @@ public final class BackupService {
             long first = wal.firstIndex();
             if (first == 1) {
                 return pinnedBackup(
-                        BackupStart.Continuation.fromLogStart(self.clusterId(), end.stampMillis()), end, logHold, null);
+                        BackupStart.Continuation.fromLogStart(self.clusterId(), end.stampMillis()),
+                        end,
+                        null,
+                        logHold,
+                        null);
             }
             Optional<HeldSnapshot> oldest = snapshots.holdLowest(first - 1);
             if (oldest.isPresent()) {
                 snapshotHold = oldest.get().hold();
                 BackupStart start =
                         new BackupStart.Snapshot(oldest.get().snapshot().directory());
-                return pinnedBackup(start, end, logHold, snapshotHold);
+                return pinnedBackup(start, end, null, logHold, snapshotHold);
             }
         } catch (IOException | RuntimeException e) {
             release(logHold, snapshotHold);
             throw e;
         }
         logHold.close();
-        return prepareFull();
+        return prepareFull(null);
     }
 
     /** Returns the point that this node's state has reached. */
@@ -147,7 +153,7 @@ public final class BackupService {
         }
     }
 
-    private OutgoingBackup prepareFull() throws IOException {
+    private OutgoingBackup prepareFull(Long currentAtMillis) throws IOException {
         // The backup starts from the newest snapshot or a later one, so the log after it must not be deleted in the
         // meantime.
         long snapshotIndexMin = newestSnapshot
@@ -163,14 +169,15 @@ public final class BackupService {
             if (end.applied().index() > snapshot.manifest().index()) {
                 awaitLog(end);
             }
-            return pinnedBackup(new BackupStart.Snapshot(snapshot.directory()), end, logHold, snapshotHold);
+            return pinnedBackup(
+                    new BackupStart.Snapshot(snapshot.directory()), end, currentAtMillis, logHold, snapshotHold);
         } catch (IOException | RuntimeException e) {
             release(logHold, snapshotHold);
             throw e;
         }
     }
 
-    private OutgoingBackup prepareIncremental(ParentBackup parent) throws IOException {
+    private OutgoingBackup prepareIncremental(ParentBackup parent, Long currentAtMillis) throws IOException {
         if (!parent.clusterId().equals(self.clusterId()) || parent.epoch() != self.epoch()) {
             throw cannotContinue(
                     parent,
@@ -192,7 +199,7 @@ public final class BackupService {
             requireParentEntry(parent);
             BackupStart start = new BackupStart.Continuation(
                     parent.name(), parent.clusterId(), parent.epoch(), last, end.stampMillis());
-            return pinnedBackup(start, end, logHold, null);
+            return pinnedBackup(start, end, currentAtMillis, logHold, null);
         } catch (IOException | RuntimeException e) {
             release(logHold, null);
             throw e;
@@ -256,7 +263,8 @@ public final class BackupService {
     }
 
     /** @param end read atomically, so that the hash and key count match the index */
-    private PinnedBackup pinnedBackup(BackupStart start, StateHeader end, LogHold logHold, SnapshotHold snapshotHold)
+    private PinnedBackup pinnedBackup(
+            BackupStart start, StateHeader end, Long currentAtMillis, LogHold logHold, SnapshotHold snapshotHold)
             throws IOException {
         BackupSource source = new BackupSource(
                 start,
@@ -267,7 +275,8 @@ public final class BackupService {
                 lineageAt(end),
                 start instanceof BackupStart.Continuation parent
                         ? stampAt(parent.last().index())
-                        : null);
+                        : null,
+                currentAtMillis);
         return new PinnedBackup(PreparedBackup.of(disk, source, Instant.now()), logHold, snapshotHold);
     }
 

@@ -82,7 +82,8 @@ public final class StatsCollector {
                         state.keyCount(),
                         state.dataBytes(),
                         state.revision(),
-                        state.hash().toHex()),
+                        state.hash().toHex(),
+                        state.stampMillis()),
                 new CacheStats(
                         cached.enabled(),
                         cached.entries(),

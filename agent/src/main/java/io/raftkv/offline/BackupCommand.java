@@ -323,7 +323,7 @@ final class BackupCommand extends OfflineSubcommand {
             ArchivedStateSummary state = new ArchivedStateSummary(
                     end.applied().index(), end.keyCount(), end.hash().toHex());
             return new BackupSource(
-                    new BackupStart.Snapshot(snapshot), plan.reading().path(), state, CREATED_BY, lineage, null);
+                    new BackupStart.Snapshot(snapshot), plan.reading().path(), state, CREATED_BY, lineage, null, null);
         }
 
         @Override

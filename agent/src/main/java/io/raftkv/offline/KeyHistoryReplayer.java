@@ -168,8 +168,9 @@ record KeyHistoryReplayer(
             if (entry.index() <= first.index()) {
                 return;
             }
-            stamp[0] = Math.max(stamp[0], entry.stampMillis());
-            if (period.isBefore(stamp[0])) {
+            // Timestamps can decrease, so the span runs from the first entry in the period to the last.
+            stamp[0] = entry.stampMillis() == 0 ? stamp[0] : entry.stampMillis();
+            if (period.isBefore(stamp[0]) && bounds[0] == entry.index() - 1) {
                 bounds[0] = entry.index();
             }
             if (!period.isOver(stamp[0])) {

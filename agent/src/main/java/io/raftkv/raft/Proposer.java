@@ -62,14 +62,14 @@ public final class Proposer implements AutoCloseable {
     private int inFlight;
     private int lastSize;
     private long lastRoundNanos;
-    private long lastStampMillis;
+
     private long lastTakeNanos;
     private boolean closed;
 
     /**
      * Creates a proposer and starts its thread.
      *
-     * @param clockMillis epoch milliseconds; the clock may go backward, but entry timestamps never do
+     * @param clockMillis epoch milliseconds; entries record it unchanged, so that a corrected clock takes effect at once
      */
     public Proposer(
             RaftEngine engine,
@@ -251,8 +251,7 @@ public final class Proposer implements AutoCloseable {
             lastTakeNanos = now;
             inFlight++;
             lastSize = batch.commands().size();
-            lastStampMillis = Math.max(lastStampMillis, clockMillis.getAsLong());
-            stampMillis = lastStampMillis;
+            stampMillis = clockMillis.getAsLong();
         } finally {
             lock.unlock();
         }

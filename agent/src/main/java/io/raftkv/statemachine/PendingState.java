@@ -36,6 +36,7 @@ final class PendingState {
     private LogPosition position;
     private long revision;
     private long stampMillis;
+    private long entryStampMillis;
     private long epoch;
     private long keyCount;
     private long dataBytes;
@@ -76,6 +77,7 @@ final class PendingState {
 
     void beginEntry(CommittedEntry entry) {
         position = entry.position();
+        entryStampMillis = entry.group().stampMillis();
         // Timestamps must not decrease if a new leader's clock is behind its predecessor's.
         stampMillis = Math.max(stampMillis, entry.group().stampMillis());
     }
@@ -153,7 +155,14 @@ final class PendingState {
         advanceRevision();
         if (listener != NO_LISTENER) {
             listener.accept(new KeyChange(
-                    position, stampMillis, revision, keyNamespace, key, state.get(keyNamespace, key), next, cause));
+                    position,
+                    entryStampMillis,
+                    revision,
+                    keyNamespace,
+                    key,
+                    state.get(keyNamespace, key),
+                    next,
+                    cause));
         }
         if (keyNamespace == KeyNamespace.DATA) {
             long previous = current == null ? 0 : current.revision();

@@ -124,6 +124,7 @@ class ArchiveChainTest {
                 follows,
                 second.last(),
                 second.lastStampMillis(),
+                second.times(),
                 second.state(),
                 second.files(),
                 second.warnings());

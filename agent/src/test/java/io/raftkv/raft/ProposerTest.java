@@ -238,7 +238,7 @@ final class ProposerTest {
     }
 
     @Test
-    void shouldKeepTimestampsMonotonic() {
+    void shouldFollowAClockThatIsSetBack() {
         proposer = proposer(new ProposerOptions(true, 100, 1 << 20, NEVER, 1000));
         for (long now : new long[] {1000, 900, 1500}) {
             clock.set(now);
@@ -248,7 +248,7 @@ final class ProposerTest {
             Await.result(result);
         }
 
-        assertThat(engine.groups().stream().map(CommandGroup::stampMillis)).containsExactly(1000L, 1000L, 1500L);
+        assertThat(engine.groups().stream().map(CommandGroup::stampMillis)).containsExactly(1000L, 900L, 1500L);
     }
 
     @Test

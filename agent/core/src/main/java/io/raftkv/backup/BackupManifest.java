@@ -30,6 +30,8 @@ import java.util.UUID;
  * @param lineage the log's lineage at {@code last}; absent before version 1.3.0
  * @param followsStampMillis for an incremental backup, the last timestamp up to {@code follows} in the node's own log;
  *     absent if the node did not report it
+ * @param currentAtMillis a time by the node's clock before which every acknowledged write is in the backup; absent for
+ *     stale and offline backups, and before version 1.3.0
  */
 public record BackupManifest(
         int formatVersion,
@@ -47,7 +49,8 @@ public record BackupManifest(
         long createdMillis,
         String createdBy,
         Lineage lineage,
-        Long followsStampMillis) {
+        Long followsStampMillis,
+        Long currentAtMillis) {
     public static final int FORMAT_VERSION = 2;
     /**
      * The version of an archive whose WAL contains commands of format 3. The fields are those of version 2. Older

@@ -13,6 +13,7 @@ import java.nio.file.Path;
  * @param createdBy a human-readable description of the node and binary
  * @param lineage the log's lineage at {@code end}, or {@code null} if it is unknown
  * @param followsStampMillis see {@link BackupManifest#followsStampMillis}
+ * @param currentAtMillis see {@link BackupManifest#currentAtMillis}
  */
 public record BackupSource(
         BackupStart start,
@@ -20,10 +21,11 @@ public record BackupSource(
         ArchivedStateSummary end,
         String createdBy,
         Lineage lineage,
-        Long followsStampMillis) {
+        Long followsStampMillis,
+        Long currentAtMillis) {
 
     /** Creates a source whose history is identified only by its log positions. */
     public BackupSource(BackupStart start, Path walDirectory, ArchivedStateSummary end, String createdBy) {
-        this(start, walDirectory, end, createdBy, null, null);
+        this(start, walDirectory, end, createdBy, null, null, null);
     }
 }

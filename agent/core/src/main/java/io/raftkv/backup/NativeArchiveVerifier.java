@@ -115,8 +115,10 @@ final class NativeArchiveVerifier {
         }
         Optional<SnapshotManifest> snapshot =
                 manifest.hasSnapshot() ? Optional.of(snapshot(snapshotManifest)) : Optional.empty();
+        ArchiveTimesCollector stamps =
+                new ArchiveTimesCollector(manifest.follows().index());
         WalReport log =
-                new WalScanner(disk, segments).expecting(manifest.clusterId()).run();
+                new WalScanner(disk, segments).expecting(manifest.clusterId()).run(stamps);
         requireLog(log);
         requireEpochAndTime(log, snapshot);
         List<ArchivedFile> files = manifest.files().stream()
@@ -131,6 +133,7 @@ final class NativeArchiveVerifier {
                 manifest.follows(),
                 manifest.last(),
                 manifest.lastStampMillis(),
+                stamps.times(manifest.createdMillis(), manifest.currentAtMillis()),
                 manifest.stateAtLast(),
                 files,
                 List.of());

@@ -53,9 +53,11 @@ final class PlainTarVerifier {
     VerifiedBackup finish() throws IOException {
         Candidate chosen = highest(candidates());
         List<ArchivedFile> files = snapshotFiles(chosen);
+        ArchiveTimesCollector stamps =
+                new ArchiveTimesCollector(chosen.manifest().index());
         WalReport log = new WalScanner(disk, scanned.segmentsOf(chosen.root()))
                 .expecting(chosen.manifest().clusterId())
-                .run();
+                .run(stamps);
         boolean usesLog = continuesSnapshot(log, chosen.manifest());
         if (usesLog) {
             for (SegmentInfo segment : log.segments()) {
@@ -77,6 +79,7 @@ final class PlainTarVerifier {
                 snapshot.position(),
                 last,
                 usesLog ? Math.max(snapshot.stampMillis(), log.lastStampMillis()) : snapshot.stampMillis(),
+                usesLog ? stamps.times(null, null) : ArchiveTimes.endingAt(snapshot.stampMillis()),
                 last.equals(snapshot.position()) ? Optional.of(ArchivedStateSummary.of(snapshot)) : Optional.empty(),
                 files,
                 warnings);

@@ -85,7 +85,8 @@ public final class PreparedBackup implements BackupContent {
                 created.toEpochMilli(),
                 source.createdBy(),
                 source.lineage(),
-                source.followsStampMillis());
+                source.followsStampMillis(),
+                source.currentAtMillis());
         return new PreparedBackup(disk, source, created, manifest);
     }
 

@@ -8,8 +8,10 @@ import io.raftkv.wal.WalScanner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /** Verifies a backup chain and finds the entry at which a restore must end. */
@@ -43,19 +45,30 @@ public final class RestorePointSearch {
         }
         List<VerifiedBackup> verified = new ArrayList<>();
         ArchiveChainValidator chain = null;
+        TimeCoverage period = null;
         long readBytes = 0;
         for (Path archive : archives) {
             EntrySearch search = new EntrySearch(disk, target, chain == null ? 0 : chain.stampMillis());
             VerifiedBackup backup = verifier.verify(archive, progress.part(readBytes, totalBytes), search);
             if (chain == null) {
                 chain = ArchiveChainValidator.begin(backup);
-                requireNotBefore(backup, target);
+                period = TimeCoverage.of(backup.snapshot().orElseThrow().stampMillis(), backup.times());
+                requireNotBefore(backup, period, target);
             } else {
                 chain.add(backup);
+                period = period.plus(backup.times());
+            }
+            if (target instanceof RestoreTarget.AtTime at && period.fault().isPresent()) {
+                if (!period.contains(at.wanted())) {
+                    throw new TargetNotCoveredException(
+                            target, period.fault().get(), backup.follows().index());
+                }
+                break;
             }
             verified.add(backup);
             Optional<EntrySearch.Match> found = search.result(backup);
             if (found.isPresent()) {
+                requireNotAhead(verified, archives, target);
                 if (verified.size() > 1 && found.get().position().equals(backup.follows())) {
                     verified.remove(backup); // It was needed only to prove that no other entry precedes the target.
                 }
@@ -65,17 +78,54 @@ public final class RestorePointSearch {
             readBytes += Files.size(archive);
         }
         RestorePoint end = RestorePoint.endOf(verified);
-        if (!target.isReachedBy(end.last().index(), end.stampMillis())) {
-            throw new TargetNotCoveredException(target, "end", end.last().index(), end.stampMillis());
+        if (target instanceof RestoreTarget.AtIndex index
+                        && index.wanted() > end.last().index()
+                || target instanceof RestoreTarget.AtTime time && !period.contains(time.wanted())) {
+            throw new TargetNotCoveredException(target, "end", end.last().index(), period.toMillis());
         }
+        requireNotAhead(verified, archives, target);
         return end;
     }
 
-    private static void requireNotBefore(VerifiedBackup first, RestoreTarget target) throws TargetNotCoveredException {
+    private static void requireNotBefore(VerifiedBackup first, TimeCoverage period, RestoreTarget target)
+            throws TargetNotCoveredException {
         long index = first.follows().index();
-        long stampMillis = first.snapshot().orElseThrow().stampMillis();
-        if (target.isPassedBy(index, stampMillis)) {
-            throw new TargetNotCoveredException(target, "start", index, stampMillis);
+        if (target.isPassedBy(index, period.fromMillis())) {
+            throw target instanceof RestoreTarget.AtTime && period.hasFutureSnapshot()
+                    ? new TargetNotCoveredException(target, period.describeFutureSnapshot(), index)
+                    : new TargetNotCoveredException(target, "start", index, period.fromMillis());
+        }
+    }
+
+    /**
+     * Checks the last verified archive against the current time and the later archives. An archive that was created while
+     * the clock was still ahead is consistent in itself.
+     */
+    private void requireNotAhead(List<VerifiedBackup> verified, List<Path> archives, RestoreTarget target)
+            throws IOException {
+        if (!(target instanceof RestoreTarget.AtTime)) {
+            return;
+        }
+        long existedMillis = System.currentTimeMillis();
+        for (Path later : archives.subList(verified.size(), archives.size())) {
+            existedMillis = Math.min(existedMillis, createdMillis(later).orElse(existedMillis));
+        }
+        VerifiedBackup last = verified.get(verified.size() - 1);
+        if (TimeCoverage.isAhead(last.times().endMillis(), existedMillis)) {
+            throw new TargetNotCoveredException(
+                    target,
+                    last.archive().getFileName() + " reaches "
+                            + Instant.ofEpochMilli(last.times().endMillis()) + ", but already existed at "
+                            + Instant.ofEpochMilli(existedMillis),
+                    last.follows().index());
+        }
+    }
+
+    private Optional<Long> createdMillis(Path archive) throws IOException {
+        try {
+            return verifier.manifestOf(archive).map(BackupManifest::createdMillis);
+        } catch (BackupInvalidException | BackupKeyException notNeededForTheRestore) {
+            return Optional.empty();
         }
     }
 
@@ -87,7 +137,7 @@ public final class RestorePointSearch {
         /**
          * A matching log entry.
          *
-         * @param stampMillis the leader's timestamp; an entry without one inherits the previous entry's
+         * @param stampMillis the highest timestamp up to this entry
          */
         record Match(LogPosition position, long stampMillis) {}
 
@@ -132,9 +182,9 @@ public final class RestorePointSearch {
         @Override
         public void log(VerifiedBackup backup, Path log) throws IOException {
             Match start = start(backup);
-            boolean inside = !target.isPassedBy(start.position().index(), start.stampMillis())
-                    && target.isPassedBy(backup.last().index(), backup.lastStampMillis());
-            if (inside) {
+            if (target.isPassedBy(
+                    backup.last().index(),
+                    Objects.requireNonNullElse(backup.times().latestStampMillis(), 0L))) {
                 last = start;
                 new WalScanner(disk, log)
                         .upTo(backup.last().index())
@@ -147,7 +197,7 @@ public final class RestorePointSearch {
                 return;
             }
             long stampMillis = Math.max(last.stampMillis(), entry.stampMillis());
-            if (target.isPassedBy(entry.index(), stampMillis)) {
+            if (target.isPassedBy(entry.index(), entry.stampMillis())) {
                 pastTarget = true;
             } else {
                 last = new Match(new LogPosition(entry.term(), entry.index()), stampMillis);

@@ -14,19 +14,11 @@ public sealed interface RestoreTarget {
      */
     boolean isPassedBy(long index, long stampMillis);
 
-    /** Returns whether a log that ends with this entry covers the target. */
-    boolean isReachedBy(long index, long stampMillis);
-
     /** The last available entry. */
     record Latest() implements RestoreTarget {
         @Override
         public boolean isPassedBy(long index, long stampMillis) {
             return false;
-        }
-
-        @Override
-        public boolean isReachedBy(long index, long stampMillis) {
-            return true;
         }
 
         @Override
@@ -47,29 +39,18 @@ public sealed interface RestoreTarget {
         }
 
         @Override
-        public boolean isReachedBy(long index, long stampMillis) {
-            return index >= wanted;
-        }
-
-        @Override
         public String toString() {
             return "index " + wanted;
         }
     }
 
     /**
-     * The state after the last entry whose leader timestamp is at or before the given time. A log that ends earlier
-     * does not cover this target, because writes may have occurred in between.
+     * The state after the last entry whose leader timestamp is at or before the given time. See {@link TimeCoverage} for the times that a chain covers.
      */
     record AtTime(Instant wanted) implements RestoreTarget {
         @Override
         public boolean isPassedBy(long index, long stampMillis) {
             return stampMillis > wanted.toEpochMilli();
-        }
-
-        @Override
-        public boolean isReachedBy(long index, long stampMillis) {
-            return stampMillis >= wanted.toEpochMilli();
         }
 
         @Override

@@ -17,6 +17,7 @@ import java.util.UUID;
  * @param follows the position just before the archive's log: the snapshot's position, or the parent's last entry
  * @param last the position of the last restorable entry
  * @param lastStampMillis the leader's timestamp at that entry, in epoch milliseconds
+ * @param times the clock readings that a restore by time relies on
  * @param state the state after that entry; empty for a format 1 or plain {@code tar} archive that contains a log
  * @param files the files that a restore uses, with their paths in the archive
  * @param warnings problems that do not prevent a restore
@@ -30,6 +31,7 @@ public record VerifiedBackup(
         LogPosition follows,
         LogPosition last,
         long lastStampMillis,
+        ArchiveTimes times,
         Optional<ArchivedStateSummary> state,
         List<ArchivedFile> files,
         List<String> warnings) {

@@ -413,7 +413,7 @@ public final class FakeAgent {
         }
         return new StatsResponse(
                 new NodeStats(id, "1.0.0", cluster.clusterId, epoch, uptimeSeconds, bootId, draining),
-                new StoreStats(cluster.data.size(), 0, cluster.revision, "00"),
+                new StoreStats(cluster.data.size(), 0, cluster.revision, "00", 0),
                 new CacheStats(true, 0, 10_000, 0, 0, 0, 0, 0),
                 new WalStats(1_288_490_189L, 20, 1, applied, 5, 5, 500),
                 new RaftStats(

@@ -110,6 +110,7 @@ public final class DoctorCommand extends CtlCommand {
                 List<String> skipped = new ArrayList<>();
                 findings.addAll(SessionCheck.of(invocation.client(), skipped::add));
                 findings.addAll(BackupLagCheck.of(invocation.client()));
+                findings.addAll(LogClockCheck.of(invocation, facts.status().clusterId()));
                 facts = facts.withSilences(skipped);
             }
             remarks = Stream.concat(facts.remarks().stream(), history.remarks().stream())

@@ -7,15 +7,17 @@ import java.time.Instant;
 /**
  * A series of deletions, or of overwrites, without a long pause.
  *
+ * @param point the entry before the first change
  * @param before a time just before the first change
  * @param severalKeys whether the changes affected more than one key
  * @param rewritten whether keys were written between the deletions, so that no single time has all deleted values
  */
-record ChangeBurst(Instant before, KeyEvent last, long changes, boolean severalKeys, boolean rewritten) {
+record ChangeBurst(
+        UndoPoint point, Instant before, KeyEvent last, long changes, boolean severalKeys, boolean rewritten) {
     static final Duration PAUSE_MAX = Duration.ofSeconds(10);
 
-    static ChangeBurst of(KeyEvent event) {
-        return new ChangeBurst(timeBefore(event), event, 1, false, false);
+    static ChangeBurst of(KeyEvent event, UndoPoint point) {
+        return new ChangeBurst(point, timeBefore(event), event, 1, false, false);
     }
 
     private static Instant timeBefore(KeyEvent event) {
@@ -24,11 +26,13 @@ record ChangeBurst(Instant before, KeyEvent last, long changes, boolean severalK
                 : Instant.parse(event.time()).minusMillis(1);
     }
 
-    /** Returns this burst extended by the event, or a new burst if the event follows a pause. */
-    ChangeBurst followedBy(KeyEvent event, boolean afterWrite) {
-        return timeBefore(event).isAfter(end().plus(PAUSE_MAX))
-                ? of(event)
+    /** Returns this burst extended by a single change, or only that change if it follows a pause or a clock's correction. */
+    ChangeBurst followedBy(ChangeBurst change, boolean afterWrite) {
+        KeyEvent event = change.last();
+        return change.before().isAfter(end().plus(PAUSE_MAX)) || change.end().isBefore(end().minus(PAUSE_MAX))
+                ? change
                 : new ChangeBurst(
+                        point,
                         before,
                         event,
                         changes + 1,

@@ -3,6 +3,7 @@ package io.raftkv.ctl.feature.kv;
 import io.raftkv.ctl.feature.kv.KeyHistoryBuffer.KeyEvent;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -16,24 +17,27 @@ final class ChangeBurstTracker {
     private ChangeBurst largestDeletions;
     private ChangeBurst lastMassDeletions;
     private ChangeBurst latest;
+    private ChangeBurst lastChange;
 
     private long totalDeletions;
     private boolean writtenSinceDeletion;
     private boolean anyExpired;
 
-    void add(KeyEvent event) {
+    /** @param before empty if the change predates the available history */
+    void add(KeyEvent event, Optional<UndoPoint> before) {
         boolean isPut = event.change().equals("put");
         writtenSinceDeletion |= isPut;
         anyExpired |= event.cause() != null;
         if (!event.replaced() || event.cause() != null || event.isEarlier()) {
             return;
         }
+        lastChange = ChangeBurst.of(event, before.orElseThrow());
         if (isPut) {
-            overwrites = overwrites == null ? ChangeBurst.of(event) : overwrites.followedBy(event, false);
+            overwrites = overwrites == null ? lastChange : overwrites.followedBy(lastChange, false);
             latest = overwrites;
             return;
         }
-        deletions = deletions == null ? ChangeBurst.of(event) : deletions.followedBy(event, writtenSinceDeletion);
+        deletions = deletions == null ? lastChange : deletions.followedBy(lastChange, writtenSinceDeletion);
         latest = deletions;
         writtenSinceDeletion = false;
         totalDeletions++;
@@ -53,7 +57,7 @@ final class ChangeBurstTracker {
         return Stream.of(largestDeletions, lastMassDeletions, latest)
                 .filter(Objects::nonNull)
                 .distinct()
-                .map(burst -> burst.severalKeys() ? burst : ChangeBurst.of(burst.last()))
+                .map(burst -> burst.severalKeys() ? burst : lastChange)
                 .toList();
     }
 

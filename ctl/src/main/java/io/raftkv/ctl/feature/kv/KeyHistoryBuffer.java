@@ -10,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Collects the key changes to display, oldest first. The buffer is bounded, so that a large history cannot exhaust
@@ -53,10 +54,15 @@ final class KeyHistoryBuffer {
     /**
      * @param line an output line of {@code offline history}
      * @param unseen the period in which the change happened, if only its result is known
+     * @param previousEnd the end of the previous log, which precedes such a change
      */
-    void add(String line, Gap unseen) {
+    void add(String line, Gap unseen, long epoch, Optional<KeyHistoryPosition> previousEnd) {
         KeyEvent event = KeyEvent.of(line, unseen);
-        burstTracker.add(event);
+        burstTracker.add(
+                event,
+                event.index() != null
+                        ? Optional.of(new UndoPoint(epoch, event.index() - 1))
+                        : previousEnd.map(end -> new UndoPoint(end.epoch(), end.index())));
         items.add(new SizedEvent(event, line.length()));
         count++;
         bytes += line.length();

@@ -24,7 +24,7 @@ record KeyHistoryPlan(List<CatalogEntry> entries, Optional<LiveWalRange> liveWal
 
     /** Returns the next segment to read, or empty if no more history is available. */
     Optional<KeyHistorySegment> next(Optional<KeyHistoryPosition> position) {
-        if (position.filter(end -> end.stampMillis() >= until.toEpochMilli()).isPresent()) {
+        if (position.filter(end -> end.reaches(until)).isPresent()) {
             return Optional.empty();
         }
         for (long epoch : epochs()) {
@@ -132,7 +132,9 @@ record KeyHistoryPlan(List<CatalogEntry> entries, Optional<LiveWalRange> liveWal
     }
 
     private boolean coversRangeEnd(BackupChain chain) {
-        return chain.end().lastStampMillis() >= until.toEpochMilli();
+        CatalogEntry end = chain.end();
+        return new KeyHistoryPosition(end.epoch(), end.last().index(), end.lastStampMillis()).reaches(until)
+                && chain.period().toMillis() >= until.toEpochMilli();
     }
 
     /**

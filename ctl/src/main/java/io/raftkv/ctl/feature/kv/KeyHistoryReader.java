@@ -138,7 +138,7 @@ final class KeyHistoryReader {
         if (position.isEmpty()) {
             throw noHistoryError();
         }
-        if (!reachedEnd && position.get().stampMillis() < query.until().toEpochMilli()) {
+        if (!reachedEnd && !position.get().reaches(query.until())) {
             recordUncovered(
                     query.until(),
                     defect(position.get(), Long.MAX_VALUE).or(() -> nodeFailure.map(CtlException::getMessage)));
@@ -293,7 +293,7 @@ final class KeyHistoryReader {
 
     private void onLine(KeyHistorySegment keyHistorySegment, String line) {
         if (line.startsWith("{\"kind\":\"KeyChange\"")) {
-            changes.add(line, currentGap);
+            changes.add(line, currentGap, keyHistorySegment.epoch(), position);
             return;
         }
         JsonNode point;

@@ -1,7 +1,6 @@
 package io.raftkv.ctl.feature.kv;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.backup.RestoreTarget;
 import io.raftkv.ctl.base.output.Cell;
 import io.raftkv.ctl.base.output.Column;
 import io.raftkv.ctl.base.output.CommandReport;
@@ -20,8 +19,6 @@ import io.raftkv.ctl.cli.WorkDirectoryOption;
 import io.raftkv.ctl.feature.kv.KeyHistoryBuffer.Gap;
 import io.raftkv.ctl.feature.kv.KeyHistoryBuffer.KeyEvent;
 import io.raftkv.ctl.feature.kv.KeyHistoryBuffer.KeyHistoryItem;
-import io.raftkv.ctl.service.repository.BackupChainResolver;
-import io.raftkv.ctl.service.repository.PointNotCoveredException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -150,7 +147,12 @@ final class KvHistoryCommand extends CtlCommand {
                         prefixes,
                         restoreOptions(invocation, sources),
                         from,
-                        time -> notCovered(time, sources))
+                        point -> sources.archives()
+                                .flatMap(archives -> point.options(
+                                        archives.present(),
+                                        sources.liveSource()
+                                                .map(live -> live.log().epoch()))),
+                        notCovered(sources))
                 .of(buffer.burstTracker())
                 .forEach(invocation::info);
         return complete ? ExitCode.OK : ExitCode.PARTIAL;
@@ -257,25 +259,11 @@ final class KvHistoryCommand extends CtlCommand {
         return time.truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
-    /**
-     * Returns the reason that the time cannot be restored, if any. Follows the rule of {@code restore keys}, which
-     * first backs up changes that are not yet in a backup.
-     */
-    private static Optional<String> notCovered(Instant time, KeyHistorySources sources) {
-        if (sources.archives().isEmpty()) {
-            return sources.unreachable()
-                    .map(CtlException::getMessage)
-                    .or(() -> Optional.of("no repository is configured"));
-        }
-        try {
-            BackupChainResolver.of(sources.archives().get().present()).choose(new RestoreTarget.AtTime(time), "");
-            return Optional.empty();
-        } catch (PointNotCoveredException e) {
-            boolean coveredByNextBackup = e.after().isEmpty()
-                    && e.before().isPresent()
-                    && sources.liveSource().isPresent();
-            return coveredByNextBackup ? Optional.empty() : Optional.of("no backup covers that time");
-        }
+    /** Returns the reason to give for a change that cannot be undone. */
+    private static String notCovered(KeyHistorySources sources) {
+        return sources.archives().isPresent()
+                ? "no backup covers that time"
+                : sources.unreachable().map(CtlException::getMessage).orElse("no repository is configured");
     }
 
     /** Returns the options that select the same cluster, repository and key as this command. */

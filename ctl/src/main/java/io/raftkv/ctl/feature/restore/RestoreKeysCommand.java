@@ -189,10 +189,7 @@ final class RestoreKeysCommand extends CtlCommand {
         try {
             return RestoreSelection.of(invocation, point, liveClusterId);
         } catch (PointNotCoveredException notCovered) {
-            if (notCovered.after().isPresent()
-                    || notCovered.before().isEmpty()
-                    || liveClusterId.isEmpty()
-                    || isInFuture()) {
+            if (!notCovered.isAfterLastBackup() || liveClusterId.isEmpty() || isInFuture()) {
                 throw notCovered;
             }
             invocation.info("No backup covers that point yet; backing up the newer log entries first");
@@ -209,14 +206,14 @@ final class RestoreKeysCommand extends CtlCommand {
     }
 
     /**
-     * Selects the backups again. If nothing was written after the target time, the latest state is the requested state.
+     * Selects the backups again. Agents before 1.3.0 do not record when a backup was current. If nothing was written after the target time, their latest state is the requested state.
      */
     private RestoreSelection selectionAfterBackup(Invocation invocation, Optional<String> liveClusterId)
             throws IOException {
         try {
             return RestoreSelection.of(invocation, point, liveClusterId);
         } catch (PointNotCoveredException e) {
-            if (e.after().isPresent() || point.target().orElseThrow() instanceof RestoreTarget.AtIndex) {
+            if (!e.isAfterLastBackup() || point.target().orElseThrow() instanceof RestoreTarget.AtIndex) {
                 throw e;
             }
             return RestoreSelection.of(invocation, point.latest(), liveClusterId);

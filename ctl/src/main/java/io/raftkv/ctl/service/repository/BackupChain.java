@@ -1,8 +1,11 @@
 package io.raftkv.ctl.service.repository;
 
 import io.raftkv.backup.RestoreTarget;
+import io.raftkv.backup.TimeCoverage;
+import io.raftkv.command.LogPosition;
 import io.raftkv.util.Check;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -39,18 +42,36 @@ public record BackupChain(List<CatalogEntry> archives) {
     }
 
     public RecoveryPoint firstPoint() {
-        return new RecoveryPoint(first().id(), first().snapshot().index(), first().snapshotStampMillis());
+        return new RecoveryPoint(
+                first().id(),
+                first().snapshot().index(),
+                first().snapshotStampMillis() == null ? null : period().fromMillis());
     }
 
     /** Returns the earliest point with a known timestamp. Old catalog entries lack the snapshot's timestamp. */
     RecoveryPoint firstTimestampedPoint() {
-        return first().snapshotStampMillis() != null
-                ? firstPoint()
-                : new RecoveryPoint(first().id(), first().last().index(), first().lastStampMillis());
+        LogPosition start = first().snapshotStampMillis() != null ? first().snapshot() : first().last();
+        return new RecoveryPoint(first().id(), start.index(), period().fromMillis());
     }
 
+    /** Returns the period that the chain's own clock readings cover. {@link ClockFaults} compares them with other clocks. */
+    public TimeCoverage period() {
+        TimeCoverage period = TimeCoverage.of(
+                Objects.requireNonNullElse(first().snapshotStampMillis(), first().lastStampMillis()),
+                first().effectiveTimes());
+        for (CatalogEntry next : archives.subList(1, archives.size())) {
+            period = period.plus(next.effectiveTimes());
+        }
+        return period;
+    }
+
+    /** Returns the chain's last entry, and the latest time at which that entry is known to have been the last. */
     public RecoveryPoint lastPoint() {
-        return new RecoveryPoint(end().id(), end().last().index(), end().lastStampMillis());
+        TimeCoverage period = period();
+        return new RecoveryPoint(
+                end().id(),
+                end().last().index(),
+                period.fault().isEmpty() ? period.toMillis() : end().lastStampMillis());
     }
 
     /** Returns whether the chain is guaranteed to contain the target state. */
@@ -60,8 +81,7 @@ public record BackupChain(List<CatalogEntry> archives) {
                     && at.wanted() <= end().last().index();
         }
         if (target instanceof RestoreTarget.AtTime at) {
-            long wanted = at.wanted().toEpochMilli();
-            return firstTimestampedPoint().stampMillis() <= wanted && wanted <= end().lastStampMillis();
+            return period().contains(at.wanted());
         }
         return true;
     }
@@ -77,7 +97,9 @@ public record BackupChain(List<CatalogEntry> archives) {
 
     /** Returns whether more entries with the target's timestamp may follow the end of the chain. */
     boolean endsAt(RestoreTarget target) {
-        return target instanceof RestoreTarget.AtTime at && at.wanted().toEpochMilli() == end().lastStampMillis();
+        return target instanceof RestoreTarget.AtTime at
+                && at.wanted().toEpochMilli()
+                        >= Objects.requireNonNullElse(end().effectiveTimes().latestStampMillis(), 0L);
     }
 
     /** Returns the first archive that has never been verified successfully. It may still be intact. */

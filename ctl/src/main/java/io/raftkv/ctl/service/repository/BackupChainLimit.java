@@ -60,6 +60,10 @@ public record BackupChainLimit(Duration fullEvery, Optional<LocalTime> fullAt, Z
             return Optional.of(
                     "the last full backup, " + chain.first().id() + ", is dated in the future, so its age is unknown");
         }
+        if (ClockFaults.hasRecovered(chain)) {
+            return Optional.of(
+                    "a clock was wrong, so the chain of " + chain.first().id() + " can no longer be restored by time");
+        }
         if (fullAt.isPresent()) {
             return created.isBefore(lastOccurrence(fullAt.get(), zone, now).minus(JITTER))
                     ? Optional.of("a full backup is due each day at " + fullAt.get() + ", and the last one was "

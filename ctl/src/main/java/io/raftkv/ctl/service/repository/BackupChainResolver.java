@@ -34,6 +34,7 @@ public final class BackupChainResolver {
     private final Map<String, CatalogEntry> byId = new HashMap<>();
     private final Map<String, BackupChain> intactChains = new HashMap<>();
     private final Map<String, String> problemsById = new HashMap<>();
+    private ClockFaults clockFaults;
 
     private BackupChainResolver(Collection<CatalogEntry> entries) {
         entries.forEach(entry -> byId.put(entry.id(), entry));
@@ -150,6 +151,14 @@ public final class BackupChainResolver {
                 : Optional.empty();
     }
 
+    /** Returns the faults that keep chains from being restored by time. */
+    public ClockFaults clockFaults() {
+        if (clockFaults == null) {
+            clockFaults = ClockFaults.of(byId.values());
+        }
+        return clockFaults;
+    }
+
     /** Returns the reason why {@link #chain} is empty. */
     public Optional<String> problem(String id) {
         return Optional.ofNullable(problemsById.get(id));
@@ -203,7 +212,22 @@ public final class BackupChainResolver {
         return choose(related, target, location);
     }
 
-    private static ChainSelection choose(List<BackupChain> chains, RestoreTarget target, String location) {
+    private ChainSelection choose(List<BackupChain> chains, RestoreTarget target, String location) {
+        if (!(target instanceof RestoreTarget.AtTime at)) {
+            return chooseAmong(chains, target, location);
+        }
+        ClockFaults faults = clockFaults();
+        try {
+            return chooseAmong(
+                    chains.stream().filter(chain -> faults.in(chain).isEmpty()).toList(), target, location);
+        } catch (PointNotCoveredException e) {
+            throw faults.at(at.wanted(), chains)
+                    .map(fault -> new PointNotCoveredException(target, fault, e))
+                    .orElse(e);
+        }
+    }
+
+    private static ChainSelection chooseAmong(List<BackupChain> chains, RestoreTarget target, String location) {
         List<BackupChain> best = new ArrayList<>();
         for (List<BackupChain> history : newestHistoryFirst(chains)) {
             best(history, target).ifPresent(best::add);

@@ -1,6 +1,7 @@
 package io.raftkv.ctl.service.repository;
 
 import io.raftkv.api.cluster.HistoryPoint;
+import io.raftkv.backup.ArchiveTimes;
 import io.raftkv.backup.ArchivedStateSummary;
 import io.raftkv.backup.BackupManifest;
 import io.raftkv.backup.BackupStart;
@@ -43,6 +44,7 @@ import java.util.function.BinaryOperator;
  *     {@code null}
  * @param fullReason why the previous chain could not be continued up to this full backup; otherwise {@code null}
  * @param lineage the log's lineage at {@code last}; {@code null} if an older version wrote the archive or the entry
+ * @param times the archive's clock readings; {@code null} if an older version wrote the entry
  */
 public record CatalogEntry(
         String id,
@@ -68,7 +70,8 @@ public record CatalogEntry(
         Long deletingSinceMillis,
         Integer mergeLevel,
         String fullReason,
-        Lineage lineage) {
+        Lineage lineage,
+        ArchiveTimes times) {
     public CatalogEntry {
         Check.argument(BackupId.isId(id), "'%s' is not a backup ID", id);
         Check.argument(
@@ -134,7 +137,8 @@ public record CatalogEntry(
                 null,
                 null,
                 null,
-                read.manifest().map(BackupManifest::lineage).orElse(null));
+                read.manifest().map(BackupManifest::lineage).orElse(null),
+                read.times().existingAt(verifiedMillis));
     }
 
     public BackupId backupId() {
@@ -155,6 +159,11 @@ public record CatalogEntry(
     /** Returns the starting point for an incremental backup based on this backup. */
     public BackupStart.Continuation continuation() {
         return new BackupStart.Continuation(id, UUID.fromString(clusterId), epoch, last, lastStampMillis);
+    }
+
+    /** Returns the archive's clock readings, as far as the entry records them. */
+    ArchiveTimes effectiveTimes() {
+        return times == null ? ArchiveTimes.endingAt(lastStampMillis) : times;
     }
 
     /** Returns the log index to which {@link #keyCount} and {@link #stateHash} refer. */
@@ -211,8 +220,14 @@ public record CatalogEntry(
         return deletingSinceMillis != null;
     }
 
+    /** Returns whether replaying the chain up to this archive gave the wrong state. */
+    public boolean failedReplay() {
+        return verification != null && !verification.good() && verification.proof() == VerificationLevel.RESTORED;
+    }
+
+    /** Keeps a failed replay, which no check of the archive alone can disprove. */
     public CatalogEntry withVerification(BackupCheckResult backupCheckResult) {
-        return with(backupCheckResult, drill, deletingSinceMillis, mergeLevel, fullReason);
+        return failedReplay() ? this : with(backupCheckResult, drill, deletingSinceMillis, mergeLevel, fullReason);
     }
 
     public CatalogEntry withDrill(BackupCheckResult backupCheckResult) {
@@ -262,6 +277,7 @@ public record CatalogEntry(
                 deleting,
                 level,
                 reason,
-                lineage);
+                lineage,
+                times);
     }
 }

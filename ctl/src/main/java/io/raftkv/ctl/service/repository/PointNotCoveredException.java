@@ -15,28 +15,49 @@ public final class PointNotCoveredException extends CtlException {
 
     private final transient Optional<RecoveryPoint> before;
     private final transient Optional<RecoveryPoint> after;
+    private final boolean clockFault;
 
     PointNotCoveredException(
             RestoreTarget target, String location, Optional<RecoveryPoint> before, Optional<RecoveryPoint> after) {
         super(
                 ExitCode.NOT_COVERED,
-                "no backup in " + location + " covers " + target + "; nearest earlier point: "
-                        + before.map(RecoveryPoint::describe).orElse("none") + "; nearest later point: "
-                        + after.map(RecoveryPoint::describe).orElse("none"),
+                "no backup in " + location + " covers " + target + describeNearest(before, after),
                 before.or(() -> after)
                         .map(point -> "raftkvctl restore plan " + point.backup() + " --to-index " + point.index())
                         .map(nearest -> after.isPresent() ? nearest : hintAfterLastBackup(target, location, nearest))
                         .orElse(null));
         this.before = before;
         this.after = after;
+        this.clockFault = false;
+    }
+
+    /** Creates the exception for a time that is not covered because of one of the {@link ClockFaults}. */
+    PointNotCoveredException(RestoreTarget target, String fault, PointNotCoveredException nearest) {
+        super(
+                ExitCode.NOT_COVERED,
+                "cannot restore to " + target + " because a clock was wrong: " + fault
+                        + describeNearest(nearest.before, nearest.after),
+                "use --to-index with an index from: raftkvctl kv history KEY -o wide");
+        this.before = nearest.before;
+        this.after = nearest.after;
+        this.clockFault = true;
+    }
+
+    private static String describeNearest(Optional<RecoveryPoint> before, Optional<RecoveryPoint> after) {
+        return "; nearest earlier point: " + before.map(RecoveryPoint::describe).orElse("none")
+                + "; nearest later point: " + after.map(RecoveryPoint::describe).orElse("none");
+    }
+
+    /** Returns whether the target follows all backups, so that an incremental backup may cover it. */
+    public boolean isAfterLastBackup() {
+        return before.isPresent() && after.isEmpty() && !clockFault;
     }
 
     /** Returns the hint for a target after the last backup. The nodes usually still have the later writes. */
     private static String hintAfterLastBackup(RestoreTarget target, String location, String nearest) {
         if (target instanceof RestoreTarget.AtIndex index && index.wanted() >= FIRST_EPOCH_REVISION) {
             return "if " + index.wanted()
-                    + " is a key's revision, raftkvctl kv history KEY shows when it was written; use that time"
-                    + " with --to-time";
+                    + " is a key's revision, raftkvctl kv history KEY -o wide shows the index and time of that write, for --to-index or --to-time";
         }
         if (target instanceof RestoreTarget.AtTime time && time.wanted().isAfter(Instant.now())) {
             return "that time is in the future: check the date and time zone, or restore the newest point: " + nearest;

@@ -1,7 +1,10 @@
 package io.raftkv.ctl.service.repository;
 
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.output.CtlException;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -27,18 +30,13 @@ public record RecoveryWindow(String clusterId, List<RecoveryRange> ranges) {
                 BackupChainResolver.of(present.stream().filter(own).toList());
         Deque<RecoveryRange> ranges = new ArrayDeque<>();
         for (BackupChain chain : chains.longestVerified()) {
-            RecoveryPoint from = chain.firstTimestampedPoint();
-            RecoveryPoint to = chain.lastPoint();
             RecoveryRange previous = ranges.peekLast();
-            long epoch = chain.first().epoch();
-            if (previous == null || previous.epoch() != epoch || previous.toIndex() < from.index()) {
-                String gap = previous == null ? null : gapCause(previous, chain.first(), entries, chains);
-                ranges.add(new RecoveryRange(epoch, from.stampMillis(), to.stampMillis(), to.index(), gap));
-            } else if (previous.toIndex() < to.index()) {
-                ranges.removeLast();
-                ranges.add(new RecoveryRange(
-                        epoch, previous.fromMillis(), to.stampMillis(), to.index(), previous.gapBefore()));
-            }
+            boolean contiguous = previous == null
+                    || previous.epoch() == chain.first().epoch()
+                            && previous.toIndex()
+                                    >= chain.firstTimestampedPoint().index();
+            String gap = contiguous ? null : gapCause(previous, chain.first(), entries, chains);
+            rangesOf(chain, chains.clockFaults(), gap).forEach(range -> append(ranges, range));
         }
         return new RecoveryWindow(clusterId, List.copyOf(ranges));
     }
@@ -70,13 +68,67 @@ public record RecoveryWindow(String clusterId, List<RecoveryRange> ranges) {
                 .orElse("the archive of " + entry.id() + " is missing or was changed");
     }
 
+    /** Splits a chain into the part that can be restored by time and the rest. */
+    private static List<RecoveryRange> rangesOf(BackupChain chain, ClockFaults faults, String gap) {
+        List<CatalogEntry> archives = chain.archives();
+        int trusted = archives.size();
+        while (trusted > 0
+                && faults.in(new BackupChain(archives.subList(0, trusted))).isPresent()) {
+            trusted--;
+        }
+        long epoch = chain.first().epoch();
+        List<RecoveryRange> parts = new ArrayList<>();
+        if (trusted > 0) {
+            BackupChain head = new BackupChain(archives.subList(0, trusted));
+            parts.add(new RecoveryRange(
+                    epoch,
+                    head.period().fromMillis(),
+                    head.period().toMillis(),
+                    head.end().last().index(),
+                    gap,
+                    null));
+        }
+        if (trusted < archives.size()) {
+            long from = trusted > 0 ? parts.get(0).toMillis() : chain.first().createdMillis();
+            parts.add(new RecoveryRange(
+                    epoch,
+                    from,
+                    Math.max(from, chain.end().createdMillis()),
+                    chain.end().last().index(),
+                    trusted > 0 ? null : gap,
+                    faults.in(chain).orElseThrow()));
+        }
+        return parts;
+    }
+
+    private static void append(Deque<RecoveryRange> ranges, RecoveryRange next) {
+        RecoveryRange previous = ranges.peekLast();
+        boolean continues = previous != null
+                && next.gapBefore() == null
+                && (next.clockFault() == null
+                        ? previous.clockFault() == null && next.fromMillis() <= previous.toMillis() + 1
+                        : previous.clockFault() != null);
+        ranges.add(continues ? ranges.removeLast().through(next) : next);
+    }
+
     public Optional<RecoveryRange> last() {
         return ranges.isEmpty() ? Optional.empty() : Optional.of(ranges.get(ranges.size() - 1));
     }
 
-    /** Picks a restorable moment. Every millisecond of the window is equally likely. */
+    /**
+     * Picks a moment that can be restored by time. Every such millisecond is equally likely.
+     *
+     * @return empty if the window is empty
+     * @throws CtlException if the whole window can be restored only by index
+     */
     public Optional<Instant> randomMoment(RandomGenerator random) {
         long total = ranges.stream().mapToLong(RecoveryWindow::lengthMillis).sum();
+        if (total == 0 && !ranges.isEmpty()) {
+            throw new CtlException(
+                    ExitCode.NOT_COVERED,
+                    "no backup can be restored by time because a clock was wrong",
+                    "raftkvctl backup drill latest");
+        }
         long offset = random.nextLong(Math.max(1, total));
         for (RecoveryRange range : ranges) {
             if (offset < lengthMillis(range)) {
@@ -88,6 +140,6 @@ public record RecoveryWindow(String clusterId, List<RecoveryRange> ranges) {
     }
 
     private static long lengthMillis(RecoveryRange range) {
-        return range.toMillis() - range.fromMillis() + 1;
+        return range.clockFault() == null ? range.toMillis() - range.fromMillis() + 1 : 0;
     }
 }

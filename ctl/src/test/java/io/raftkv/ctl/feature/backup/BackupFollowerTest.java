@@ -390,7 +390,12 @@ final class BackupFollowerTest {
         assertThat(failures).isEmpty();
         assertThat(ranges())
                 .containsExactly(new RecoveryRange(
-                        1, 1000 + FakeFollowedCluster.FIRST_INDEX, 1000 + cluster.applied, cluster.applied, null));
+                        1,
+                        1000 + FakeFollowedCluster.FIRST_INDEX,
+                        1000 + cluster.applied,
+                        cluster.applied,
+                        null,
+                        null));
         assertRestores((FakeFollowedCluster.FIRST_INDEX + cluster.applied) / 2);
         assertRestores(cluster.applied);
     }

@@ -171,6 +171,7 @@ final class SimulatedWeek {
                 null,
                 level,
                 null,
+                null,
                 null);
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.ctl.feature.kv.KeyHistoryBuffer.Gap;
 import io.raftkv.ctl.feature.kv.KeyHistoryBuffer.KeyEvent;
 import java.time.Instant;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class KeyHistoryBufferTest {
@@ -20,7 +21,7 @@ final class KeyHistoryBufferTest {
         KeyHistoryBuffer found = new KeyHistoryBuffer(3);
         found.add(GAP);
         for (int i = 1; i <= 10_000; i++) {
-            found.add(line(i), GAP);
+            found.add(line(i), GAP, 1, Optional.of(new KeyHistoryPosition(1, 0, 0)));
         }
 
         assertThat(found.items()).hasSize(3).allSatisfy(item -> assertThat(item).isInstanceOf(KeyEvent.class));
@@ -32,8 +33,12 @@ final class KeyHistoryBufferTest {
     @Test
     void shouldKeepDeletionCauseOfExpiredKey() {
         KeyHistoryBuffer found = new KeyHistoryBuffer(3);
-        found.add(line(1), GAP);
-        found.add(line(2).replace("\"put\"", "\"deleted\",\"cause\":\"expired\""), GAP);
+        found.add(line(1), GAP, 1, Optional.of(new KeyHistoryPosition(1, 0, 0)));
+        found.add(
+                line(2).replace("\"put\"", "\"deleted\",\"cause\":\"expired\""),
+                GAP,
+                1,
+                Optional.of(new KeyHistoryPosition(1, 0, 0)));
 
         assertThat(found.items()).extracting(item -> ((KeyEvent) item).cause()).containsExactly(null, "expired");
     }
@@ -41,9 +46,9 @@ final class KeyHistoryBufferTest {
     @Test
     void shouldReportTimeRangeOfChangeInsideGap() {
         KeyHistoryBuffer found = new KeyHistoryBuffer(3);
-        found.add(line(1), new Gap(null, GAP.from(), null));
+        found.add(line(1), new Gap(null, GAP.from(), null), 1, Optional.of(new KeyHistoryPosition(1, 0, 0)));
         found.add(GAP);
-        found.add(line(2), GAP);
+        found.add(line(2), GAP, 1, Optional.of(new KeyHistoryPosition(1, 0, 0)));
 
         KeyEvent earlier = (KeyEvent) found.items().get(0);
         KeyEvent between = (KeyEvent) found.items().get(2);

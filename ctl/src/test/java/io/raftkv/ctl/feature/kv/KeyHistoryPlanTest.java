@@ -64,6 +64,7 @@ final class KeyHistoryPlanTest {
                         null,
                         null,
                         null,
+                        null,
                         null));
         return id;
     }

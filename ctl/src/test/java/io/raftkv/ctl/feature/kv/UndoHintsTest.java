@@ -17,17 +17,27 @@ final class UndoHintsTest {
                 Json.text(Map.of(
                         "stamp_millis",
                         second * 1000,
+                        "index",
+                        second,
                         "change",
                         change,
                         "replaced",
                         true,
                         "key",
                         Map.of("data", key, "encoding", "utf8"))),
-                null);
+                null,
+                1,
+                Optional.empty());
     }
 
     private List<String> hints(List<String> keys, List<String> prefixes) {
-        return new UndoHints(keys, prefixes, List.of(), Instant.EPOCH, time -> Optional.empty())
+        return new UndoHints(
+                        keys,
+                        prefixes,
+                        List.of(),
+                        Instant.EPOCH,
+                        point -> Optional.of(List.of("--to-index", "" + point.index())),
+                        "")
                 .of(history.burstTracker());
     }
 
@@ -43,9 +53,8 @@ final class UndoHintsTest {
                 .satisfiesExactly(
                         hint -> assertThat(hint)
                                 .startsWith("to undo the 200 deletions")
-                                .endsWith("raftkvctl restore keys --prefix app/ --to-time 1970-01-01T00:00:59.999Z"),
-                        hint -> assertThat(hint)
-                                .endsWith("keys app/counter --to-time 1970-01-01T00:01:04.999Z --overwrite"),
+                                .endsWith("raftkvctl restore keys --prefix app/ --to-index 59"),
+                        hint -> assertThat(hint).endsWith("keys app/counter --to-index 64 --overwrite"),
                         hint -> assertThat(hint).startsWith("other deletions in this history: 1;"));
     }
 
@@ -57,6 +66,6 @@ final class UndoHintsTest {
         assertThat(hints(List.of("-a", "b"), List.of()))
                 .singleElement()
                 .asString()
-                .contains("--to-time 1970-01-01T00:00:00.999Z --overwrite -- -a b", "an earlier --since");
+                .contains("--to-index 0 --overwrite -- -a b", "an earlier --since");
     }
 }

@@ -171,10 +171,10 @@ final class RestoreKeysIT {
                         lines -> assertThat(lines.get(2)).contains("deleted"),
                         lines -> assertThat(lines.get(3)).contains("put", "after the backup"),
                         lines -> assertThat(lines.get(4)).contains("deleted"));
-        Matcher time = Pattern.compile("raftkvctl restore keys 'app/late é' --to-time (\\S+)")
+        Matcher index = Pattern.compile("raftkvctl restore keys 'app/late é' --to-index (\\S+)")
                 .matcher(history.err());
-        assertThat(time.find()).as(history.err()).isTrue();
-        program.succeed("restore", "keys", "app/late é", "--to-time", time.group(1), "--yes");
+        assertThat(index.find()).as(history.err()).isTrue();
+        program.succeed("restore", "keys", "app/late é", "--to-index", index.group(1), "--yes");
         assertThat(value("app/late é")).isEqualTo("after the backup");
 
         program.succeed("playground", "kill", "node1");

@@ -38,6 +38,7 @@ final class CatalogEntryFixtures {
                 null,
                 null,
                 null,
+                null,
                 null);
     }
 

@@ -100,6 +100,7 @@ final class GeneratedHistory {
                 null,
                 null,
                 null,
+                null,
                 null);
     }
 }

@@ -80,6 +80,7 @@ final class MergePolicyTest {
                 null,
                 level,
                 null,
+                null,
                 null);
     }
 }

@@ -1,0 +1,71 @@
+package io.raftkv.ctl.feature.doctor;
+
+import io.raftkv.backup.TimeCoverage;
+import io.raftkv.ctl.base.context.NamedRepository;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.RepositoryOption;
+import io.raftkv.ctl.service.repository.BackupChain;
+import io.raftkv.ctl.service.repository.BackupChainResolver;
+import io.raftkv.ctl.service.repository.CatalogEntry;
+import io.raftkv.ctl.service.repository.ClockFaults;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds wrong timestamps in the log that keep new writes from being restored by time. */
+final class LogClockCheck {
+    private LogClockCheck() {}
+
+    /** Skips a node or repository that cannot be read, because other checks report the cause. */
+    static List<DoctorFinding> of(Invocation invocation, String clusterId) {
+        List<DoctorFinding> findings = new ArrayList<>();
+        long backedUpStampMillis = 0;
+        for (NamedRepository location : invocation.contextStore().repositories()) {
+            List<CatalogEntry> entries = backups(invocation, location, clusterId);
+            Optional<BackupChain> newest = BackupChainResolver.of(entries).newest();
+            if (newest.isPresent()) {
+                backedUpStampMillis =
+                        Math.max(backedUpStampMillis, newest.get().end().lastStampMillis());
+                ClockFaults.of(entries)
+                        .in(newest.get())
+                        .ifPresent(fault -> findings.add(finding(fault, " --repo " + location.name())));
+            }
+        }
+        long stampMillis = lastStampMillis(invocation);
+        if (findings.isEmpty()
+                && stampMillis > backedUpStampMillis
+                && TimeCoverage.isAhead(stampMillis, System.currentTimeMillis())) {
+            findings.add(finding("the log has an entry dated " + Instant.ofEpochMilli(stampMillis), ""));
+        }
+        return findings;
+    }
+
+    private static DoctorFinding finding(String fault, String repositoryOption) {
+        return DoctorFinding.warning(
+                "LOG_CLOCK",
+                null,
+                "a clock is or was wrong: " + fault,
+                "the writes since then can be restored with --to-index, but not with --to-time",
+                "correct the clocks of the nodes and the backup host, then: raftkvctl backup create" + repositoryOption,
+                "point-in-time");
+    }
+
+    private static List<CatalogEntry> backups(Invocation invocation, NamedRepository location, String clusterId) {
+        try {
+            return RepositoryOption.open(invocation, location).ofCluster(clusterId);
+        } catch (IOException | CtlException unavailable) {
+            return List.of();
+        }
+    }
+
+    private static long lastStampMillis(Invocation invocation) {
+        try {
+            return invocation.client().stats().store().lastStampMillis();
+        } catch (CtlException unavailable) {
+            return 0;
+        }
+    }
+}
