@@ -7,6 +7,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.file.Path;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -33,6 +34,12 @@ final class HashCommand extends OfflineSubcommand {
             paramLabel = "N",
             description = "Hash the state after entry N (default: the node's last entry).")
     private Long index;
+
+    @Option(
+            names = "--also-at",
+            paramLabel = "N",
+            description = "Also show the state hash after the earlier entry N. Can be repeated.")
+    private List<Long> earlierIndexes = List.of();
 
     @Option(
             names = "--sample",
@@ -63,7 +70,8 @@ final class HashCommand extends OfflineSubcommand {
         try (LockedDataDirectory stopped = LockedDataDirectory.openForReading(disk, directory)) {
             DataDirectoryReport report = stopped.inspectWithoutDigests(disk);
             warnIfCorrupt(report);
-            StateHashReport result = StateHashReport.at(disk, report, index, workDirectory.path(), sampleSize, seed);
+            StateHashReport result =
+                    StateHashReport.at(disk, report, index, earlierIndexes, workDirectory.path(), sampleSize, seed);
             print("StateHash", result, result.lines());
             return AgentExitCode.OK;
         }

@@ -21,6 +21,8 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -89,6 +91,11 @@ final class RebuiltState implements AutoCloseable {
      */
     void replay(DataDirectoryReport report, long upTo, Consumer<KeyChange> listener) throws IOException {
         WalReplayer.run(disk, report.path(), upTo, new KvStateMachine(keySpace, listener));
+    }
+
+    /** Applies the log up to the last of the indexes in one pass, and returns the state hash at each of them. */
+    Map<Long, String> replayThrough(DataDirectoryReport report, NavigableSet<Long> indexes) throws IOException {
+        return WalReplayer.hashesAt(disk, report.path(), indexes, new KvStateMachine(keySpace));
     }
 
     /** @param copy a directory that does not exist yet; the copy remains after this state is closed */

@@ -8,6 +8,9 @@ import io.raftkv.node.bootstrap.DataDirectoryReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 
 /**
  * The result of {@code offline hash}: the state's hash and totals at one index, recomputed from its keys.
@@ -15,6 +18,7 @@ import java.util.List;
  * @param committed the last index known to be committed; later entries may never have reached a quorum
  * @param replayedFrom the snapshot's index, or 0 for the beginning of the log
  * @param sample keys sampled from the whole key space, or {@code null} unless requested
+ * @param earlierHashes the hashes that the replay passed through, by index, or {@code null} unless requested
  */
 record StateHashReport(
         String dataDir,
@@ -29,23 +33,41 @@ record StateHashReport(
         long stampMillis,
         long committed,
         long replayedFrom,
-        List<SamplingReader.SampledKey> sample) {
+        List<SamplingReader.SampledKey> sample,
+        Map<Long, String> earlierHashes) {
     /**
      * @param sampleSize the number of keys to sample
      * @param seed the sampling seed
      * @throws OfflineException if the state at {@code index} is corrupt or cannot be rebuilt
      */
     static StateHashReport at(
-            Disk disk, DataDirectoryReport report, Long index, Path workDirectory, int sampleSize, long seed)
+            Disk disk,
+            DataDirectoryReport report,
+            Long index,
+            List<Long> earlierIndexes,
+            Path workDirectory,
+            int sampleSize,
+            long seed)
             throws IOException {
         RecoverableRange range = RecoverableRange.of(report);
         long targetIndex = index != null ? index : highestIndex(report, range);
-        ReplayBase base = range.baseOf(targetIndex)
+        NavigableSet<Long> stops = new TreeSet<>(earlierIndexes);
+        stops.add(targetIndex);
+        if (stops.last() > targetIndex) {
+            throw new OfflineException(
+                    AgentExitCode.USAGE,
+                    "entry " + stops.last() + " is after entry " + targetIndex,
+                    "--also-at with an earlier entry");
+        }
+        ReplayBase base = range.baseOf(stops.first())
+                .filter(first -> range.lastIndexByBase().get(first) >= targetIndex)
                 .orElseThrow(() -> new OfflineException(
                         AgentExitCode.NOT_FOUND,
-                        "the state at index " + targetIndex + " cannot be rebuilt from " + report.path(),
+                        "the state at index " + (stops.size() == 1 ? "" : stops.first() + " to ") + targetIndex
+                                + " cannot be rebuilt from " + report.path(),
                         "--at-index with one of: " + range.describe()));
-        try (RebuiltState state = RebuiltState.of(disk, report, base, targetIndex, workDirectory)) {
+        try (RebuiltState state = RebuiltState.of(disk, report, base, stops.first(), workDirectory)) {
+            Map<Long, String> hashes = state.replayThrough(report, stops);
             SamplingReader sample = new SamplingReader(state.reader(), sampleSize, seed);
             state.verifyTotals(report, sample);
             StateHeader header = state.header();
@@ -62,7 +84,8 @@ record StateHashReport(
                     header.stampMillis(),
                     range.knownCommitted(),
                     base.index(),
-                    sampleSize == 0 ? null : sample.keys());
+                    sampleSize == 0 ? null : sample.keys(),
+                    earlierIndexes.isEmpty() ? null : hashes);
         }
     }
 
@@ -88,6 +111,9 @@ record StateHashReport(
                                 ? "yes"
                                 : "up to " + committed + "; only the other members know whether " + (committed + 1)
                                         + " to " + index + " are committed too");
+        if (earlierHashes != null) {
+            earlierHashes.forEach((at, hash) -> textOutputBuilder.field("hash at " + at, hash));
+        }
         if (sample != null) {
             textOutputBuilder.table(
                     List.of("SAMPLED KEY", "REVISION"),

@@ -19,6 +19,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /** Applies WAL entries to a state in batches, as a running node does. */
@@ -60,6 +63,30 @@ final class WalReplayer implements WalEntryVisitor {
         StateHeader header = machine.skip(replay.last);
         Check.invariant(header.applied().index() == upTo, "replayed to %s, expected %s", header.applied(), upTo);
         return header;
+    }
+
+    /** Applies the entries up to the last of the indexes, and returns the state hash at each. The state must be at the first. */
+    static Map<Long, String> hashesAt(Disk disk, Path directory, NavigableSet<Long> indexes, KvStateMachine machine)
+            throws IOException {
+        WalReplayer replay = new WalReplayer(machine, UnaryOperator.identity());
+        Map<Long, String> hashes = new TreeMap<>();
+        hashes.put(indexes.first(), machine.keySpace().header().hash().toHex());
+        if (indexes.size() > 1) {
+            new WalScanner(disk, directory)
+                    .from(indexes.first())
+                    .upTo(indexes.last())
+                    .run((entry, file, offset, length) -> {
+                        replay.entry(entry, file, offset, length);
+                        if (indexes.contains(entry.index())) {
+                            replay.applyBatch();
+                            hashes.put(
+                                    entry.index(),
+                                    machine.skip(replay.last).hash().toHex());
+                        }
+                    });
+        }
+        Check.invariant(hashes.size() == indexes.size(), "replayed to %s, expected %s", replay.last, indexes.last());
+        return hashes;
     }
 
     @Override

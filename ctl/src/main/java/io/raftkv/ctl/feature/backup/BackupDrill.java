@@ -1,28 +1,22 @@
 package io.raftkv.ctl.feature.backup;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.ExitCode;
-import io.raftkv.api.Json;
 import io.raftkv.backup.ArchivedStateSummary;
 import io.raftkv.backup.RestorePoint;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.AgentException;
 import io.raftkv.ctl.base.client.ClusterTag;
 import io.raftkv.ctl.base.client.StoredEntry;
-import io.raftkv.ctl.base.host.HostException;
 import io.raftkv.ctl.base.host.OfflineAgentRunner;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.service.backup.TemporaryRestoreDirectory;
 import io.raftkv.ctl.service.backup.ThrowawayAgent;
 import io.raftkv.ctl.service.backup.UnrestorableException;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 
@@ -70,7 +64,7 @@ public final class BackupDrill {
             throws IOException, UnrestorableException {
         String clusterId = point.clusterId().toString();
         StopWatch watch = new StopWatch();
-        RestoredState state = verifyState(point, place);
+        ReplayedState state = verifyState(point, place);
         long hashMillis = watch.lapMillis();
         try (ThrowawayAgent agent = ThrowawayAgent.start(agentBinary, place)) {
             agent.awaitReady(readyTimeout);
@@ -93,12 +87,12 @@ public final class BackupDrill {
         }
     }
 
-    private RestoredState verifyState(RestorePoint point, TemporaryRestoreDirectory place)
+    private ReplayedState verifyState(RestorePoint point, TemporaryRestoreDirectory place)
             throws UnrestorableException {
-        RestoredState restored = hashState(place, point.last().index(), sampling.size());
+        ReplayedState restored = hashState(place, point.last().index(), sampling.size());
         // Format 1 and plain tar archives record only the state at their snapshot.
         ArchivedStateSummary expected = point.state().orElse(ArchivedStateSummary.of(point.snapshot()));
-        RestoredState same = expected.index() == restored.index() ? restored : hashState(place, expected.index(), 0);
+        ReplayedState same = expected.index() == restored.index() ? restored : hashState(place, expected.index(), 0);
         requireSame("keys at index " + expected.index(), expected.keyCount(), same.keyCount());
         requireSame("state hash at index " + expected.index(), expected.stateHash(), same.stateHash());
         return restored;
@@ -111,54 +105,10 @@ public final class BackupDrill {
     }
 
     /** Computes the state hash at an index by scanning every key. */
-    private RestoredState hashState(TemporaryRestoreDirectory place, long index, int sampleSize)
+    private ReplayedState hashState(TemporaryRestoreDirectory place, long index, int sampleSize)
             throws UnrestorableException {
-        StringBuilder stdout = new StringBuilder();
-        List<String> arguments = new ArrayList<>(List.of("hash", "-o", "json", "--at-index=" + index));
-        arguments.addAll(List.of("--sample=" + sampleSize, "--seed=" + sampling.seed()));
-        arguments.addAll(
-                List.of("--work-dir=" + place.path(), "--", place.data().toString()));
-        try {
-            offlineAgent.run(arguments, line -> stdout.append(line).append('\n'));
-            return Json.mapper().readValue(stdout.toString(), RestoredState.class);
-        } catch (JsonProcessingException e) {
-            throw new CtlException(
-                    ExitCode.FAILURE,
-                    agentBinary + " did not return JSON",
-                    "check that the CLI and the agent have the same version: raftkv-agent --version",
-                    e);
-        } catch (CtlException e) {
-            place.requireUninterrupted();
-            boolean missing = e.exitCode() == ExitCode.NOT_FOUND && !(e instanceof HostException);
-            if (e.exitCode() == ExitCode.DAMAGED || missing) {
-                throw new UnrestorableException(e.getMessage());
-            }
-            throw e;
-        }
-    }
-
-    /**
-     * The output of {@code raftkv-agent offline hash}, which is computed from the keys and never taken from a header.
-     */
-    record RestoredState(long index, long keyCount, String stateHash, List<SampledKey> sample) {
-        RestoredState {
-            sample = sample == null ? List.of() : List.copyOf(sample);
-        }
-    }
-
-    /**
-     * A key selected by {@code raftkv-agent offline hash --sample}.
-     *
-     * @param encoding {@code utf8}, or {@code base64} for a binary key
-     */
-    record SampledKey(String key, String encoding, long revision) {
-        byte[] bytes() {
-            return encoding.equals("base64") ? Base64.getDecoder().decode(key) : key.getBytes(StandardCharsets.UTF_8);
-        }
-
-        String displayName() {
-            return encoding.equals("base64") ? "base64:" + key : key;
-        }
+        return ReplayedState.at(
+                offlineAgent, place, index, List.of("--sample=" + sampleSize, "--seed=" + sampling.seed()));
     }
 
     /**

@@ -12,6 +12,7 @@ import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyFileOption;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.cli.StepProgressDisplay;
+import io.raftkv.ctl.cli.WorkDirectoryOption;
 import io.raftkv.ctl.service.repository.BackupChainLimit;
 import io.raftkv.ctl.service.repository.BackupId;
 import io.raftkv.ctl.service.repository.CatalogEntry;
@@ -59,7 +60,8 @@ final class BackupVerifyCommand extends CtlCommand {
 
     @Option(
             names = "--chain",
-            description = "For an incremental backup in a repository, also verify the backups that it depends on.")
+            description = "For an incremental backup in a repository, also verify the backups that it depends on."
+                    + " With --read-data, also replay the chain, which needs raftkv-agent.")
     private boolean chain;
 
     @Mixin
@@ -67,6 +69,9 @@ final class BackupVerifyCommand extends CtlCommand {
 
     @Mixin
     private KeyFileOption keyFile;
+
+    @Mixin
+    private WorkDirectoryOption workDirectory;
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
@@ -104,6 +109,17 @@ final class BackupVerifyCommand extends CtlCommand {
                         ? proof.verifyContents(
                                 each, keyFile.key(invocation, location.keyFile()), progress.step(each.id()))
                         : proof.verifyBytes(each, progress.step(each.id()));
+            }
+            progress.close();
+            if (readData && chain) {
+                new ChainReplayCheck(
+                                invocation, opened, proof, keyFile.key(invocation, location.keyFile()), workDirectory)
+                        .run(backupsToVerify(opened, verifiedEntry));
+            }
+            for (CatalogEntry each : backupsToVerify(opened, opened.require(entry.id()))) {
+                if (each.failedReplay()) {
+                    throw ChainReplayCheck.failure(opened, each);
+                }
             }
         }
         invocation.print(CatalogEntryFormatter.of(verifiedEntry, CommandReport.of("BackupVerified", verifiedEntry))

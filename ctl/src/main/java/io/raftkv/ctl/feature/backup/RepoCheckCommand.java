@@ -16,6 +16,7 @@ import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyFileOption;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.cli.StepProgressDisplay;
+import io.raftkv.ctl.cli.WorkDirectoryOption;
 import io.raftkv.ctl.service.repository.CatalogConsistencyCheck;
 import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.CatalogRebuilder;
@@ -57,9 +58,13 @@ final class RepoCheckCommand extends CtlCommand {
     @Mixin
     private KeyFileOption keyFile;
 
+    @Mixin
+    private WorkDirectoryOption workDirectory;
+
     @Option(
             names = "--read-data",
-            description = "Also unpack and verify every archive, as 'raftkvctl backup verify --read-data' does.")
+            description = "Also unpack and verify every archive, and replay every backup chain. The replay"
+                    + " needs raftkv-agent and enough disk space for all the data.")
     private boolean readData;
 
     @Option(
@@ -73,7 +78,13 @@ final class RepoCheckCommand extends CtlCommand {
 
     private record CheckFinding(String kind, String name, String words, boolean problem, boolean repaired) {}
 
-    private record Checked(String repository, int backups, List<CheckFinding> differences, ObjectLockStatus locks) {}
+    /** @param notReplayed the full backups whose chains {@code --read-data} could not replay */
+    private record Checked(
+            String repository,
+            int backups,
+            List<CheckFinding> differences,
+            ObjectLockStatus locks,
+            List<String> notReplayed) {}
 
     /**
      * The repository's Object Lock status.
@@ -115,12 +126,13 @@ final class RepoCheckCommand extends CtlCommand {
         Optional<BackupKey> key = readData || rebuild ? keyFile.key(invocation, location.keyFile()) : Optional.empty();
         List<CheckFinding> findings;
         int backups;
+        List<String> notReplayed = List.of();
         ObjectLockStatus objectLockStatus;
         try (RepositoryLock lock = rebuild
                 ? opened.lockExclusive("repo check --rebuild", invocation.output()::warnUnlessQuiet)
                 : opened.lockShared("repo check", invocation.output()::warnUnlessQuiet)) {
             if (readData) {
-                verifyAll(invocation, opened, lock, key, location);
+                notReplayed = verifyAll(invocation, opened, lock, key, location);
             }
             List<RepositoryIssue> differences = new CatalogConsistencyCheck(opened).run();
             if (rebuild && !confirmRebuild(invocation, opened, differences)) {
@@ -132,13 +144,17 @@ final class RepoCheckCommand extends CtlCommand {
             backups = opened.catalog().entries().size();
             objectLockStatus = ObjectLockStatus.of(opened);
         }
-        invocation.print(report(opened, backups, findings, objectLockStatus));
+        invocation.print(report(opened, backups, findings, objectLockStatus, notReplayed));
         boolean unresolved = findings.stream().anyMatch(each -> each.problem() && !each.repaired());
         return unresolved ? ExitCode.DAMAGED : ExitCode.OK;
     }
 
-    /** Verifies every archive. Corruption is recorded in the catalog, so the subsequent check reports it. */
-    private void verifyAll(
+    /**
+     * Verifies every archive and chain. Damage is recorded in the catalog, so the subsequent check reports it.
+     *
+     * @return see {@link ChainReplayCheck#run}
+     */
+    private List<String> verifyAll(
             Invocation invocation,
             Repository opened,
             RepositoryLock lock,
@@ -154,6 +170,14 @@ final class RepoCheckCommand extends CtlCommand {
                 invocation.warn(e.getMessage());
             }
         }
+        List<String> notReplayed =
+                new ChainReplayCheck(invocation, opened, proof, key, workDirectory).run(opened.availableEntries());
+        opened.catalog().entries().stream()
+                .filter(CatalogEntry::failedReplay)
+                .map(entry -> ChainReplayCheck.failure(opened, entry))
+                .forEach(failure -> invocation.warn(
+                        failure.getMessage() + "; " + failure.remedy().orElseThrow()));
+        return notReplayed;
     }
 
     private boolean confirmRebuild(Invocation invocation, Repository opened, List<RepositoryIssue> differences)
@@ -207,9 +231,13 @@ final class RepoCheckCommand extends CtlCommand {
     }
 
     private static CommandReport report(
-            Repository opened, int backups, List<CheckFinding> findings, ObjectLockStatus objectLockStatus) {
+            Repository opened,
+            int backups,
+            List<CheckFinding> findings,
+            ObjectLockStatus objectLockStatus,
+            List<String> notReplayed) {
         CommandReport report = CommandReport.of(
-                "RepositoryChecked", new Checked(opened.location(), backups, findings, objectLockStatus));
+                "RepositoryChecked", new Checked(opened.location(), backups, findings, objectLockStatus, notReplayed));
         for (CheckFinding each : findings) {
             TextStyle style = each.repaired() ? TextStyle.GOOD : each.problem() ? TextStyle.BAD : TextStyle.FAINT;
             report.line(
@@ -218,6 +246,7 @@ final class RepoCheckCommand extends CtlCommand {
                     "  ",
                     each.words());
         }
+        notReplayed.forEach(id -> report.line(Cell.of("- ", TextStyle.WARNING), id, "  its chain was not replayed"));
         if (objectLockStatus != null) {
             report.line(objectLockStatus.describe());
         }

@@ -80,6 +80,15 @@ public final class CatalogRebuilder {
             Optional<BackupKey> key,
             BackupProgressListener progress)
             throws IOException {
+        if (repositoryIssue.kind() == RepositoryIssueKind.KNOWN_BAD) {
+            CatalogEntry entry = repository.require(id.value());
+            if (entry.failedReplay()) {
+                return new CatalogRepairResult(
+                        repositoryIssue,
+                        false,
+                        "not repaired: " + entry.verification().problem());
+            }
+        }
         Path file = repository.storage().file(archive);
         try {
             if (encrypted) {

@@ -59,6 +59,14 @@ public final class RepositoryVerifier {
         });
     }
 
+    /** Marks an intact archive as damaged, because replaying its chain gives the wrong state. The mark is permanent. */
+    public void recordFailedReplay(CatalogEntry entry, String problem) throws IOException {
+        lock.requireHeld();
+        repository.put(repository
+                .require(entry.id())
+                .withVerification(BackupCheckResult.bad(clock.millis(), VerificationLevel.RESTORED, problem)));
+    }
+
     private interface Verification {
         void run() throws IOException;
     }

@@ -6,7 +6,7 @@ public enum VerificationLevel {
     BYTES,
     /** The archive was unpacked, and every file and log entry matches its manifest. */
     CONTENTS,
-    /** An agent was started from the backup. */
+    /** The backup's chain was restored: by a drill, which starts an agent, or by a replay. */
     RESTORED,
     /** Nothing was verified because of a read error. */
     UNREAD

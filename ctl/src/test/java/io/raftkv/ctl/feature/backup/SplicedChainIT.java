@@ -1,0 +1,78 @@
+package io.raftkv.ctl.feature.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.service.repository.CatalogEntry;
+import io.raftkv.ctl.service.repository.DirectoryStorage;
+import io.raftkv.ctl.service.repository.Repository;
+import io.raftkv.ctl.testing.CtlRun;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Checks a repository that version 1.2.0 wrote for a node whose data directory was reverted after the second of four
+ * backups. The last backup overwrites every key, so the end of the chain has the right state.
+ */
+final class SplicedChainIT {
+    private static final Path SPLICED = Path.of("src/test/resources/testdata/spliced-repository");
+
+    @TempDir
+    private Path home;
+
+    @BeforeEach
+    void copyRepository() throws IOException {
+        try (Stream<Path> files = Files.walk(SPLICED)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, home.resolve("repo").resolve(SPLICED.relativize(file)));
+            }
+        }
+    }
+
+    @Test
+    void shouldMarkTheFirstSplicedArchivePermanently() throws IOException {
+        Repository repository = Repository.open(DirectoryStorage.of(home.resolve("repo")));
+        List<String> ids =
+                repository.catalog().entries().stream().map(CatalogEntry::id).toList();
+
+        CtlRun check = run(CtlRun.with(home), "repo check --read-data");
+
+        assertThat(check.code()).as(check.err()).isEqualTo(ExitCode.DAMAGED);
+        assertThat(check.err()).contains("another history than its parent " + ids.get(1));
+        for (String command : List.of(
+                "backup verify " + ids.get(2),
+                "backup verify --read-data " + ids.get(2),
+                "repo check --rebuild --yes")) {
+            assertThat(run(CtlRun.with(home), command).code()).as(command).isEqualTo(ExitCode.DAMAGED);
+        }
+        assertThat(repository.problems()).containsOnlyKeys(ids.get(2), ids.get(3));
+    }
+
+    @Test
+    void shouldReplayTheChainOfOneBackup() {
+        assertThat(run(CtlRun.with(home), "backup verify --read-data --chain").code())
+                .isEqualTo(ExitCode.DAMAGED);
+    }
+
+    @Test
+    void shouldSucceedButReportThatNothingWasReplayedWithoutAnAgent() {
+        CtlRun check = run(
+                CtlRun.with(home)
+                        .environment("RAFTKV_AGENT", home.resolve("missing").toString()),
+                "repo check --read-data");
+
+        assertThat(check.code()).isEqualTo(ExitCode.OK);
+        assertThat(check.out()).contains("its chain was not replayed");
+        assertThat(check.err()).contains("RAFTKV_AGENT");
+    }
+
+    private CtlRun run(CtlRun.Setup ctl, String command) {
+        return ctl.run((command + " --repo " + home.resolve("repo")).split(" "));
+    }
+}
