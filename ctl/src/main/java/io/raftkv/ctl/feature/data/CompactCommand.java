@@ -2,6 +2,7 @@ package io.raftkv.ctl.feature.data;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.node.CompactResponse;
+import io.raftkv.ctl.base.client.BackupPositionClient;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.journal.Plan;
@@ -62,7 +63,7 @@ public final class CompactCommand extends CtlCommand {
                         .filter(NodeStatus::isMember)
                         .sorted(Comparator.comparing(node -> node.id().equals(status.leader())))
                         .toList();
-        if (!new ConfirmationPrompt(invocation, change).showConsequences().confirm(plan(invocation, nodes))) {
+        if (!new ConfirmationPrompt(invocation, change).showConsequences().confirm(plan(invocation, nodes, status))) {
             return ExitCode.OK;
         }
         List<CompactResponse> compacted = new ArrayList<>();
@@ -84,17 +85,43 @@ public final class CompactCommand extends CtlCommand {
                 : ExitCode.PARTIAL;
     }
 
-    private static Plan plan(Invocation invocation, List<NodeStatus> nodes) {
+    private static Plan plan(Invocation invocation, List<NodeStatus> nodes, ClusterStatus status) {
+        List<String> consequences = new ArrayList<>(List.of(
+                "deleted and overwritten values can then be recovered only from a backup",
+                "existing backups still hold the deleted values",
+                "the next incremental backup becomes a full backup, and a lagging node will need a snapshot"));
+        consequences.addAll(recoveryGaps(
+                invocation, status.nodes().stream().filter(NodeStatus::isMember).allMatch(nodes::contains)));
         return new Plan(
                 "Compact " + invocation.context().name(),
                 nodes.stream()
                         .map(node -> node.id() + ": compact the database, then delete older snapshots and WAL segments")
                         .toList(),
-                List.of(
-                        "deleted and overwritten values can then be recovered only from a backup",
-                        "existing backups still hold the deleted values",
-                        "the next incremental backup becomes a full backup, and a lagging node will"
-                                + " need a snapshot"));
+                consequences);
+    }
+
+    /** Describes the changes that incremental backups still need from the WAL that compaction deletes. */
+    private static List<String> recoveryGaps(Invocation invocation, boolean allNodes) {
+        String gap = "a gap in the recovery window" + (allNodes ? "" : " unless another node still has their WAL");
+        try {
+            return new BackupPositionClient(invocation.client())
+                    .read().stream()
+                            .flatMap(response -> response.positions().stream())
+                            .map(backup -> backup.lagMs() == 0
+                                    ? backup.position().name()
+                                            + " has every change so far; changes made before its next backup can leave "
+                                            + gap
+                                    : "the changes of the last "
+                                            + HumanDuration.format(Duration.ofMillis(backup.lagMs()))
+                                            + " are not backed up to "
+                                            + backup.position().name() + ", which leaves " + gap
+                                            + "; first run: raftkvctl backup create --incremental --repo "
+                                            + backup.position().name())
+                            .toList();
+        } catch (CtlException e) {
+            return List.of("the backups could not be checked (" + e.getMessage()
+                    + "); changes that are not backed up leave " + gap);
+        }
     }
 
     private static CompactResponse compact(Invocation invocation, NodeStatus node) {

@@ -92,7 +92,8 @@ final class RetainedLogIT {
         ageFullBackups();
         ctl.succeed("kv", "put", "a", "3");
 
-        assertThat(ctl.succeed("backup", "create", "--incremental").err())
+        assertThat(ctl.succeed("backup", "create", "--incremental", "--full-every", "10m")
+                        .err())
                 .contains("a full backup is due", "Saved the rest");
         assertThat(ctl.succeed("backup", "create", "--incremental").out()).contains("based on");
         assertThat(ctl.succeed("backup", "status").out())
@@ -102,6 +103,10 @@ final class RetainedLogIT {
                         .err())
                 .contains("Testing a restore to");
 
+        assertThat(ctl.succeed("compact", "--dry-run").out()).contains("main has every change");
+        ctl.succeed("kv", "put", "a", "4");
+        assertThat(ctl.succeed("compact", "--dry-run").out())
+                .contains("not backed up to main", "gap in the recovery window");
         ctl.succeed("compact", "--yes");
         ctl.succeed("backup", "create", "--incremental");
         assertThat(ctl.succeed("backup", "status").out()).contains("the nodes had deleted the log");
@@ -113,8 +118,14 @@ final class RetainedLogIT {
     /** Backdates the catalog entries, so that the next full backup is due. */
     private void ageFullBackups() throws IOException {
         for (Path file : new LocalDisk().list(home.resolve("repo/catalogue"))) {
-            String json =
-                    Files.readAllLines(file).get(0).replaceFirst("\"created_millis\":\\d+", "\"created_millis\":1");
+            String json = Files.readAllLines(file)
+                    .get(0)
+                    .replaceFirst(
+                            "\"created_millis\":\\d+",
+                            "\"created_millis\":"
+                                    + Instant.now()
+                                            .minus(Duration.ofMinutes(15))
+                                            .toEpochMilli());
             Files.writeString(
                     file, json + "\nsha256 " + FileHasher.sha256(json.getBytes(StandardCharsets.UTF_8)) + "\n");
         }
