@@ -123,6 +123,12 @@ final class LabBackupIT {
         lab.require("boot", "ops");
         awaitEveryChangeBackedUp();
 
+        String mainPid = "systemctl show --property=MainPID --value " + service;
+        String beforeUpdate = ops(mainPid);
+        ops("dpkg-reconfigure raftkvctl");
+        assertThat(ops(mainPid)).as("the package restarts the service").isNotEqualTo(beforeUpdate);
+        awaitEveryChangeBackedUp();
+
         ops("systemctl stop " + service);
         assertThat(ops("systemctl show --property=Result --value " + service)).contains("success");
         operator.succeed("kv", "put", "while-stopped", "1");
