@@ -66,7 +66,7 @@ final class FollowThreads implements Executor {
         return new CtlException(
                 ExitCode.FAILURE,
                 "this process cannot continue: " + error,
-                "start the command again; Java or raftkvctl may have been updated while it ran",
+                "start the command again; an update may have replaced its files or Java",
                 error);
     }
 
