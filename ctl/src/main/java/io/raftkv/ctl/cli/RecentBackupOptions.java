@@ -5,7 +5,9 @@ import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.service.repository.BranchTree;
 import io.raftkv.ctl.service.repository.CatalogEntry;
+import io.raftkv.ctl.service.repository.Repository;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -53,10 +55,10 @@ public final class RecentBackupOptions {
                     e);
         }
         Duration maxAge = ageMax();
-        Optional<CatalogEntry> newest =
-                CatalogEntry.newest(RepositoryOption.open(invocation, location).verifiedEntries().stream()
-                        .filter(entry -> entry.clusterId().equals(status.clusterId()))
-                        .toList());
+        Repository opened = RepositoryOption.open(invocation, location);
+        Optional<CatalogEntry> newest = BranchTree.read(opened)
+                .protecting(status.clusterId(), LiveHistory.find(invocation))
+                .newest(opened.verifiedEntries());
         if (newest.isEmpty()) {
             return Optional.of(new RequiredBackup(location, "it has no verified backup of this cluster"));
         }

@@ -17,6 +17,7 @@ import picocli.CommandLine.Command;
             BackupCopyCommand.class,
             BackupStatusCommand.class,
             BackupPruneCommand.class,
+            BackupBranchCommand.class,
             BackupReleaseCommand.class,
             BackupScheduleCommand.class
         })

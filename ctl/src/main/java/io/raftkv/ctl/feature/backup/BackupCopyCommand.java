@@ -21,12 +21,14 @@ import io.raftkv.ctl.service.repository.BackupChain;
 import io.raftkv.ctl.service.repository.BackupChainResolver;
 import io.raftkv.ctl.service.repository.BackupMetricKind;
 import io.raftkv.ctl.service.repository.BackupMetricsFile;
+import io.raftkv.ctl.service.repository.BranchTree;
 import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.IncomingBackup;
 import io.raftkv.ctl.service.repository.LastBackupRun;
 import io.raftkv.ctl.service.repository.Repository;
 import io.raftkv.ctl.service.repository.RepositoryLock;
 import io.raftkv.ctl.service.repository.StoredArchive;
+import io.raftkv.ctl.service.repository.SuccessionFile;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
@@ -44,11 +46,9 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -186,6 +186,7 @@ public final class BackupCopyCommand extends CtlCommand {
                 }
             }
         }
+        new SuccessionFile(destination).copyFrom(source);
         output.print(report(sourceLocation, destinationLocation, copied, present));
         return backupsToCopy.stream().map(CatalogEntry::clusterId).collect(Collectors.toSet());
     }
@@ -275,16 +276,23 @@ public final class BackupCopyCommand extends CtlCommand {
      * Returns the backups to copy, oldest first, so that each parent is copied before the backups that depend on it.
      */
     private List<CatalogEntry> backupsToCopy(Repository source, Optional<String> cluster) throws IOException {
-        Map<String, List<CatalogEntry>> clusters = source.availableEntries().stream()
+        List<CatalogEntry> entries = source.availableEntries().stream()
                 .filter(entry -> cluster.isEmpty() || cluster.get().equals(entry.clusterId()))
-                .collect(Collectors.groupingBy(CatalogEntry::clusterId, TreeMap::new, Collectors.toList()));
+                .toList();
         if (all) {
-            return clusters.values().stream().flatMap(List::stream).toList();
+            return entries;
         }
+        BranchTree tree = BranchTree.read(source);
+        // At a fork, every candidate is copied, because this machine may not know which one is in production.
         List<CatalogEntry> backupsToCopy = id.equals(Repository.LATEST)
-                ? clusters.values().stream()
-                        .flatMap(entries -> BackupChainResolver.of(entries).newestUsable().stream())
+                ? entries.stream()
+                        .map(CatalogEntry::clusterId)
+                        .distinct()
+                        .sorted()
+                        .flatMap(clusterId -> tree.candidates(clusterId).stream())
+                        .flatMap(history -> BackupChainResolver.of(entries, history).newestUsable().stream())
                         .flatMap(chain -> chain.archives().stream())
+                        .distinct()
                         .toList()
                 : BackupChainResolver.of(source.availableEntries())
                         .chain(source.require(id).id())

@@ -23,12 +23,14 @@ import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyFileOption;
+import io.raftkv.ctl.cli.LiveHistory;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.cli.StepProgressDisplay;
 import io.raftkv.ctl.cli.WorkDirectoryOption;
 import io.raftkv.ctl.service.backup.TemporaryRestoreDirectory;
 import io.raftkv.ctl.service.backup.UnrestorableException;
 import io.raftkv.ctl.service.repository.BackupId;
+import io.raftkv.ctl.service.repository.BackupSelector;
 import io.raftkv.ctl.service.repository.Repository;
 import io.raftkv.ctl.service.repository.RepositoryIdentity;
 import io.raftkv.util.ErrorMessages;
@@ -240,10 +242,13 @@ final class BackupDrillCommand extends CtlCommand {
         Repository opened = RepositoryOption.open(invocation, location);
         RepositoryIdentity owner = RepositoryOption.owner(invocation, location);
         Optional<BackupKey> key = keyFile.key(invocation, location.keyFile());
+        BackupSelector selector = BackupSelector.of(opened, LiveHistory.find(invocation));
         DrillTarget subject = randomTime
-                ? DrillTarget.randomMoment(opened, owner, invocation.pinnedCluster(), key, seed, invocation.output())
+                ? DrillTarget.randomMoment(
+                        opened, selector, owner, invocation.pinnedCluster(), key, seed, invocation.output())
                 : DrillTarget.cataloged(
                         opened,
+                        selector,
                         owner,
                         what == null ? Repository.LATEST : what,
                         invocation.pinnedCluster(),

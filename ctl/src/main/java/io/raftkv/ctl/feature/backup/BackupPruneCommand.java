@@ -1,6 +1,7 @@
 package io.raftkv.ctl.feature.backup;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.Cell;
 import io.raftkv.ctl.base.output.CommandReport;
@@ -10,9 +11,11 @@ import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.LiveHistory;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.service.repository.BackupPruner;
 import io.raftkv.ctl.service.repository.BackupRetentionPolicy;
+import io.raftkv.ctl.service.repository.BranchTree;
 import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.Repository;
 import io.raftkv.ctl.service.repository.RepositoryLock;
@@ -21,6 +24,7 @@ import java.io.IOException;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,7 +35,8 @@ import picocli.CommandLine.Mixin;
         description = {
             "Delete old backups according to a retention policy.",
             "With --dry-run, show which backups would be kept or deleted, and why.",
-            "Each cluster's newest verified backup is always kept, as is every backup that a retained"
+            "The rules apply separately to each branch that no other branch has replaced. See 'raftkvctl backup branch'.",
+            "The newest verified backup of such a branch is always kept, as is every backup that a retained"
                     + " incremental backup depends on.",
             "If the context has a cluster ID, only that cluster's backups are pruned. If several"
                     + " clusters share the repository, --yes requires a cluster ID, either in the context or from"
@@ -63,9 +68,17 @@ final class BackupPruneCommand extends CtlCommand {
         BackupRetentionPolicy policy = keep.policy();
         Repository opened = repository.open(invocation);
         Set<String> clusters = keep.clusters(invocation, opened, change.yes() && !change.dryRun());
+        Optional<HistoryPoint> live = LiveHistory.find(invocation);
         try (RepositoryLock lock = lock(invocation, opened)) {
             BackupPruner prune = new BackupPruner(opened, lock, Clock.systemUTC());
-            List<RetentionDecision> decisions = prune.decide(policy, clusters);
+            List<RetentionDecision> decisions = prune.decide(policy, clusters, live);
+            if (BranchTree.read(opened).hasFork(clusters)) {
+                invocation
+                        .output()
+                        .warnUnlessQuiet(
+                                "the rules apply to each branch separately, because no branch is known to have replaced the others: raftkvctl backup branch list --repo "
+                                        + opened.location());
+            }
             List<String> deleted = new ArrayList<>();
             if (change.dryRun()) {
                 invocation.print(report(opened, decisions, deleted));

@@ -9,6 +9,7 @@ import io.raftkv.ctl.base.output.TextStyle;
 import io.raftkv.ctl.cli.BackupIdCompletions;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.LiveHistory;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.service.repository.BackupChain;
 import io.raftkv.ctl.service.repository.BackupChainResolver;
@@ -55,7 +56,7 @@ final class BackupShowCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         Repository opened = repository.open(invocation);
-        CatalogEntry entry = opened.require(id);
+        CatalogEntry entry = LiveHistory.requireBackup(invocation, opened, id);
         BackupChainResolver chains = BackupChainResolver.of(opened.availableEntries());
         Optional<BackupChain> chain = chains.chain(entry.id());
         String flaw =

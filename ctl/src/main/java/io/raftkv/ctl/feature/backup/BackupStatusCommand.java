@@ -1,6 +1,7 @@
 package io.raftkv.ctl.feature.backup;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.output.Cell;
 import io.raftkv.ctl.base.output.CommandReport;
@@ -9,6 +10,7 @@ import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.TextStyle;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.LiveHistory;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.service.repository.Catalog;
 import io.raftkv.ctl.service.repository.CatalogEntry;
@@ -134,6 +136,8 @@ final class BackupStatusCommand extends CtlCommand {
      * The command's structured output.
      *
      * @param lost the reason why a cluster's newest backup cannot be restored, by backup ID
+     * @param otherBranches the newest backup of each open branch that the status does not describe
+     * @param branchUnknown whether the status describes a branch that may not be the current one
      */
     private record Status(
             String repository,
@@ -149,7 +153,9 @@ final class BackupStatusCommand extends CtlCommand {
             boolean fresh,
             boolean drillFresh,
             RecoveryStatus recovery,
-            boolean lagAcceptable) {}
+            boolean lagAcceptable,
+            List<String> otherBranches,
+            boolean branchUnknown) {}
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
@@ -160,12 +166,11 @@ final class BackupStatusCommand extends CtlCommand {
         Repository opened = RepositoryOption.open(invocation, location);
         Instant now = Instant.now();
         Optional<String> pinned = invocation.pinnedCluster();
-        List<CatalogEntry> entries = opened.availableEntries().stream()
-                .filter(entry -> pinned.isEmpty() || pinned.get().equals(entry.clusterId()))
-                .toList();
-        List<CatalogEntry> verifiedEntries = opened.verifiedEntries().stream()
-                .filter(entry -> pinned.isEmpty() || pinned.get().equals(entry.clusterId()))
-                .toList();
+        List<CatalogEntry> available = opened.availableEntries();
+        List<CatalogEntry> allVerified = opened.verifiedEntries();
+        BranchStatus branches = BranchStatus.of(opened, pinned, LiveHistory.find(invocation));
+        List<CatalogEntry> entries = branches.newestOfEachCluster(available);
+        List<CatalogEntry> verifiedEntries = branches.newestOfEachCluster(allVerified);
         BackupAge last = newest(entries, now);
         BackupAge verified = newest(verifiedEntries, now);
         LastClusterDrills drills = opened.lastDrills().of(pinned);
@@ -188,17 +193,17 @@ final class BackupStatusCommand extends CtlCommand {
         boolean fresh = limit.isEmpty() || verified != null && stale.isEmpty();
         boolean drillFresh =
                 drillLimit.isEmpty() || drill != null && failed == null && drill.isWithin(drillLimit.get());
-        Map<String, String> lost = lost(opened, catalog, clusters);
+        Map<String, String> lost = lost(opened, branches.newestOfEachCluster(catalog.entries()));
         List<CopyTargetStatus> copies = new ArrayList<>();
         for (NamedRepository copyTarget :
                 ScheduleCoverage.copyTargets(invocation.environment(), RepositoryOption.owner(invocation, location))) {
-            copies.add(copies(invocation, copyTarget, clusters, limit, now));
+            copies.add(copies(invocation, copyTarget, branches.live(), clusters, limit, now));
         }
         RecoveryStatus recovery = RecoveryStatus.of(
                 invocation,
                 opened.marker().id(),
                 clusters.stream()
-                        .map(cluster -> RecoveryWindow.of(cluster, catalog, entries))
+                        .map(cluster -> RecoveryWindow.of(cluster, branches.history(cluster), available))
                         .toList(),
                 now);
         boolean lagAcceptable = lagLimit.map(recovery::hasLagWithin).orElse(true);
@@ -218,7 +223,9 @@ final class BackupStatusCommand extends CtlCommand {
                                 fresh,
                                 drillFresh,
                                 recovery,
-                                lagAcceptable))
+                                lagAcceptable,
+                                branches.others().stream().map(CatalogEntry::id).toList(),
+                                branches.isUnknown()))
                 .line("last backup     ", describe(last))
                 .line(
                         "last verified   ",
@@ -232,6 +239,7 @@ final class BackupStatusCommand extends CtlCommand {
                                 : Cell.of(describe(drill) + tooOldSuffix(List.of(), drill), TextStyle.BAD));
         recovery.addLinesTo(
                 report, catalog.entries().stream().anyMatch(entry -> entry.parent() != null), lagAcceptable);
+        branches.addLinesTo(report);
         lost.forEach((id, reason) -> report.line(
                 "unrestorable    ",
                 Cell.of(id + ": " + reason + ". Create a new backup: raftkvctl backup create", TextStyle.BAD)));
@@ -253,8 +261,10 @@ final class BackupStatusCommand extends CtlCommand {
         }
         holders.forEach(holder -> report.line("running         ", holder.describe(now)));
         invocation.print(report);
+        boolean checksUnknownBranch = branches.isUnknown() && (limit.isPresent() || lagLimit.isPresent());
         return fresh
                         && lagAcceptable
+                        && !checksUnknownBranch
                         && drillFresh
                         && lost.isEmpty()
                         && copies.stream().allMatch(CopyTargetStatus::fresh)
@@ -266,18 +276,10 @@ final class BackupStatusCommand extends CtlCommand {
      * Returns each cluster's newest backup if it is unrestorable, with the reason. The next backup starts a new chain
      * automatically, but until then less can be restored than the catalog suggests.
      */
-    private static Map<String, String> lost(Repository repository, Catalog catalog, List<String> clusters)
-            throws IOException {
+    private static Map<String, String> lost(Repository repository, List<CatalogEntry> newest) throws IOException {
         Map<String, String> flaws = repository.problems();
         Map<String, String> lost = new TreeMap<>();
-        for (String cluster : clusters) {
-            CatalogEntry.newest(catalog.entries().stream()
-                            .filter(entry -> entry.clusterId().equals(cluster))
-                            .toList())
-                    .map(CatalogEntry::id)
-                    .filter(flaws::containsKey)
-                    .ifPresent(id -> lost.put(id, flaws.get(id)));
-        }
+        newest.stream().map(CatalogEntry::id).filter(flaws::containsKey).forEach(id -> lost.put(id, flaws.get(id)));
         return lost;
     }
 
@@ -288,12 +290,14 @@ final class BackupStatusCommand extends CtlCommand {
     private static CopyTargetStatus copies(
             Invocation invocation,
             NamedRepository copyTarget,
+            Optional<HistoryPoint> live,
             List<String> clusters,
             Optional<Duration> limit,
             Instant now) {
         try {
+            Repository copy = RepositoryOption.open(invocation, copyTarget);
             List<CatalogEntry> verifiedEntries =
-                    RepositoryOption.open(invocation, copyTarget).verifiedEntries().stream()
+                    BranchStatus.of(copy, Optional.empty(), live).newestOfEachCluster(copy.verifiedEntries()).stream()
                             .filter(entry -> clusters.contains(entry.clusterId()))
                             .toList();
             boolean fresh = limit.isEmpty()

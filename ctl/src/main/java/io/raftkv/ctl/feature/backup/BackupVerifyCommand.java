@@ -10,6 +10,7 @@ import io.raftkv.ctl.cli.BackupIdCompletions;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyFileOption;
+import io.raftkv.ctl.cli.LiveHistory;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.cli.StepProgressDisplay;
 import io.raftkv.ctl.cli.WorkDirectoryOption;
@@ -98,7 +99,7 @@ final class BackupVerifyCommand extends CtlCommand {
     private void verifyInRepository(Invocation invocation, String id) throws IOException {
         NamedRepository location = repository.location(invocation);
         Repository opened = RepositoryOption.open(invocation, location);
-        CatalogEntry entry = opened.require(id);
+        CatalogEntry entry = LiveHistory.requireBackup(invocation, opened, id);
         CatalogEntry verifiedEntry = entry;
         try (RepositoryLock lock = opened.lockShared("backup verify", invocation.output()::warnUnlessQuiet);
                 StepProgressDisplay progress = new StepProgressDisplay(invocation.output())) {

@@ -75,23 +75,27 @@ record ChainWriter(
      * Adds an incremental backup to a chain.
      *
      * @param mergeLevel present if continuous backup manages the archive
-     * @throws ContinuationRefusedException if no node supplies the log after the chain's end
+     * @throws ContinuationRefusedException if no node supplies the log after the chain's end, or the log is from another history
      */
     BackupChain extend(BackupChain chain, Optional<Integer> mergeLevel) throws IOException {
         return write(
-                Optional.of(chain.end().id()),
+                Optional.of(chain.end()),
                 () -> origin.prepareIncremental(chain.end().continuation()),
                 entry -> chain.plus(mergeLevel.map(entry::withMergeLevel).orElse(entry)));
     }
 
     private BackupChain write(
-            Optional<String> parent,
+            Optional<CatalogEntry> parent,
             VerifyingBackupWriter.ContentSource content,
             Function<CatalogEntry, BackupChain> toChain)
             throws IOException {
-        try (IncomingBackup incoming = repository.begin(lock, clock.instant(), key.isPresent(), parent)) {
+        try (IncomingBackup incoming =
+                repository.begin(lock, clock.instant(), key.isPresent(), parent.map(CatalogEntry::id))) {
             BackupResult result =
                     new VerifyingBackupWriter(new LocalDisk(), clock, key).run(content, incoming.file(), progress);
+            if (parent.isPresent() && !result.verified().continues(parent.get().end())) {
+                throw ContinuationRefusedException.forked();
+            }
             StoredArchive stored = incoming.stored(
                     result.created().sizeBytes(), result.created().sha256(), key.map(BackupKey::id));
             BackupChain chain = toChain.apply(incoming.entryFor(result.verified(), stored, clock.instant()));

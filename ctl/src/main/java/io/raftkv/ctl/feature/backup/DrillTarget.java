@@ -14,8 +14,10 @@ import io.raftkv.ctl.base.output.Output;
 import io.raftkv.ctl.service.repository.BackupChain;
 import io.raftkv.ctl.service.repository.BackupChainResolver;
 import io.raftkv.ctl.service.repository.BackupCheckResult;
+import io.raftkv.ctl.service.repository.BackupHistory;
 import io.raftkv.ctl.service.repository.BackupMetricKind;
 import io.raftkv.ctl.service.repository.BackupMetricsFile;
+import io.raftkv.ctl.service.repository.BackupSelector;
 import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.RecoveryWindow;
 import io.raftkv.ctl.service.repository.Repository;
@@ -76,19 +78,18 @@ final class DrillTarget {
      */
     static DrillTarget cataloged(
             Repository repository,
+            BackupSelector selector,
             RepositoryIdentity owner,
             String id,
             Optional<String> cluster,
             Optional<BackupKey> key,
             Output output)
             throws IOException {
-        CatalogEntry requested = id.equals(Repository.LATEST) && cluster.isPresent()
-                ? repository.requireLatest(cluster.get())
-                : repository.require(id);
-        BackupChainResolver chains = BackupChainResolver.of(repository.availableEntries().stream()
-                .filter(entry -> entry.clusterId().equals(requested.clusterId()))
-                .toList());
-        Optional<BackupChain> chain = id.equals(Repository.LATEST) ? chains.newest() : chains.chain(requested.id());
+        boolean latest = id.equals(Repository.LATEST);
+        CatalogEntry requested = latest ? selector.latest(cluster) : repository.require(id);
+        BackupChainResolver chains =
+                latest ? selector.chains(requested.clusterId()) : BackupChainResolver.of(selector.available());
+        Optional<BackupChain> chain = latest ? chains.newest() : chains.chain(requested.id());
         String flaw = chains.problem(requested.id()).orElse("its archive is missing, or its size has changed");
         BackupChain selected = chain.orElseThrow(() -> new CtlException(
                 ExitCode.DAMAGED,
@@ -106,19 +107,17 @@ final class DrillTarget {
      */
     static DrillTarget randomMoment(
             Repository repository,
+            BackupSelector selector,
             RepositoryIdentity owner,
             Optional<String> cluster,
             Optional<BackupKey> key,
             long seed,
             Output output)
             throws IOException {
-        String clusterId = cluster.isPresent()
-                ? cluster.get()
-                : repository.require(Repository.LATEST).clusterId();
-        List<CatalogEntry> verified = repository.verifiedEntries().stream()
-                .filter(entry -> entry.clusterId().equals(clusterId))
-                .toList();
-        Instant moment = RecoveryWindow.of(clusterId, repository.catalog(), verified)
+        String clusterId = selector.latest(cluster).clusterId();
+        BackupHistory history = selector.history(clusterId, RestoreTarget.LATEST);
+        List<CatalogEntry> verified = repository.verifiedEntries();
+        Instant moment = RecoveryWindow.of(clusterId, history, verified)
                 .randomMoment(new Random(seed))
                 .orElseThrow(() -> new CtlException(
                         ExitCode.NOT_FOUND,
@@ -130,7 +129,7 @@ final class DrillTarget {
                 new Cataloged(
                         repository,
                         owner,
-                        BackupChainResolver.of(verified)
+                        BackupChainResolver.of(verified, history)
                                 .choose(target, repository.location())
                                 .chain(),
                         target),

@@ -5,8 +5,6 @@ import io.raftkv.ctl.base.output.CtlException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 
 /** Repeats the steps of continuous backup until a stop is requested, and then makes a final upload. */
 record FollowLoop(
@@ -15,18 +13,17 @@ record FollowLoop(
         FollowThreads threads,
         FollowRecovery recovery,
         FollowReporter reporter) {
-    private static final Duration FIRST_RETRY = Duration.ofMillis(250);
 
     /** Returns whether the final upload succeeded. */
     boolean run() throws IOException {
-        Duration retry = FIRST_RETRY;
+
         while (!threads.isStopping()) {
             Deadline next = Deadline.in(interval);
             try {
                 prepareStep();
                 follower.step();
                 reporter.stepSucceeded();
-                retry = FIRST_RETRY;
+
             } catch (IOException | UncheckedIOException | CtlException e) {
                 if (threads.isStopping()) {
                     break;
@@ -35,8 +32,7 @@ record FollowLoop(
                     throw e;
                 }
                 reporter.stepFailed(e);
-                next = Deadline.in(Collections.max(List.of(retry, follower.retryDelay())));
-                retry = Collections.min(List.of(retry.multipliedBy(2), interval));
+                next = Deadline.in(follower.retryDelayAfterFailure());
             }
             recovery.requireRecoverable();
             threads.pause(next);

@@ -3,6 +3,7 @@ package io.raftkv.ctl.feature.backup;
 import io.raftkv.api.cluster.BackupPosition;
 import io.raftkv.api.cluster.BackupPositionsResponse;
 import java.time.Duration;
+import java.util.UUID;
 
 /** The cluster that continuous backup reads. After a failure, the next call selects the nodes again. */
 interface FollowedCluster {
@@ -10,6 +11,9 @@ interface FollowedCluster {
     BackupPositionsResponse state(long afterIndex);
 
     void record(BackupPosition position);
+
+    /** Deletes a repository's position. */
+    void release(UUID repository);
 
     /**
      * Returns a source of archives for one thread.

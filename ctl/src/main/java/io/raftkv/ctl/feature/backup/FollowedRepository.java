@@ -1,5 +1,6 @@
 package io.raftkv.ctl.feature.backup;
 
+import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.backup.BackupProgressListener;
 import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.context.NamedRepository;
@@ -78,6 +79,11 @@ record FollowedRepository(
         }
     }
 
+    /** Returns whether the chain's last backup is still in the catalog, without listing anything. */
+    boolean hasEndOf(BackupChain chain) throws IOException {
+        return Repository.open(storage).isStillVerified(chain.end());
+    }
+
     /** Returns whether every archive of the chain still exists and has not failed a check. */
     boolean isIntact(BackupChain chain) throws IOException {
         return Repository.open(storage.since(PruneScope.startOf(chain)).orElse(storage)).verifiedEntries().stream()
@@ -90,7 +96,7 @@ record FollowedRepository(
      *
      * @return whether nothing remains to be deleted
      */
-    boolean prune(FollowSettings settings, String clusterId) throws IOException {
+    boolean prune(FollowSettings settings, HistoryPoint live) throws IOException {
         Optional<Instant> start = pruneScope.start(clock.instant());
         Optional<RepositoryStorage> recent = start.flatMap(storage::since);
         Repository repository = Repository.open(recent.orElse(storage));
@@ -98,11 +104,11 @@ record FollowedRepository(
             repository.cleanUpAbandoned(lock);
             BackupPruner pruner = new BackupPruner(repository, lock, clock);
             Set<String> clusters = new HashSet<>(settings.prunedClusters());
-            clusters.add(clusterId);
+            clusters.add(live.clusterId());
             // Retention rules count backups, so they need the whole catalog.
             List<RetentionDecision> decisions =
                     recent.isEmpty() && settings.retention().isPresent()
-                            ? pruner.decide(settings.retention().get(), clusters)
+                            ? pruner.decide(settings.retention().get(), clusters, Optional.of(live))
                             : pruner.decideMerged(
                                     settings.gracePeriod(), clusters, recent.isEmpty() ? Instant.MIN : start.get());
             boolean finished = pruner.execute(

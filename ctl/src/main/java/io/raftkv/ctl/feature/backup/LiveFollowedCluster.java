@@ -100,6 +100,11 @@ final class LiveFollowedCluster implements FollowedCluster {
         });
     }
 
+    @Override
+    public void release(UUID former) {
+        leader().delete(former);
+    }
+
     private BackupPositionClient leader() {
         return new BackupPositionClient(sources.get(sources.size() - 1)
                 .agent()

@@ -1,6 +1,7 @@
 package io.raftkv.ctl.feature.backup;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.backup.BackupKey;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.output.CommandReport;
@@ -114,12 +115,9 @@ final class RepositoryDestination implements BackupDestination {
 
     @Override
     public ParentBackupSelection parent(IncrementalRequest incrementalRequest) throws IOException {
-        return ParentBackupSelection.of(
-                repository.availableEntries(),
-                incrementalRequest.clusterId(),
-                incrementalRequest.epoch(),
-                incrementalRequest.limit(),
-                Instant.now());
+        HistoryPoint live = incrementalRequest.live(incrementalRequest.readPositions(reportedByTheRun -> {}));
+        return ParentBackupSelection.of(repository.availableEntries(), live)
+                .within(incrementalRequest.limit(), Instant.now());
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.raftkv.ctl.feature.doctor;
 
 import io.raftkv.api.Json;
+import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.ctl.base.cluster.ClusterFinding;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ClusterVerdict;
@@ -10,12 +11,13 @@ import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.LiveHistory;
 import io.raftkv.ctl.cli.OperationRunner;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.service.config.ComparedSettingValue;
 import io.raftkv.ctl.service.config.ConfigComparison;
 import io.raftkv.ctl.service.config.SettingDifference;
-import io.raftkv.ctl.service.repository.CatalogEntry;
+import io.raftkv.ctl.service.repository.BranchTree;
 import io.raftkv.ctl.service.repository.Repository;
 import io.raftkv.ctl.service.schedule.ScheduleCoverage;
 import io.raftkv.util.ErrorMessages;
@@ -460,7 +462,7 @@ final class ClusterChecks {
             if (repository.ofCluster(clusterId).isEmpty() && !expected) {
                 return false;
             }
-            checkRepository(location.name(), repository, clusterId, remedy, findings);
+            checkRepository(location.name(), repository, LiveHistory.find(invocation), clusterId, remedy, findings);
         } catch (IOException | CtlException e) {
             findings.add(DoctorFinding.failure(
                     "REPOSITORY",
@@ -476,11 +478,25 @@ final class ClusterChecks {
     }
 
     private static void checkRepository(
-            String name, Repository repository, String clusterId, String remedy, List<DoctorFinding> findings)
+            String name,
+            Repository repository,
+            Optional<HistoryPoint> live,
+            String clusterId,
+            String remedy,
+            List<DoctorFinding> findings)
             throws IOException {
-        Optional<Duration> age = CatalogEntry.newest(repository.verifiedEntries().stream()
-                        .filter(entry -> entry.clusterId().equals(clusterId))
-                        .toList())
+        BranchTree tree = BranchTree.read(repository);
+        if (tree.hasFork(Set.of(clusterId))) {
+            findings.add(DoctorFinding.warning(
+                    "BACKUP_FORK",
+                    null,
+                    name + " has backups of several branches of this cluster",
+                    "old branches are never pruned completely, and a restore without a running cluster may need a backup ID",
+                    "raftkvctl backup branch list --repo " + name,
+                    "branches"));
+        }
+        Optional<Duration> age = tree.protecting(clusterId, live)
+                .newest(repository.verifiedEntries())
                 .map(entry -> Duration.between(Instant.ofEpochMilli(entry.createdMillis()), Instant.now()));
         if (age.isEmpty() || age.get().compareTo(BACKUP_AGE_MAX) > 0) {
             findings.add(DoctorFinding.failure(

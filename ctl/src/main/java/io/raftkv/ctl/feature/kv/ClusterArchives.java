@@ -6,7 +6,10 @@ import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyFileOption;
+import io.raftkv.ctl.cli.LiveHistory;
 import io.raftkv.ctl.cli.RepositoryOption;
+import io.raftkv.ctl.service.repository.BackupHistory;
+import io.raftkv.ctl.service.repository.BranchTree;
 import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.Repository;
 import java.io.IOException;
@@ -15,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The backups of one cluster.
+ * The backups of a cluster's current history.
  *
  * @param all all catalog entries, including those whose archive is missing
  * @param present the entries whose archive has the expected size
@@ -52,21 +55,28 @@ record ClusterArchives(
         if (!clusters.isEmpty() && !clusters.contains(cluster)) {
             invocation.output().warnUnlessQuiet(repository.location() + " only has backups of other clusters");
         }
+        BranchTree tree = BranchTree.read(repository);
+        BackupHistory history = tree.protecting(cluster, LiveHistory.find(invocation));
+        if (!history.branches().containsAll(tree.branches(cluster))) {
+            invocation
+                    .output()
+                    .warnUnlessQuiet(
+                            "backups that are not known to be from the current branch are not read: raftkvctl backup branch list --repo "
+                                    + repository.location());
+        }
         Optional<Path> configured = location.get().keyFile();
         Optional<Path> file = keyFile.file(invocation, configured);
         return Optional.of(new ClusterArchives(
                 repository,
-                of(cluster, all),
-                of(cluster, repository.availableEntries()),
+                of(history, all),
+                of(history, repository.availableEntries()),
                 keyFile,
                 configured,
                 file.isEmpty() ? Optional.empty() : Optional.of(BackupKey.read(file.get()))));
     }
 
-    private static List<CatalogEntry> of(String cluster, List<CatalogEntry> entries) {
-        return entries.stream()
-                .filter(entry -> entry.clusterId().equals(cluster))
-                .toList();
+    private static List<CatalogEntry> of(BackupHistory history, List<CatalogEntry> entries) {
+        return entries.stream().filter(history::contains).toList();
     }
 
     /** Returns the repository, or empty if none is configured, in which case only the nodes' logs are used. */

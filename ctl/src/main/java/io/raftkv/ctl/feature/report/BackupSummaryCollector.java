@@ -5,7 +5,10 @@ import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.host.HostCommand;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.LiveHistory;
 import io.raftkv.ctl.cli.RepositoryOption;
+import io.raftkv.ctl.service.repository.BackupHistory;
+import io.raftkv.ctl.service.repository.BranchTree;
 import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.LastClusterDrills;
 import io.raftkv.ctl.service.repository.RecordedDrill;
@@ -82,18 +85,17 @@ final class BackupSummaryCollector {
         Repository repository = RepositoryOption.open(invocation, location);
         String id = cluster.orElseThrow();
         LastClusterDrills drills = repository.lastDrills().of(cluster);
+        BackupHistory history = BranchTree.read(repository).protecting(id, LiveHistory.find(invocation));
         return new ClusterBackupSummary(
                 location.name(),
                 option,
                 copy,
                 repository.verifiedEntries().stream()
-                        .filter(entry -> entry.clusterId().equals(id))
+                        .filter(history::contains)
                         .map(entry -> new ReportedBackup(
                                 Instant.ofEpochMilli(entry.createdMillis()), entry.sizeBytes(), entry.parent() == null))
                         .toList(),
-                CatalogEntry.newest(repository.ofCluster(id))
-                        .map(CatalogEntry::id)
-                        .filter(repository.problems()::containsKey),
+                history.tip().map(CatalogEntry::id).filter(repository.problems()::containsKey),
                 repository.lastRun().filter(run -> run.exitCode() != 0).isPresent(),
                 time(drills.good()),
                 time(drills.failed()),

@@ -1,6 +1,7 @@
 package io.raftkv.ctl.feature.restore;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.backup.BackupKey;
 import io.raftkv.backup.RestorePointSearch;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
@@ -17,6 +18,7 @@ import io.raftkv.ctl.base.journal.Procedure;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.LiveHistory;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cli.OperationProgressPrinter;
 import io.raftkv.ctl.cli.OperationRunner;
@@ -89,6 +91,9 @@ record PreparedRestore(
             RestorePreview subject,
             Closeable lock)
             throws IOException {
+        Optional<HistoryPoint> overwritten = nodes == null
+                ? ReplacedCluster.historyIn(options.dataDirectory())
+                : Optional.ofNullable(status.leader()).flatMap(leader -> LiveHistory.find(invocation));
         RestoreParameters parameters = RestoreParameters.of(
                 selection,
                 subject,
@@ -96,7 +101,9 @@ record PreparedRestore(
                 nodes == null ? null : invocation.context().name(),
                 nodes == null
                         ? List.of(destination(null, NodeFileAccess.LOCAL, options.dataDirectory(), false))
-                        : destinations(nodes));
+                        : destinations(nodes),
+                overwritten.filter(
+                        point -> point.clusterId().equals(subject.point().clusterId())));
         OperationRunner operationRunner = new OperationRunner(invocation);
         String id = operationRunner.store().newId();
         RestoreOperation kind = new RestoreOperation(invocation);

@@ -166,7 +166,7 @@ public final class RebuildOperation implements OperationKind {
         if (parameters.securing()) { // marks any earlier kit as outdated
             new RotationRecords(invocation.client()).record(RotatedSecret.JWT_SECRET, invocation.output());
         }
-        new RestoreOperation(invocation).cleanUp(parameters.restore(), done.id());
+        new RestoreOperation(invocation).cleanUp(parameters.restore(), done);
         kitSteps(parameters, done.id()).forEach(KitFilesStep::cleanUp);
         provisioner.cleanUp(parameters.provisioning(), done.id());
     }

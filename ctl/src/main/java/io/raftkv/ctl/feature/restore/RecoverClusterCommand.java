@@ -263,7 +263,12 @@ final class RecoverClusterCommand extends CtlCommand {
         try {
             RebuildParameters parameters = new RebuildParameters(
                     RestoreParameters.of(
-                            selection, preview, Optional.empty(), target.name(), destinations(invocation, target)),
+                            selection,
+                            preview,
+                            Optional.empty(),
+                            target.name(),
+                            destinations(invocation, target),
+                            Optional.empty()),
                     provisioning,
                     kitReference(target).orElse(null),
                     target.requiresTokens(),

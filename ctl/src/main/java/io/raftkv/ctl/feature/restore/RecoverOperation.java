@@ -171,6 +171,7 @@ public final class RecoverOperation implements OperationKind {
 
     @Override
     public void cleanUp(Operation done) {
+        new SuccessionRecorder(invocation, done).afterRecovery(done.parameters(RecoveryParameters.class));
         invocation
                 .hostRecords()
                 .recordLost(done.parameters(RecoveryParameters.class).lost());

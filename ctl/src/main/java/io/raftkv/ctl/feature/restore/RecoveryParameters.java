@@ -11,6 +11,7 @@ import java.util.List;
  * @param places the selected member, which keeps its data, followed by the others in join order
  * @param lost the members declared lost
  * @param remarks the consequences of the selection
+ * @param repository the {@code --repo} argument, or {@code null}
  */
 record RecoveryParameters(
         String cluster,
@@ -19,7 +20,8 @@ record RecoveryParameters(
         SurvivorPosition point,
         List<RestoreDestination> places,
         List<String> lost,
-        List<String> remarks) {
+        List<String> remarks,
+        String repository) {
     public RecoveryParameters {
         places = List.copyOf(places);
         lost = List.copyOf(lost);

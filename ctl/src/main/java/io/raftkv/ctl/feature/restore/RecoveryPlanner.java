@@ -9,6 +9,8 @@ import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.service.config.NodeJoinSettings;
 import io.raftkv.ctl.service.config.NodeStartupConfig;
 import io.raftkv.ctl.service.repository.BackupChainResolver;
+import io.raftkv.ctl.service.repository.BackupHistory;
+import io.raftkv.ctl.service.repository.BranchTree;
 import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.Repository;
 import io.raftkv.util.ErrorMessages;
@@ -58,7 +60,8 @@ record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOp
                 survivorPosition,
                 places,
                 observed.loss().missing(),
-                remarks);
+                remarks,
+                repository.isGiven() ? repository.location(invocation).address().text() : null);
     }
 
     /** Returns the cluster ID, or {@code null} if no survivor has reported it. */
@@ -119,8 +122,15 @@ record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOp
         }
         List<CatalogEntry> present = opened.availableEntries();
         BackupChainResolver chains = BackupChainResolver.of(present);
+        List<BackupHistory> candidates = BranchTree.read(opened).candidates(chosen.clusterId());
+        // At a fork, a higher epoch may be a rehearsal or an aborted restore.
+        List<BackupHistory> continuations = candidates.stream()
+                .filter(history -> candidates.size() == 1
+                        || history.branches().stream().anyMatch(branch -> branch.epoch() == chosen.epoch()))
+                .toList();
         Optional<CatalogEntry> newest = present.stream()
                 .filter(entry -> entry.clusterId().equals(chosen.clusterId()))
+                .filter(entry -> continuations.stream().anyMatch(history -> history.contains(entry)))
                 .filter(entry -> chains.chain(entry.id()).isPresent())
                 .max(Comparator.comparingLong(CatalogEntry::epoch).thenComparing(CatalogEntry::last));
         return newest.filter(entry -> chosen.isBehind(entry.epoch(), entry.last()))

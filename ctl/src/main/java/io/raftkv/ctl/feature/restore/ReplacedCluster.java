@@ -1,5 +1,6 @@
 package io.raftkv.ctl.feature.restore;
 
+import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.command.Command;
 import io.raftkv.command.CommandCodec;
 import io.raftkv.command.CommandFormatException;
@@ -95,6 +96,12 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
                 .map(state -> state.describeLoss(subject))
                 .orElse(List.of());
         return new ReplacedCluster(notes, Optional.empty());
+    }
+
+    /** Returns the epoch of a data directory's contents, or empty if it has no readable data. */
+    static Optional<HistoryPoint> historyIn(Path directory) {
+        return ReplacedState.read(directory, 0, Long.MAX_VALUE)
+                .map(log -> HistoryPoint.startOfEpoch(log.clusterId(), log.epoch()));
     }
 
     private static Optional<String> other(ReplacedState existing, RestorePointSummary point) {

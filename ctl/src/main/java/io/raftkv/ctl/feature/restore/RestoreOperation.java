@@ -277,15 +277,19 @@ public final class RestoreOperation implements OperationKind {
 
     @Override
     public void cleanUp(Operation ended) throws IOException {
-        cleanUp(ended.parameters(RestoreParameters.class), ended.id());
+        cleanUp(ended.parameters(RestoreParameters.class), ended);
     }
 
-    /** Removes the staging directory, and updates the host records, because the backup's records may be outdated. */
-    void cleanUp(RestoreParameters parameters, String id) throws IOException {
+    /**
+     * Records the succession, removes the staging directory, and updates the host records, because the backup's records may
+     * be outdated.
+     */
+    void cleanUp(RestoreParameters parameters, Operation done) throws IOException {
+        new SuccessionRecorder(invocation, done).afterRestore(parameters);
         NodeFileAccess files = parameters.cluster() == null
                 ? NodeFileAccess.LOCAL
                 : NodeGroup.of(invocation, parameters.places()).bootstrapNode().files();
-        files.data(parameters.places().get(0).forOperation(id)).move(DataMove.TIDY);
+        files.data(parameters.places().get(0).forOperation(done.id())).move(DataMove.TIDY);
         if (parameters.cluster() != null) {
             invocation
                     .hostRecords()

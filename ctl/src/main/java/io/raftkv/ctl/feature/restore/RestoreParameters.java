@@ -1,6 +1,7 @@
 package io.raftkv.ctl.feature.restore;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.backup.RestorePoint;
 import io.raftkv.backup.RestoreTarget;
 import io.raftkv.ctl.base.output.CtlException;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
  * @param places the data locations, with the bootstrap node's first
  * @param contentBytes the maximum size of the restored data; 0 in journals from older versions
  * @param repository the remote source repository as a {@code --repo} argument, or {@code null} for local archives
+ * @param origin unknown in journals from versions before 1.3.0
  */
 record RestoreParameters(
         String archive,
@@ -33,13 +35,15 @@ record RestoreParameters(
         String cluster,
         List<RestoreDestination> places,
         long contentBytes,
-        String repository) {
+        String repository,
+        RestoreOrigin origin) {
     /** The number of the step that stops the cluster. */
     static final int STOP_STEP = 2;
 
     public RestoreParameters {
         continued = continued == null ? List.of() : List.copyOf(continued);
         places = List.copyOf(places);
+        origin = origin == null ? RestoreOrigin.UNKNOWN : origin;
     }
 
     static RestoreParameters of(
@@ -47,7 +51,8 @@ record RestoreParameters(
             RestorePreview preview,
             Optional<UUID> newClusterId,
             String cluster,
-            List<RestoreDestination> places) {
+            List<RestoreDestination> places,
+            Optional<HistoryPoint> replaced) {
         List<String> archives = preview.archives().stream().map(Path::toString).toList();
         return new RestoreParameters(
                 archives.get(archives.size() - 1),
@@ -62,7 +67,8 @@ record RestoreParameters(
                         .repository()
                         .filter(remote -> selection.isRemote())
                         .map(Repository::location)
-                        .orElse(null));
+                        .orElse(null),
+                new RestoreOrigin(selection.address().orElse(null), replaced.orElse(null)));
     }
 
     /** Returns the archives in read order. */
@@ -85,7 +91,8 @@ record RestoreParameters(
                 cluster,
                 places,
                 contentBytes,
-                repository);
+                repository,
+                origin);
     }
 
     /** Returns the last archive's location for display. */

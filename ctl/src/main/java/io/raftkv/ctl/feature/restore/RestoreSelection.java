@@ -1,17 +1,19 @@
 package io.raftkv.ctl.feature.restore;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.backup.BackupVerifier;
 import io.raftkv.backup.RestoreTarget;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.LiveHistory;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.service.repository.BackupChain;
 import io.raftkv.ctl.service.repository.BackupChainResolver;
+import io.raftkv.ctl.service.repository.BackupSelector;
 import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.ChainSelection;
-import io.raftkv.ctl.service.repository.PointNotCoveredException;
 import io.raftkv.ctl.service.repository.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,6 +33,7 @@ import java.util.stream.Collectors;
  * @param target the point to restore
  * @param keyFile the key file for encrypted archives
  * @param repository the source repository, if one was used
+ * @param address that repository as a {@code --repo} argument
  * @param chain the archives' catalog entries
  * @param notes explanations of choices that had alternatives
  */
@@ -39,6 +42,7 @@ record RestoreSelection(
         RestoreTarget target,
         Optional<Path> keyFile,
         Optional<Repository> repository,
+        Optional<String> address,
         Optional<BackupChain> chain,
         List<String> notes) {
 
@@ -67,13 +71,18 @@ record RestoreSelection(
                     options.keyFile().file(invocation, configured),
                     Optional.empty(),
                     Optional.empty(),
+                    Optional.empty(),
                     requestedTimeNote(target));
         }
         NamedRepository location = options.repository().location(invocation);
         Repository repository = RepositoryOption.open(invocation, location);
         List<String> notes = new ArrayList<>(requestedTimeNote(target));
-        BackupChain chain = chain(repository, options.id(), target, liveClusterId, invocation.pinnedCluster(), notes);
+        Optional<HistoryPoint> live = liveClusterId.flatMap(responding -> LiveHistory.find(invocation));
+        BackupSelector selector = BackupSelector.of(repository, live);
+        BackupChain chain =
+                chain(repository, selector, options.id(), target, liveClusterId, invocation.pinnedCluster(), notes);
         chain.verificationWarning().ifPresent(notes::add);
+        notes.addAll(selector.notesOnOtherBranches(chain.end()));
         List<Path> archives = new ArrayList<>();
         for (CatalogEntry entry : chain.archives()) {
             archives.add(repository.localPath(entry));
@@ -87,6 +96,7 @@ record RestoreSelection(
                 target.orElse(RestoreTarget.LATEST),
                 options.keyFile().file(invocation, location.keyFile()),
                 Optional.of(repository),
+                Optional.of(location.address().text()),
                 Optional.of(chain),
                 notes);
     }
@@ -128,35 +138,48 @@ record RestoreSelection(
 
     private static BackupChain chain(
             Repository repository,
+            BackupSelector selector,
             Optional<String> id,
             Optional<RestoreTarget> target,
             Optional<String> liveClusterId,
             Optional<String> pinnedClusterId,
             List<String> notes)
             throws IOException {
-        List<CatalogEntry> available = repository.availableEntries();
         if (id.isPresent()) {
-            return chainOf(repository, repository.require(id.get()), BackupChainResolver.of(available), target);
+            CatalogEntry named = repository.require(id.get());
+            return target.isPresent()
+                    ? selector.chooseWith(named, target.get())
+                    : chainOf(repository, named, BackupChainResolver.of(selector.available()));
         }
-        List<CatalogEntry> candidates = candidates(repository, available, liveClusterId, pinnedClusterId);
-        BackupChainResolver chains = BackupChainResolver.of(candidates);
+        List<CatalogEntry> candidates = candidates(repository, selector, liveClusterId, pinnedClusterId);
+        if (candidates.isEmpty()) {
+            return BackupChainResolver.of(candidates)
+                    .choose(target.orElseThrow(() -> nothingToRestore(repository)), repository.location())
+                    .chain();
+        }
+        String clusterId = candidates.get(0).clusterId();
         if (target.isPresent()) {
-            ChainSelection chainSelection = choose(chains, available, target.get(), repository.location());
+            ChainSelection chainSelection = selector.choose(clusterId, target.get());
             chainSelection.others().forEach(other -> notes.add(alternative(other)));
             return chainSelection.chain();
         }
-        BackupChain newest = chains.newestUsable()
-                .orElseThrow(() -> new CtlException(
-                        ExitCode.NOT_FOUND,
-                        repository.location() + " has no backup that can be restored",
-                        "raftkvctl repo check --repo " + repository.location()));
+        BackupChainResolver chains = selector.chains(clusterId);
+        BackupChain newest = chains.newestUsable().orElseThrow(() -> nothingToRestore(repository));
         candidates.stream()
+                .filter(selector.history(clusterId, RestoreTarget.LATEST)::contains)
                 .filter(entry -> entry.backupId().compareTo(newest.end().backupId()) > 0)
                 .filter(entry -> entry.mergeLevel() == null
                         || entry.epoch() != newest.end().epoch()
                         || entry.last().compareTo(newest.end().last()) > 0)
                 .forEach(entry -> notes.add(entry.id() + " is newer, but is not used: " + skipReason(chains, entry)));
         return newest;
+    }
+
+    private static CtlException nothingToRestore(Repository repository) {
+        return new CtlException(
+                ExitCode.NOT_FOUND,
+                repository.location() + " has no backup that can be restored",
+                "raftkvctl repo check --repo " + repository.location());
     }
 
     private static String skipReason(BackupChainResolver chains, CatalogEntry skipped) {
@@ -174,9 +197,10 @@ record RestoreSelection(
      */
     private static List<CatalogEntry> candidates(
             Repository repository,
-            List<CatalogEntry> available,
+            BackupSelector selector,
             Optional<String> liveClusterId,
             Optional<String> pinnedClusterId) {
+        List<CatalogEntry> available = selector.available();
         Optional<String> known = pinnedClusterId.or(() -> liveClusterId);
         List<CatalogEntry> own = available.stream()
                 .filter(entry -> known.filter(entry.clusterId()::equals).isPresent())
@@ -188,11 +212,10 @@ record RestoreSelection(
         Map<String, String> newest = new TreeMap<>();
         available.forEach(each -> newest.computeIfAbsent(
                 each.clusterId(),
-                cluster -> CatalogEntry.newest(available.stream()
-                                .filter(entry -> entry.clusterId().equals(cluster))
-                                .toList())
-                        .orElseThrow()
-                        .id()));
+                cluster -> selector.tree().candidates(cluster).stream()
+                        .flatMap(history -> history.newest(available).stream())
+                        .map(CatalogEntry::id)
+                        .collect(Collectors.joining(" or "))));
         if (newest.isEmpty() || newest.size() == 1 && pinnedClusterId.isEmpty()) {
             return available;
         }
@@ -207,38 +230,7 @@ record RestoreSelection(
                                 .collect(Collectors.joining(", ")));
     }
 
-    /**
-     * Selects a chain. If the target cluster has backups, another cluster's backup is used only when named explicitly.
-     */
-    private static ChainSelection choose(
-            BackupChainResolver own, List<CatalogEntry> available, RestoreTarget target, String location) {
-        try {
-            return own.choose(target, location);
-        } catch (PointNotCoveredException e) {
-            CatalogEntry other;
-            try {
-                other = BackupChainResolver.of(available)
-                        .choose(target, location)
-                        .chain()
-                        .end();
-            } catch (PointNotCoveredException notCovered) {
-                throw e;
-            }
-            throw new CtlException(
-                    ExitCode.NOT_COVERED,
-                    "no backup of this cluster covers " + target + "; backup " + other.id()
-                            + " covers it, but is from cluster " + other.clusterId(),
-                    "to use that backup, specify its ID: raftkvctl restore plan " + other.id(),
-                    e);
-        }
-    }
-
-    private static BackupChain chainOf(
-            Repository repository, CatalogEntry named, BackupChainResolver chains, Optional<RestoreTarget> target) {
-        if (target.isPresent()) {
-            return chains.chooseWith(named.id(), target.get(), repository.location())
-                    .chain();
-        }
+    private static BackupChain chainOf(Repository repository, CatalogEntry named, BackupChainResolver chains) {
         return chains.chain(named.id())
                 .orElseThrow(() -> new CtlException(
                         ExitCode.DAMAGED,

@@ -10,15 +10,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
  * Computes from a catalog's entries which points in time can be restored, and from which archives.
  *
- * <p>One epoch of one cluster has a single log, so any chain that covers the target is correct, and the chain with the
- * least to read is chosen. After a restore, the same indexes are reused in another epoch; the newest history that
- * covers the target then wins, unless a backup is named.
+ * <p>A {@link BackupBranch} has a single log, so any of its chains that covers the target is correct, and the chain with
+ * the least to read is chosen. Other branches reuse the same indexes; the newest branch that covers the target wins.
  */
 public final class BackupChainResolver {
     /** Orders the cheapest restore first: latest snapshot, then fewest archives, then newest backup. */
@@ -36,25 +36,31 @@ public final class BackupChainResolver {
     private final Map<String, String> problemsById = new HashMap<>();
     private ClockFaults clockFaults;
 
-    private BackupChainResolver(Collection<CatalogEntry> entries) {
+    /** Selects the entries of each branch, newest branch first. */
+    private final List<Predicate<CatalogEntry>> branches;
+
+    private BackupChainResolver(Collection<CatalogEntry> entries, List<Predicate<CatalogEntry>> branches) {
+        this.branches = branches;
         entries.forEach(entry -> byId.put(entry.id(), entry));
         entries.forEach(entry -> resolve(entry.id()));
     }
 
     /**
-     * Resolves the chain of each entry.
+     * Resolves the chain of each entry. To select among the chains, the entries must be from one branch.
      *
      * @param entries the entries whose archives exist, in any order
      */
     public static BackupChainResolver of(Collection<CatalogEntry> entries) {
-        return new BackupChainResolver(entries);
+        return new BackupChainResolver(entries, List.of(entry -> true));
     }
 
-    /** Identifies a cluster's log within one epoch. */
-    private record History(String clusterId, long epoch) {
-        static History of(BackupChain chain) {
-            return new History(chain.end().clusterId(), chain.end().epoch());
-        }
+    /** Resolves the chain of each entry, and selects only among the chains that end in the history. */
+    public static BackupChainResolver of(Collection<CatalogEntry> entries, BackupHistory history) {
+        return new BackupChainResolver(
+                entries,
+                history.branches().stream()
+                        .<Predicate<CatalogEntry>>map(branch -> branch::contains)
+                        .toList());
     }
 
     /** Follows a backup's parents to its full backup. An archive that is known to be corrupt breaks the chain. */
@@ -96,6 +102,7 @@ public final class BackupChainResolver {
         boolean follows = parent.clusterId().equals(entry.clusterId())
                 && parent.epoch() == entry.epoch()
                 && parent.last().equals(entry.snapshot())
+                
                 && !unresolved.contains(parent);
         return follows
                 ? Optional.empty()
@@ -154,7 +161,7 @@ public final class BackupChainResolver {
     /** Returns the faults that keep chains from being restored by time. */
     public ClockFaults clockFaults() {
         if (clockFaults == null) {
-            clockFaults = ClockFaults.of(byId.values());
+            clockFaults = ClockFaults.of(byId.values().stream().filter(this::isSelectable).toList());
         }
         return clockFaults;
     }
@@ -212,7 +219,10 @@ public final class BackupChainResolver {
         return choose(related, target, location);
     }
 
-    private ChainSelection choose(List<BackupChain> chains, RestoreTarget target, String location) {
+    private boolean isSelectable(CatalogEntry entry) { return branches.stream().anyMatch(branch -> branch.test(entry)); }
+
+private ChainSelection choose(List<BackupChain> all, RestoreTarget target, String location) {
+List<BackupChain> chains = all.stream().filter(chain -> isSelectable(chain.end())).toList();
         if (!(target instanceof RestoreTarget.AtTime at)) {
             return chooseAmong(chains, target, location);
         }
@@ -227,52 +237,28 @@ public final class BackupChainResolver {
         }
     }
 
-    private static ChainSelection chooseAmong(List<BackupChain> chains, RestoreTarget target, String location) {
+    private ChainSelection chooseAmong(List<BackupChain> chains, RestoreTarget target, String location) {
         List<BackupChain> best = new ArrayList<>();
         for (List<BackupChain> history : newestHistoryFirst(chains)) {
             best(history, target).ifPresent(best::add);
         }
         if (best.isEmpty()) {
-            throw notCovered(chains, target, location);
+            throw notCovered(
+                    chains, target, location);
         }
         boolean latest = target instanceof RestoreTarget.Latest;
-        return new ChainSelection(best.get(0), latest ? List.of() : best.subList(1, best.size()));
+        return new ChainSelection(
+                best.get(0),
+                latest ? List.of() : best.stream().distinct().skip(1).toList());
     }
 
-    private static List<List<BackupChain>> newestHistoryFirst(List<BackupChain> chains) {
-        Map<History, List<BackupChain>> histories = new HashMap<>();
-        chains.forEach(chain -> histories
-                .computeIfAbsent(History.of(chain), unused -> new ArrayList<>())
-                .add(chain));
-        Map<History, CatalogEntry> newestEntries = new HashMap<>();
-        histories.forEach((history, own) -> newestEntries.put(
-                history,
-                own.stream()
-                        .map(BackupChain::end)
-                        .max(CatalogEntry.BY_CREATION_TIME)
-                        .orElseThrow()));
-        return histories.entrySet().stream()
-                .sorted(Comparator.comparing(
-                                (Map.Entry<History, List<BackupChain>> each) ->
-                                        effectiveEnd(each.getKey(), newestEntries),
-                                CatalogEntry.BY_CREATION_TIME)
-                        .thenComparing(each -> each.getKey().epoch())
-                        .reversed())
-                .map(Map.Entry::getValue)
+    private List<List<BackupChain>> newestHistoryFirst(List<BackupChain> chains) {
+        return branches.stream()
+                .map(branch -> chains.stream()
+                        .filter(chain -> branch.test(chain.end()))
+                        .toList())
+                .filter(own -> !own.isEmpty())
                 .toList();
-    }
-
-    /**
-     * Returns the entry that dates a history. A history is never newer than a later epoch of its cluster, even if a
-     * backup is dated in the future.
-     */
-    private static CatalogEntry effectiveEnd(History history, Map<History, CatalogEntry> newestEntries) {
-        return newestEntries.entrySet().stream()
-                .filter(each -> each.getKey().clusterId().equals(history.clusterId())
-                        && each.getKey().epoch() >= history.epoch())
-                .map(Map.Entry::getValue)
-                .min(CatalogEntry.BY_CREATION_TIME)
-                .orElseThrow();
     }
 
     private static Optional<BackupChain> best(List<BackupChain> history, RestoreTarget target) {
@@ -287,8 +273,7 @@ public final class BackupChainResolver {
                 covering.stream().min(furthest.thenComparing(FAILED_DRILLS_LAST).thenComparing(CHEAPEST_FIRST)));
     }
 
-    private static PointNotCoveredException notCovered(
-            List<BackupChain> chains, RestoreTarget target, String location) {
+    private PointNotCoveredException notCovered(List<BackupChain> chains, RestoreTarget target, String location) {
         Optional<RecoveryPoint> before = Optional.empty();
         Optional<RecoveryPoint> after = Optional.empty();
         if (target instanceof RestoreTarget.AtIndex at) {

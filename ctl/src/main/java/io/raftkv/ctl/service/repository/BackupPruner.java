@@ -1,6 +1,7 @@
 package io.raftkv.ctl.service.repository;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.ctl.base.output.CtlException;
 import java.io.IOException;
 import java.time.Clock;
@@ -11,9 +12,11 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** Deletes the backups that no retention rule keeps, under an exclusive lock. */
 public final class BackupPruner {
@@ -36,16 +39,20 @@ public final class BackupPruner {
      * Decides which backups to keep.
      *
      * @param clusters the IDs of the clusters to prune; empty for all clusters in the repository
+     * @param live the state of the cluster that responds, if any
      * @throws CtlException {@link ExitCode#REFUSED} if an archive is not in the catalog, because its dependencies are
      *     unknown
      */
-    public List<RetentionDecision> decide(BackupRetentionPolicy policy, Set<String> clusters) throws IOException {
+    public List<RetentionDecision> decide(
+            BackupRetentionPolicy policy, Set<String> clusters, Optional<HistoryPoint> live) throws IOException {
         return decide(
-                (entries, present, pinned) -> RetentionEvaluator.evaluate(entries, present, policy, pinned), clusters);
+                (entries, present, pinned) ->
+                        RetentionEvaluator.evaluate(entries, present, histories(entries, live), policy, pinned),
+                clusters);
     }
 
     /**
-     * Like {@link #decide(BackupRetentionPolicy, Set)}, but keeps everything that no merge has superseded.
+     * Like {@link #decide(BackupRetentionPolicy, Set, Optional)}, but keeps everything that no merge has superseded.
      *
      * @param since older backups are kept, because {@link RepositoryStorage#since} may not list their descendants
      */
@@ -56,14 +63,28 @@ public final class BackupPruner {
                     entries.stream()
                             .filter(entry -> entry.backupId().startedAt().isBefore(since))
                             .forEach(entry -> pinned.put(entry.id(), "older than the current chain"));
-                    return RetentionEvaluator.evaluateMerges(entries, present, gracePeriod, pinned);
+                    return RetentionEvaluator.evaluateMerges(
+                            entries, present, histories(entries, Optional.empty()), gracePeriod, pinned);
                 },
                 clusters);
     }
 
+    /** Returns a decision for each of the given backups, which are deleted unless they are locked or needed. */
+    public List<RetentionDecision> decideRemoval(List<CatalogEntry> backups) throws IOException {
+        Set<String> ids = backups.stream().map(CatalogEntry::id).collect(Collectors.toSet());
+        return decide((entries, present, pinned) -> RetentionEvaluator.evaluateDeletion(entries, ids, pinned), Set.of())
+                .stream()
+                .filter(decision -> ids.contains(decision.entry().id()))
+                .toList();
+    }
+
+    private List<BackupHistory> histories(List<CatalogEntry> entries, Optional<HistoryPoint> live) throws IOException {
+        return RetentionEvaluator.histories(BranchTree.of(entries, new SuccessionFile(repository).read()), live);
+    }
+
     private interface Rules {
         List<RetentionDecision> evaluate(
-                List<CatalogEntry> entries, List<CatalogEntry> present, Map<String, String> pinned);
+                List<CatalogEntry> entries, List<CatalogEntry> present, Map<String, String> pinned) throws IOException;
     }
 
     private List<RetentionDecision> decide(Rules rules, Set<String> clusters) throws IOException {

@@ -22,6 +22,7 @@ public final class CatalogConsistencyCheck {
             Catalog.DIRECTORY,
             Repository.LAST_RUN,
             Repository.LAST_DRILLS,
+            SuccessionFile.NAME,
             RepositorySpaceReserve.FILE,
             RepositoryLock.DIRECTORY,
             DirectoryStorage.INCOMING,

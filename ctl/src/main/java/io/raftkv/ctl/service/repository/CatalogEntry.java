@@ -100,9 +100,8 @@ public record CatalogEntry(
             Comparator.comparingLong(CatalogEntry::createdMillis).thenComparing(CatalogEntry::backupId);
 
     /**
-     * Returns the backup that a restore would use. Within a cluster, this is the backup with the highest log position,
-     * regardless of timestamps. Positions are not comparable across clusters, so creation time decides between
-     * clusters.
+     * Returns the newest backup for a summary: the highest log position within a cluster, and the latest creation time
+     * across clusters. This ignores forks, so restores and checks must use a {@link BackupHistory}.
      */
     public static Optional<CatalogEntry> newest(Collection<CatalogEntry> entries) {
         Map<String, CatalogEntry> furthest = new HashMap<>();
@@ -191,6 +190,12 @@ public record CatalogEntry(
                         && Objects.equals(parent, other.parent));
     }
 
+    /** Formats the facts that distinguish this backup from those of other branches. */
+    public String describe() {
+        return id + " (epoch " + epoch + ", index " + last.index() + ", " + keyCount
+                + (keyCount == 1 ? " key" : " keys") + ")";
+    }
+
     public Optional<String> parentId() {
         return Optional.ofNullable(parent);
     }
@@ -248,7 +253,7 @@ public record CatalogEntry(
 
     /** Returns whether both backups are from the same log, so that their indexes are comparable. */
     boolean sharesLogWith(CatalogEntry other) {
-        return clusterId.equals(other.clusterId) && epoch == other.epoch;
+        return end().sharesLogWith(other.end());
     }
 
     private CatalogEntry with(

@@ -1,65 +1,69 @@
 package io.raftkv.ctl.service.repository;
 
+import io.raftkv.api.cluster.HistoryPoint;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 
 /**
- * The parent for the next incremental backup: the newest backup of the same cluster and epoch, if its whole chain is
- * verified.
+ * The chain that the next incremental backup extends: the newest chain of the cluster's branch, if it is verified.
  *
- * @param parent empty if a full backup is required
+ * @param chain empty if a full backup is required
  * @param reason the reason why a full backup is required; empty otherwise
+ * @param branch the backups of the cluster's branch
  */
-public record ParentBackupSelection(Optional<CatalogEntry> parent, String reason) {
+public record ParentBackupSelection(Optional<BackupChain> chain, String reason, List<CatalogEntry> branch) {
+    public static final String FORKED =
+            "the cluster's history has diverged from its last backup, for example because a data directory was reverted";
 
     /**
-     * Selects the parent.
+     * Selects the chain regardless of its age and length.
      *
      * @param entries the entries whose archives exist
-     * @param epoch the cluster's current epoch
+     * @param live the cluster's current state
      */
-    public static ParentBackupSelection of(
-            List<CatalogEntry> entries, String clusterId, long epoch, BackupChainLimit limit, Instant now) {
-        return of(entries, clusterId, epoch, chain -> limit.fullBackupReason(chain, now));
+    public static ParentBackupSelection of(List<CatalogEntry> entries, HistoryPoint live) {
+        BranchTree tree = BranchTree.of(entries, List.of());
+        Optional<BackupBranch> branch = tree.branchesAt(live).stream().findFirst();
+        if (branch.isEmpty()) {
+            return none(noBranchReason(tree.branches(live.clusterId()), live), List.of());
+        }
+        List<CatalogEntry> own = branch.get().entries();
+        BackupChainResolver chains = BackupChainResolver.of(entries);
+        String newest = branch.get().tip().id();
+        Optional<BackupChain> chain = chains.chain(newest);
+        return chains.problem(newest)
+                .or(() -> chain.flatMap(BackupChain::firstUnverified).map(entry -> entry.id() + " is not verified"))
+                .map(problem -> none(problem, own))
+                .orElseGet(() -> new ParentBackupSelection(chain, "", own));
     }
 
-    /** Selects the parent regardless of its chain's age and length. */
-    public static ParentBackupSelection unlimited(List<CatalogEntry> entries, String clusterId, long epoch) {
-        return of(entries, clusterId, epoch, chain -> Optional.empty());
+    /** Returns this selection, or requires a full backup if the chain has reached the limit. */
+    public ParentBackupSelection within(BackupChainLimit limit, Instant now) {
+        return chain.flatMap(selected -> limit.fullBackupReason(selected, now))
+                .map(reached -> none(reached, branch))
+                .orElse(this);
     }
 
-    private static ParentBackupSelection of(
-            List<CatalogEntry> entries,
-            String clusterId,
-            long epoch,
-            Function<BackupChain, Optional<String>> fullBackupReason) {
-        List<CatalogEntry> own = entries.stream()
-                .filter(entry -> entry.clusterId().equals(clusterId))
-                .toList();
-        if (own.isEmpty()) {
-            return none("there is no backup of this cluster yet");
-        }
-        Optional<CatalogEntry> newest =
-                own.stream().filter(entry -> entry.epoch() == epoch).max(CatalogEntry.BY_LOG_POSITION);
-        if (newest.isEmpty()) {
-            return none("the cluster has started a new epoch since its last backup");
-        }
-        BackupChainResolver chains = BackupChainResolver.of(own);
-        Optional<BackupChain> chain = chains.chain(newest.get().id());
-        if (chain.isEmpty()) {
-            return none(chains.problem(newest.get().id()).orElse("the chain of the last backup is broken"));
-        }
-        Optional<CatalogEntry> unverified = chain.get().firstUnverified();
-        if (unverified.isPresent()) {
-            return none(unverified.get().id() + " is not verified");
-        }
-        Optional<String> reached = fullBackupReason.apply(chain.get());
-        return reached.isPresent() ? none(reached.get()) : new ParentBackupSelection(newest, "");
+    public Optional<CatalogEntry> parent() {
+        return chain.map(BackupChain::end);
     }
 
-    private static ParentBackupSelection none(String reason) {
-        return new ParentBackupSelection(Optional.empty(), reason);
+    /** Returns the cause of the gap before the full backup, if the catalog would not show it. */
+    public Optional<String> gapCause() {
+        return Optional.of(reason).filter(FORKED::equals);
+    }
+
+    private static String noBranchReason(List<BackupBranch> branches, HistoryPoint live) {
+        if (branches.isEmpty()) {
+            return "there is no backup of this cluster yet";
+        }
+        return branches.stream().allMatch(branch -> branch.epoch() < live.epoch())
+                ? "the cluster has started a new epoch since its last backup"
+                : FORKED;
+    }
+
+    private static ParentBackupSelection none(String reason, List<CatalogEntry> branch) {
+        return new ParentBackupSelection(Optional.empty(), reason, branch);
     }
 }

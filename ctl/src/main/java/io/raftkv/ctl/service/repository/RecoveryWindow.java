@@ -6,9 +6,10 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
@@ -19,17 +20,17 @@ import java.util.random.RandomGenerator;
  */
 public record RecoveryWindow(String clusterId, List<RecoveryRange> ranges) {
     /**
-     * Computes a cluster's window from the catalog.
+     * Computes the window of one history of a cluster.
      *
      * @param present the entries whose archives exist
      */
-    public static RecoveryWindow of(String clusterId, Catalog catalog, List<CatalogEntry> present) {
-        Predicate<CatalogEntry> own = entry -> entry.clusterId().equals(clusterId);
-        List<CatalogEntry> entries = catalog.entries().stream().filter(own).toList();
-        BackupChainResolver chains =
-                BackupChainResolver.of(present.stream().filter(own).toList());
+    public static RecoveryWindow of(String clusterId, BackupHistory history, List<CatalogEntry> present) {
+        List<CatalogEntry> entries = history.branches().stream()
+                .flatMap(branch -> branch.entries().stream())
+                .toList();
+        BackupChainResolver chains = BackupChainResolver.of(present, history);
         Deque<RecoveryRange> ranges = new ArrayDeque<>();
-        for (BackupChain chain : chains.longestVerified()) {
+        for (BackupChain chain : chainsOldestFirst(history, present)) {
             RecoveryRange previous = ranges.peekLast();
             boolean contiguous = previous == null
                     || previous.epoch() == chain.first().epoch()
@@ -39,6 +40,23 @@ public record RecoveryWindow(String clusterId, List<RecoveryRange> ranges) {
             rangesOf(chain, chains.clockFaults(), gap).forEach(range -> append(ranges, range));
         }
         return new RecoveryWindow(clusterId, List.copyOf(ranges));
+    }
+
+    /** Omits the retired side of a fork within one epoch, whose indexes and times overlap those of the current side. */
+    private static List<BackupChain> chainsOldestFirst(BackupHistory history, List<CatalogEntry> present) {
+        List<BackupChain> chains = new ArrayList<>();
+        Set<Long> epochs = new HashSet<>();
+        for (BackupBranch branch : history.branches()) {
+            if (epochs.add(branch.epoch())) {
+                chains.addAll(
+                        0,
+                        BackupChainResolver.of(present.stream()
+                                        .filter(branch::contains)
+                                        .toList())
+                                .longestVerified());
+            }
+        }
+        return chains;
     }
 
     private static String gapCause(

@@ -274,15 +274,12 @@ public final class Repository {
     /**
      * Looks up a backup.
      *
-     * @param id a backup ID, an ID prefix, an archive name or {@link #LATEST}
+     * @param id a backup ID, an ID prefix or an archive name; {@link BackupSelector} resolves {@link #LATEST}
      * @throws CtlException if no backup matches or the prefix is ambiguous
      */
     public CatalogEntry require(String id) throws IOException {
         Catalog catalog = catalog();
-        if (id.equals(LATEST)) {
-            return catalog.latest()
-                    .orElseThrow(() -> new CtlException(ExitCode.NOT_FOUND, location() + " has no backups"));
-        }
+
         String prefix = BackupId.ofArchive(id).map(BackupId::value).orElse(id);
         List<CatalogEntry> matches = Stream.concat(catalog.entries().stream(), catalog.leaving().stream())
                 .filter(entry -> entry.id().startsWith(prefix))
@@ -301,13 +298,6 @@ public final class Repository {
                             list);
         }
         return exactMatch.orElseGet(() -> matches.get(0));
-    }
-
-    /** Returns a cluster's newest backup. */
-    public CatalogEntry requireLatest(String clusterId) throws IOException {
-        return CatalogEntry.newest(ofCluster(clusterId))
-                .orElseThrow(() ->
-                        new CtlException(ExitCode.NOT_FOUND, location() + " has no backup of cluster " + clusterId));
     }
 
     /** Returns the local directory, or empty for a remote repository. */

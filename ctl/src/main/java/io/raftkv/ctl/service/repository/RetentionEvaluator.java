@@ -1,5 +1,6 @@
 package io.raftkv.ctl.service.repository;
 
+import io.raftkv.api.cluster.HistoryPoint;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -8,15 +9,16 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Decides from the catalog which backups to keep and why, separately for each cluster.
+ * Decides from the catalog which backups to keep and why, separately for each {@link BackupHistory}.
  *
- * <p>Regardless of the policy, it keeps the newest backup with a fully verified chain, all backups of a cluster
+ * <p>Regardless of the policy, it keeps the newest backup with a fully verified chain, all backups of a history
  * without such a backup, and the ancestors of kept or in-progress backups. A backup that is corrupt, or depends on
  * a corrupt or missing backup, does not count toward any rule. Missing or unreadable archives may become available
  * again, so their entries and descendants are kept until that is resolved.
@@ -27,28 +29,36 @@ final class RetentionEvaluator {
     private RetentionEvaluator() {}
 
     /**
+     * Returns the histories to which the policy applies. The running cluster only adds a history, and never retires another,
+     * because it may be a rehearsal copy.
+     */
+    static List<BackupHistory> histories(BranchTree tree, Optional<HistoryPoint> live) {
+        return Stream.concat(tree.histories().stream(), live.map(tree::historyAt).stream())
+                .filter(history -> history.tip().isPresent())
+                .distinct()
+                .toList();
+    }
+
+    /**
      * Applies the policy.
      *
      * @param present the entries whose archives exist
+     * @param histories the result of {@link #histories}
      * @param pinned the IDs to keep regardless of the policy, with the reason for each
      * @return a decision for each entry, newest first
      */
     static List<RetentionDecision> evaluate(
             List<CatalogEntry> entries,
             List<CatalogEntry> present,
+            List<BackupHistory> histories,
             BackupRetentionPolicy policy,
             Map<String, String> pinned) {
         Map<String, List<String>> reasons = new HashMap<>();
-        Map<String, List<CatalogEntry>> clusters = new TreeMap<>();
         entries.forEach(entry -> reasons.put(entry.id(), new ArrayList<>()));
-        for (CatalogEntry entry : present) {
-            clusters.computeIfAbsent(entry.clusterId(), unused -> new ArrayList<>())
-                    .add(entry);
-        }
-        clusters.values().forEach(cluster -> {
-            cluster.sort(CatalogEntry.BY_LOG_POSITION.reversed());
-            evaluateCluster(cluster, policy, reasons);
-        });
+        BackupChainResolver chains = BackupChainResolver.of(present);
+        Set<String> superseded = superseded(present, histories, MergePolicy.GRACE_PERIOD);
+        histories.forEach(history -> evaluateHistory(history.filter(present), chains, superseded, policy, reasons));
+        keepForks(histories, reasons);
         pinned.forEach(
                 (id, reason) -> reasons.getOrDefault(id, new ArrayList<>()).add(reason));
         keepUnavailable(entries, present, reasons);
@@ -63,17 +73,61 @@ final class RetentionEvaluator {
      * Keeps everything except the archives that merges have superseded. The parameters are those of {@link #evaluate}.
      */
     static List<RetentionDecision> evaluateMerges(
-            List<CatalogEntry> entries, List<CatalogEntry> present, Duration gracePeriod, Map<String, String> pinned) {
+            List<CatalogEntry> entries,
+            List<CatalogEntry> present,
+            List<BackupHistory> histories,
+            Duration gracePeriod,
+            Map<String, String> pinned) {
+        return evaluateDeletion(entries, superseded(present, histories, gracePeriod), pinned);
+    }
+
+    /** Keeps everything except the given backups, and those too if they are pinned or a kept backup needs them. */
+    static List<RetentionDecision> evaluateDeletion(
+            List<CatalogEntry> entries, Set<String> ids, Map<String, String> pinned) {
         Map<String, List<String>> reasons = new HashMap<>();
-        entries.forEach(entry -> reasons.put(entry.id(), new ArrayList<>(List.of("not superseded"))));
-        present.stream().collect(Collectors.groupingBy(CatalogEntry::clusterId)).values().stream()
-                .flatMap(cluster -> MergePolicy.superseded(cluster, gracePeriod).stream())
-                .filter(id -> !pinned.containsKey(id))
-                .forEach(id -> reasons.get(id).clear());
+        entries.forEach(entry -> reasons.put(
+                entry.id(), new ArrayList<>(ids.contains(entry.id()) ? List.of() : List.of("not selected"))));
+        pinned.forEach(
+                (id, reason) -> reasons.getOrDefault(id, new ArrayList<>()).add(reason));
         keepAncestors(entries, reasons);
         return newestFirst(entries).stream()
                 .map(entry -> decision(entry, reasons.get(entry.id())))
                 .toList();
+    }
+
+    /** Returns the IDs of the archives that merges have superseded on every branch that contains them. */
+    private static Set<String> superseded(
+            List<CatalogEntry> present, List<BackupHistory> histories, Duration gracePeriod) {
+        Map<String, Boolean> everywhere = new HashMap<>();
+        histories.stream()
+                .flatMap(history -> history.branches().stream())
+                .distinct()
+                .forEach(branch -> {
+                    List<CatalogEntry> own =
+                            present.stream().filter(branch::contains).toList();
+                    Set<String> merged = MergePolicy.superseded(own, gracePeriod);
+                    own.forEach(
+                            entry -> everywhere.merge(entry.id(), merged.contains(entry.id()), Boolean::logicalAnd));
+                });
+        return everywhere.keySet().stream().filter(everywhere::get).collect(Collectors.toSet());
+    }
+
+    /**
+     * Keeps the newest backup that shows that two histories differ, which is normally the tip. Without it, one history could
+     * pass for the continuation of the other.
+     */
+    private static void keepForks(List<BackupHistory> histories, Map<String, List<String>> reasons) {
+        for (BackupHistory history : histories) {
+            for (BackupHistory other : histories) {
+                CatalogEntry otherTip = other.tip().orElseThrow();
+                history.branches().get(0).entries().stream()
+                        .filter(entry -> entry.clusterId().equals(otherTip.clusterId())
+                                && !history.contains(otherTip)
+                                && !entry.sharesLogWith(otherTip))
+                        .findFirst()
+                        .ifPresent(entry -> reasons.get(entry.id()).add("no other branch has replaced its branch"));
+            }
+        }
     }
 
     /**
@@ -107,19 +161,22 @@ final class RetentionEvaluator {
                 .toList();
     }
 
-    private static void evaluateCluster(
-            List<CatalogEntry> newestFirst, BackupRetentionPolicy policy, Map<String, List<String>> reasons) {
-        BackupChainResolver chains = BackupChainResolver.of(newestFirst);
+    private static void evaluateHistory(
+            List<CatalogEntry> newestFirst,
+            BackupChainResolver chains,
+            Set<String> superseded,
+            BackupRetentionPolicy policy,
+            Map<String, List<String>> reasons) {
         CatalogEntry verified = newestFirst.stream()
                 .filter(entry -> isVerified(chains, entry))
                 .findFirst()
                 .orElse(null);
         if (verified == null) {
-            newestFirst.forEach(entry -> reasons.get(entry.id()).add("no backup of this cluster is verified"));
+            newestFirst.forEach(entry -> reasons.get(entry.id()).add("no backup of its branch is verified"));
             return;
         }
         reasons.get(verified.id()).add("the newest verified backup");
-        Set<String> superseded = MergePolicy.superseded(newestFirst, MergePolicy.GRACE_PERIOD);
+
         List<CatalogEntry> candidates = newestFirst.stream()
                 .filter(entry -> isUsable(chains, entry) && !superseded.contains(entry.id()))
                 .toList();
@@ -209,7 +266,8 @@ final class RetentionEvaluator {
 
     private static RetentionDecision decision(CatalogEntry entry, List<String> reasons) {
         if (!reasons.isEmpty()) {
-            return new RetentionDecision(entry, true, reasons);
+            return new RetentionDecision(
+                    entry, true, reasons.stream().distinct().toList());
         }
         boolean bad = entry.verification() != null && !entry.verification().good();
         return new RetentionDecision(

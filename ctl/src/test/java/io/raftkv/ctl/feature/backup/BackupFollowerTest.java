@@ -16,6 +16,7 @@ import io.raftkv.ctl.service.repository.BackupChain;
 import io.raftkv.ctl.service.repository.BackupChainLimit;
 import io.raftkv.ctl.service.repository.BackupChainResolver;
 import io.raftkv.ctl.service.repository.BackupRetentionPolicy;
+import io.raftkv.ctl.service.repository.BranchTree;
 import io.raftkv.ctl.service.repository.CatalogConsistencyCheck;
 import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.CrashingStorage;
@@ -50,6 +51,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -333,6 +335,42 @@ final class BackupFollowerTest {
     }
 
     @Test
+    void shouldCreateAFullBackupWhenTheRepositoryOfAnIdleClusterIsInitializedAgain() throws IOException {
+        UUID former = repository().marker().id();
+        new LocalDisk().deleteTree(directory);
+        Repository.init(DirectoryStorage.of(directory), Optional.empty(), Optional.empty(), now);
+
+        assertThatThrownBy(follower::step).hasMessageContaining("was deleted");
+        follower.step();
+
+        assertThat(entries()).hasSize(1);
+        assertThat(cluster.position.repository())
+                .isEqualTo(repository().marker().id());
+        assertThat(cluster.released).containsExactly(former);
+    }
+
+    @Test
+    void shouldRetryAnUploadWithinOneInterval() throws IOException {
+        cluster.refusesTemporarily = true;
+        List<Long> delays = new ArrayList<>();
+        for (int attempt = 0; attempt < 8; attempt++) {
+            assertThatThrownBy(() -> writeAndStep(1)).isInstanceOf(ContinuationRefusedException.class);
+            delays.add(follower.retryDelayAfterFailure().toMillis());
+        }
+        assertThat(delays).containsExactly(250L, 500L, 1000L, 2000L, 4000L, 8000L, 10_000L, 10_000L);
+    }
+
+    @Test
+    void shouldStartANewChainIfTheParentsLastEntryWasWrittenAgainInTheSameTerm() throws IOException {
+        cluster.followsStampMillis = newestChain().end().lastStampMillis() + 1;
+
+        writeAndStep(1);
+
+        assertThat(entries()).extracting(CatalogEntry::parent).containsExactly(null, null);
+        assertThat(newestChain().first().fullReason()).contains("diverged");
+    }
+
+    @Test
     void shouldReportOnlyRestorableMomentsWhenAnyOneFileIsDeletedOrDamaged() throws IOException {
         writeAndStep(3);
         Map<Path, byte[]> files = new TreeMap<>();
@@ -472,7 +510,10 @@ final class BackupFollowerTest {
 
     private List<RecoveryRange> ranges() throws IOException {
         return RecoveryWindow.of(
-                        DataDirectoryFixture.CLUSTER.toString(), repository().catalog(), entries())
+                        DataDirectoryFixture.CLUSTER.toString(),
+                        BranchTree.read(repository())
+                                .protecting(DataDirectoryFixture.CLUSTER.toString(), Optional.empty()),
+                        entries())
                 .ranges();
     }
 }

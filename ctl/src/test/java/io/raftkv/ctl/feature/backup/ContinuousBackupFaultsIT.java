@@ -171,7 +171,9 @@ final class ContinuousBackupFaultsIT {
     /** Pauses the node that supplied the last archive, so that the next request hangs. */
     private void pauseSourceNode() throws Exception {
         String creator = Repository.open(DirectoryStorage.of(repository))
-                .require(Repository.LATEST)
+                .catalog()
+                .latest()
+                .orElseThrow()
                 .createdBy();
         String node = creator.substring(0, creator.indexOf(' '));
         cluster.run("playground", "pause", node);

@@ -14,6 +14,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /** A cluster that produces real archives from a log on disk, in which entry N has the timestamp 1000 + N. */
@@ -23,8 +26,10 @@ final class FakeFollowedCluster implements FollowedCluster, BackupFetcher {
     private final Path data;
     long applied = FIRST_INDEX;
     long firstRetained;
+    Long followsStampMillis;
     boolean refusesTemporarily;
     BackupPosition position;
+    final List<UUID> released = new ArrayList<>();
     private long lastChange;
 
     FakeFollowedCluster(Path data) throws IOException {
@@ -67,6 +72,11 @@ final class FakeFollowedCluster implements FollowedCluster, BackupFetcher {
     }
 
     @Override
+    public void release(UUID repository) {
+        released.add(repository);
+    }
+
+    @Override
     public BackupFetcher fetcher(Duration span) {
         return this;
     }
@@ -83,6 +93,7 @@ final class FakeFollowedCluster implements FollowedCluster, BackupFetcher {
         }
         ArchivedStateSummary end =
                 DataDirectoryFixture.source(data, applied, applied).end();
-        return PreparedBackup.of(new LocalDisk(), new BackupSource(parent, data, end, "test"), Instant.now());
+        return PreparedBackup.of(
+                new LocalDisk(), new BackupSource(parent, data, end, "test", null, followsStampMillis), Instant.now());
     }
 }

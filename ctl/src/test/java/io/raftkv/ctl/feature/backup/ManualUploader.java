@@ -69,7 +69,7 @@ final class ManualUploader {
     void prune(Optional<BackupRetentionPolicy> retention) throws IOException {
         repository.prune(
                 new FollowSettings(INTERVAL, new BackupChainLimit(Duration.ofDays(1)), retention, Set.of()),
-                chain.end().clusterId());
+                chain.end().end());
     }
 
     private void write() throws IOException {

@@ -114,7 +114,7 @@ final class SimulatedWeek {
                                 .orElseThrow();
                 fetched.put(entry.id(), chain);
                 if (step >= STEPS - UNABRIDGED_STEPS && entry.mergeLevel() > MergePolicy.FIRST_LEVEL) {
-                    continuous.prune(settings, chain.end().clusterId());
+                    continuous.prune(settings, chain.end().end());
                 }
             }
         }

@@ -46,7 +46,16 @@ final class HostUnpackerTest {
         RestorePoint point = new RestorePointSearch(new LocalDisk(), Optional.empty())
                 .find(List.of(archive), RestoreTarget.LATEST, BackupProgressListener.NONE);
         RestoreParameters parameters = new RestoreParameters(
-                archive.toString(), List.of(), null, RestorePointSummary.of(point), null, "prod", List.of(), 0, null);
+                archive.toString(),
+                List.of(),
+                null,
+                RestorePointSummary.of(point),
+                null,
+                "prod",
+                List.of(),
+                0,
+                null,
+                null);
         Path program = Files.writeString(home.resolve("agent"), AGENT.formatted(home));
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
         Path staging = Files.createDirectory(home.resolve("staging"));

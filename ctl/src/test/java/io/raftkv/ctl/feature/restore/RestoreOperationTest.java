@@ -46,6 +46,7 @@ final class RestoreOperationTest {
                         new RestoreDestination("node1", "/data", "/data.backup.1", true),
                         new RestoreDestination("node2", "/data", null, true)),
                 0,
+                null,
                 null);
         assertThat(parameters.bootstrapStep()).isEqualTo(FOUNDS);
         List<Step> steps = Stream.of("unpack", "stop", "put in place", "start node1", "start node2")

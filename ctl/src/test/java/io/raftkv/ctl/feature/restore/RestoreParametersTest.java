@@ -41,7 +41,8 @@ final class RestoreParametersTest {
                 "prod",
                 List.of(new RestoreDestination("node1", "/d", "/e", true)),
                 4096,
-                "sftp://host/srv");
+                "sftp://host/srv",
+                null);
 
         RestoreParameters read =
                 Procedure.readParameters(Json.mapper().valueToTree(parameters), RestoreParameters.class);

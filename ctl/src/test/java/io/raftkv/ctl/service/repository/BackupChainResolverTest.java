@@ -57,7 +57,10 @@ final class BackupChainResolverTest {
         histories.forEach(history -> entries.addAll(history.backups));
         entries.removeIf(entry -> random.nextInt(10) == 0);
         Collections.shuffle(entries, random);
-        chains = BackupChainResolver.of(entries);
+        List<BackupBranch> branches = newestFirst(entries).stream()
+                .map(history -> new BackupBranch(history.backups))
+                .toList();
+        chains = BackupChainResolver.of(entries, new BackupHistory(branches));
     }
 
     private Optional<CatalogEntry> entry(String id) {
@@ -268,7 +271,12 @@ final class BackupChainResolverTest {
         List<CatalogEntry> both = List.of(newest, ahead);
 
         assertThat(BackupChainResolver.of(both).newest().map(BackupChain::end)).contains(newest);
-        assertThat(RetentionEvaluator.evaluate(both, both, new BackupRetentionPolicy(1, 0, 0, 0, 0), Map.of()))
+        assertThat(RetentionEvaluator.evaluate(
+                        both,
+                        both,
+                        BranchTree.of(both, List.of()).histories(),
+                        new BackupRetentionPolicy(1, 0, 0, 0, 0),
+                        Map.of()))
                 .filteredOn(RetentionDecision::kept)
                 .extracting(RetentionDecision::entry)
                 .containsExactly(newest);

@@ -47,7 +47,7 @@ final class BackupPrunerTest {
     private void prune(BackupRetentionPolicy policy) throws IOException {
         try (RepositoryLock lock = repository.lockExclusive("backup prune", ignored -> {})) {
             BackupPruner prune = new BackupPruner(repository, lock, Clock.systemUTC());
-            prune.execute(prune.decide(policy, Set.of()), ignored -> {});
+            prune.execute(prune.decide(policy, Set.of(), Optional.empty()), ignored -> {});
         }
     }
 

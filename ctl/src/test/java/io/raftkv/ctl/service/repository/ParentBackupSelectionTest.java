@@ -3,6 +3,7 @@ package io.raftkv.ctl.service.repository;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkv.api.cluster.HistoryPoint;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -28,7 +29,8 @@ final class ParentBackupSelectionTest {
     }
 
     private static ParentBackupSelection choose(List<CatalogEntry> entries, long epoch, Duration later) {
-        return ParentBackupSelection.of(entries, "one", epoch, DAILY, START.plus(later));
+        return ParentBackupSelection.of(entries, HistoryPoint.startOfEpoch("one", epoch))
+                .within(DAILY, START.plus(later));
     }
 
     @Test
@@ -42,7 +44,9 @@ final class ParentBackupSelectionTest {
     void shouldStartNewChainForDifferentClusterOrEpoch() {
         assertThat(choose(List.of(), 1, Duration.ZERO).reason()).isEqualTo("there is no backup of this cluster yet");
         assertThat(choose(chain(2), 2, Duration.ofHours(1)).reason()).contains("started a new epoch");
-        assertThat(ParentBackupSelection.of(chain(2), "two", 1, DAILY, START).parent())
+        assertThat(ParentBackupSelection.of(chain(2), HistoryPoint.startOfEpoch("two", 1))
+                        .within(DAILY, START)
+                        .parent())
                 .isEmpty();
     }
 
@@ -61,13 +65,17 @@ final class ParentBackupSelectionTest {
 
         for (String still : List.of("2026-01-01T04:00", "2026-01-02T02:29")) {
             Instant now = LocalDateTime.parse(still).atZone(berlin).toInstant();
-            assertThat(ParentBackupSelection.of(chain, "one", 1, at, now).parent())
+            assertThat(ParentBackupSelection.of(chain, HistoryPoint.startOfEpoch("one", 1))
+                            .within(at, now)
+                            .parent())
                     .as(still)
                     .isPresent();
         }
         for (String due : List.of("2026-01-02T02:30", "2026-01-02T09:15", "2026-01-05T01:00")) {
             Instant now = LocalDateTime.parse(due).atZone(berlin).toInstant();
-            assertThat(ParentBackupSelection.of(chain, "one", 1, at, now).reason())
+            assertThat(ParentBackupSelection.of(chain, HistoryPoint.startOfEpoch("one", 1))
+                            .within(at, now)
+                            .reason())
                     .as(due)
                     .startsWith("a full backup is due each day at 02:30");
         }

@@ -109,7 +109,7 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
     private static void prune(Repository repository) throws IOException {
         try (RepositoryLock lock = repository.lockExclusive("backup prune", ignored -> {})) {
             BackupPruner prune = new BackupPruner(repository, lock, Clock.systemUTC());
-            prune.execute(prune.decide(ONE, Set.of()), ignored -> {});
+            prune.execute(prune.decide(ONE, Set.of(), Optional.empty()), ignored -> {});
         }
     }
 

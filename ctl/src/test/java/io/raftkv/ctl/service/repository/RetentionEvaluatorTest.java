@@ -43,7 +43,8 @@ final class RetentionEvaluatorTest {
                     .filter(entry -> missingShare == 0 || random.nextInt(missingShare) > 0)
                     .toList();
 
-            List<RetentionDecision> decisions = RetentionEvaluator.evaluate(shuffled, present, policy, held);
+            List<RetentionDecision> decisions = RetentionEvaluator.evaluate(
+                    shuffled, present, BranchTree.of(shuffled, List.of()).histories(), policy, held);
 
             Set<String> kept = decisions.stream()
                     .filter(RetentionDecision::kept)
@@ -188,8 +189,12 @@ final class RetentionEvaluatorTest {
         CatalogEntry child = CatalogEntryFixtures.verified(START.plusSeconds(120), failed.id());
         List<CatalogEntry> entries = List.of(older, failed, child);
 
-        List<RetentionDecision> decisions =
-                RetentionEvaluator.evaluate(entries, entries, new BackupRetentionPolicy(1, 0, 0, 0, 0), Map.of());
+        List<RetentionDecision> decisions = RetentionEvaluator.evaluate(
+                entries,
+                entries,
+                BranchTree.of(entries, List.of()).histories(),
+                new BackupRetentionPolicy(1, 0, 0, 0, 0),
+                Map.of());
 
         assertThat(decisions)
                 .filteredOn(RetentionDecision::kept)
