@@ -49,9 +49,7 @@ final class ArchiveChainValidator {
                             + describe(end.last()));
         }
         if (!next.continues(end.end())) {
-            throw invalid(
-                    next,
-                    "it is from another history, for example because the node's data directory was reverted in between");
+            throw new SplicedChainException(next.archive(), end.archive());
         }
         end = next;
         stampMillis = Math.max(stampMillis, next.lastStampMillis());

@@ -5,7 +5,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /** Signals that an archive must not be restored because it has missing, unexpected, corrupt or malicious content. */
-public sealed class BackupInvalidException extends IOException permits BackupUnreadableException {
+public sealed class BackupInvalidException extends IOException
+        permits BackupUnreadableException, SplicedChainException {
     private static final long serialVersionUID = 1L;
 
     private final transient Path archive;

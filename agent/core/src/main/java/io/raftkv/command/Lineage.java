@@ -48,7 +48,10 @@ public record Lineage(List<TermStart> starts) {
 
     /** Returns the lineage of an epoch that begins in the current term. */
     public Lineage forNewEpoch() {
-        return new Lineage(starts.subList(Math.max(0, starts.size() - 1), starts.size()));
+        return new Lineage(starts.stream()
+                .skip(Math.max(0, starts.size() - 1))
+                .map(TermStart::beginningEpoch)
+                .toList());
     }
 
     /** Returns the lineage without the terms that start after the index. */
@@ -58,9 +61,9 @@ public record Lineage(List<TermStart> starts) {
                 .toList());
     }
 
-    /** Returns whether a log with this lineage cannot contain the position. */
+    /** Returns whether an epoch with this lineage cannot contain the position. */
     public boolean contradicts(LogPosition position) {
-        return starts.stream().anyMatch(start -> start.contradicts(position));
+        return starts.stream().anyMatch(start -> start.contradicts(position) || start.beginsEpochAfter(position));
     }
 
     /** Returns whether one log cannot have both lineages. */

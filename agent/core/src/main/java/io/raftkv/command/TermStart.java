@@ -9,7 +9,8 @@ import java.util.regex.Pattern;
 /**
  * The first entry with commands in one Raft term.
  *
- * @param previous the applied position just before the entry, in an earlier term
+ * @param previous the applied position just before the entry, in an earlier term; {@link LogPosition#START} if this term
+ *     begins its epoch
  * @param fingerprint a digest of the entry's timestamp and the state after the entry, as 16 hexadecimal digits
  */
 public record TermStart(LogPosition previous, LogPosition position, String fingerprint) {
@@ -35,6 +36,15 @@ public record TermStart(LogPosition previous, LogPosition position, String finge
         // A leader begins its term with an entry that has no commands (Raft paper, section 8).
         boolean replacedByElection = other.term() < position.term() && other.index() == position.index() - 1;
         return replacedByElection || previous.contradicts(other) || position.contradicts(other);
+    }
+
+    TermStart beginningEpoch() {
+        return new TermStart(LogPosition.START, position, fingerprint);
+    }
+
+    /** Returns whether this term begins its epoch, and the position is an entry of an earlier term. */
+    boolean beginsEpochAfter(LogPosition other) {
+        return previous.equals(LogPosition.START) && other.index() > 0 && other.term() < position.term();
     }
 
     /** Returns whether one log cannot contain both term starts. */

@@ -71,9 +71,7 @@ final class ChainExtender {
     /** Backs up the cluster's changes, with at most one full backup. After a failure, it can be called again. */
     void catchUp(ChainTarget target, HistoryPoint live) throws IOException {
         boolean started = !isOn(live) && select(target, live);
-        if (state instanceof AfterGap gap) {
-            closeGap(target, gap);
-        }
+
         try {
             extendIfDue(target);
         } catch (ContinuationRefusedException e) {
@@ -84,8 +82,11 @@ final class ChainExtender {
         }
     }
 
-    /** Extends the selected chain, without falling back to a full backup. */
+    /** Closes any gap and extends the selected chain, without falling back to a full backup. */
     void extendIfDue(ChainTarget target) throws IOException {
+        if (state instanceof AfterGap gap) {
+            closeGap(target, gap);
+        }
         BackupChain chain = chain().orElseThrow();
         if (state instanceof Overtaken || target.isDue(chain)) {
             state = target.extend(chain).<State>map(Current::new).orElseGet(Unselected::new);

@@ -5,6 +5,7 @@ import io.raftkv.backup.BackupKey;
 import io.raftkv.backup.RestorePoint;
 import io.raftkv.backup.RestorePointSearch;
 import io.raftkv.backup.RestoreTarget;
+import io.raftkv.backup.SplicedChainException;
 import io.raftkv.ctl.base.host.AgentBinaryLocator;
 import io.raftkv.ctl.base.host.OfflineAgentRunner;
 import io.raftkv.ctl.base.output.CtlException;
@@ -94,7 +95,16 @@ final class ChainReplayCheck {
             BackupChain longest = Collections.max(
                     unchecked,
                     Comparator.comparingLong(chain -> chain.end().last().index()));
-            Optional<Map<Long, String>> hashes = tryReplay(longest, unchecked);
+            Optional<Map<Long, String>> hashes;
+            try {
+                hashes = tryReplay(longest, unchecked);
+            } catch (SplicedChainException e) {
+                CatalogEntry spliced =
+                        repository.require(e.archive().getFileName().toString());
+                verifier.recordFailedReplay(spliced, e.reason());
+                unchecked.removeIf(chain -> chain.contains(spliced.id()));
+                continue;
+            }
             if (hashes.isEmpty()) {
                 return false;
             }
@@ -136,6 +146,8 @@ final class ChainReplayCheck {
                     chain,
                     e.getMessage() + "; test it with raftkvctl backup drill "
                             + chain.end().id());
+        } catch (SplicedChainException e) {
+            throw e; // the manifests already show the splice
         } catch (IOException e) {
             warnNotReplayed(chain, ErrorMessages.of(e));
         } finally {

@@ -56,7 +56,8 @@ record ClusterArchives(
             invocation.output().warnUnlessQuiet(repository.location() + " only has backups of other clusters");
         }
         BranchTree tree = BranchTree.read(repository);
-        BackupHistory history = tree.protecting(cluster, LiveHistory.find(invocation));
+        BackupHistory history =
+                tree.protecting(cluster, LiveHistory.find(invocation)).withOneBranchPerEpoch();
         if (!history.branches().containsAll(tree.branches(cluster))) {
             invocation
                     .output()

@@ -114,7 +114,7 @@ public record BackupChain(List<CatalogEntry> archives) {
         return archives.stream().flatMap(entry -> entry.checkFailure().stream()).findFirst();
     }
 
-    boolean contains(String id) {
+    public boolean contains(String id) {
         return archives.stream().anyMatch(entry -> entry.id().equals(id));
     }
 

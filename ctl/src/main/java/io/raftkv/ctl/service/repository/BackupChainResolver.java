@@ -102,7 +102,6 @@ public final class BackupChainResolver {
         boolean follows = parent.clusterId().equals(entry.clusterId())
                 && parent.epoch() == entry.epoch()
                 && parent.last().equals(entry.snapshot())
-                
                 && !unresolved.contains(parent);
         return follows
                 ? Optional.empty()
@@ -161,7 +160,8 @@ public final class BackupChainResolver {
     /** Returns the faults that keep chains from being restored by time. */
     public ClockFaults clockFaults() {
         if (clockFaults == null) {
-            clockFaults = ClockFaults.of(byId.values().stream().filter(this::isSelectable).toList());
+            clockFaults = ClockFaults.of(
+                    byId.values().stream().filter(this::isSelectable).toList());
         }
         return clockFaults;
     }
@@ -219,10 +219,13 @@ public final class BackupChainResolver {
         return choose(related, target, location);
     }
 
-    private boolean isSelectable(CatalogEntry entry) { return branches.stream().anyMatch(branch -> branch.test(entry)); }
+    private boolean isSelectable(CatalogEntry entry) {
+        return branches.stream().anyMatch(branch -> branch.test(entry));
+    }
 
-private ChainSelection choose(List<BackupChain> all, RestoreTarget target, String location) {
-List<BackupChain> chains = all.stream().filter(chain -> isSelectable(chain.end())).toList();
+    private ChainSelection choose(List<BackupChain> all, RestoreTarget target, String location) {
+        List<BackupChain> chains =
+                all.stream().filter(chain -> isSelectable(chain.end())).toList();
         if (!(target instanceof RestoreTarget.AtTime at)) {
             return chooseAmong(chains, target, location);
         }
@@ -243,8 +246,7 @@ List<BackupChain> chains = all.stream().filter(chain -> isSelectable(chain.end()
             best(history, target).ifPresent(best::add);
         }
         if (best.isEmpty()) {
-            throw notCovered(
-                    chains, target, location);
+            throw notCovered(chains, target, location);
         }
         boolean latest = target instanceof RestoreTarget.Latest;
         return new ChainSelection(

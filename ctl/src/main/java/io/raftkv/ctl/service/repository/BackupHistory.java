@@ -1,5 +1,6 @@
 package io.raftkv.ctl.service.repository;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +38,13 @@ public record BackupHistory(List<BackupBranch> branches) {
     /** Returns the newest of the entries that belong to this history. */
     public Optional<CatalogEntry> newest(List<CatalogEntry> entries) {
         return filter(entries).stream().findFirst();
+    }
+
+    /** Omits the retired sides of forks within an epoch, whose indexes and times overlap those of the current side. */
+    public BackupHistory withOneBranchPerEpoch() {
+        Map<Long, BackupBranch> byEpoch = new LinkedHashMap<>();
+        branches.forEach(branch -> byEpoch.putIfAbsent(branch.epoch(), branch));
+        return new BackupHistory(List.copyOf(byEpoch.values()));
     }
 
     /** Returns the newest backup, whether or not it can be restored. */

@@ -62,7 +62,7 @@ public record BackupSelector(
         try {
             return BackupChainResolver.of(available, history).choose(target, location);
         } catch (PointNotCoveredException e) {
-            
+
             CatalogEntry other = tree.branches().stream()
                     .flatMap(branch -> covering(new BackupHistory(List.of(branch)), target).stream())
                     .filter(entry -> !history.contains(entry)

@@ -10,14 +10,11 @@ import io.raftkv.command.Lineage;
 import io.raftkv.command.LogPosition;
 import io.raftkv.snapshot.SnapshotManifest;
 import io.raftkv.util.Check;
-import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.BinaryOperator;
 
 /**
  * The catalog's metadata for one archive, sufficient to select a backup without opening any archive.
@@ -100,13 +97,11 @@ public record CatalogEntry(
             Comparator.comparingLong(CatalogEntry::createdMillis).thenComparing(CatalogEntry::backupId);
 
     /**
-     * Returns the newest backup for a summary: the highest log position within a cluster, and the latest creation time
-     * across clusters. This ignores forks, so restores and checks must use a {@link BackupHistory}.
+     * Returns the newest backup for a summary: the end of the branch that was backed up last. That branch need not be the
+     * current one, so restores and checks must use a {@link BackupHistory}.
      */
-    public static Optional<CatalogEntry> newest(Collection<CatalogEntry> entries) {
-        Map<String, CatalogEntry> furthest = new HashMap<>();
-        entries.forEach(entry -> furthest.merge(entry.clusterId(), entry, BinaryOperator.maxBy(BY_LOG_POSITION)));
-        return furthest.values().stream().max(BY_CREATION_TIME);
+    public static Optional<CatalogEntry> newest(List<CatalogEntry> entries) {
+        return BackupBranch.split(entries).stream().map(BackupBranch::tip).max(BY_CREATION_TIME);
     }
 
     /** Creates the entry for an archive that has just been verified. */

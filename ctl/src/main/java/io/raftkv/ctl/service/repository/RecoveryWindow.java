@@ -6,10 +6,8 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
@@ -42,19 +40,11 @@ public record RecoveryWindow(String clusterId, List<RecoveryRange> ranges) {
         return new RecoveryWindow(clusterId, List.copyOf(ranges));
     }
 
-    /** Omits the retired side of a fork within one epoch, whose indexes and times overlap those of the current side. */
     private static List<BackupChain> chainsOldestFirst(BackupHistory history, List<CatalogEntry> present) {
         List<BackupChain> chains = new ArrayList<>();
-        Set<Long> epochs = new HashSet<>();
-        for (BackupBranch branch : history.branches()) {
-            if (epochs.add(branch.epoch())) {
-                chains.addAll(
-                        0,
-                        BackupChainResolver.of(present.stream()
-                                        .filter(branch::contains)
-                                        .toList())
-                                .longestVerified());
-            }
+        for (BackupBranch branch : history.withOneBranchPerEpoch().branches()) {
+            List<CatalogEntry> own = present.stream().filter(branch::contains).toList();
+            chains.addAll(0, BackupChainResolver.of(own).longestVerified());
         }
         return chains;
     }

@@ -94,6 +94,8 @@ final class FakeFollowedCluster implements FollowedCluster, BackupFetcher {
         ArchivedStateSummary end =
                 DataDirectoryFixture.source(data, applied, applied).end();
         return PreparedBackup.of(
-                new LocalDisk(), new BackupSource(parent, data, end, "test", null, followsStampMillis), Instant.now());
+                new LocalDisk(),
+                new BackupSource(parent, data, end, "test", null, followsStampMillis, null),
+                Instant.now());
     }
 }

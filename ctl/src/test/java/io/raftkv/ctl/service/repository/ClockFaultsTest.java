@@ -68,7 +68,8 @@ final class ClockFaultsTest {
         assertThat(fullBackupReason(last)).isEmpty();
         assertThat(choose(7)).isEqualTo(last);
         assertRefused(3, 5);
-        RecoveryWindow window = RecoveryWindow.of("one", new Catalog(entries, List.of(), List.of()), entries);
+        RecoveryWindow window = RecoveryWindow.of(
+                "one", BranchTree.of(entries, List.of()).protecting("one", Optional.empty()), entries);
         assertThat(window.ranges())
                 .extracting(range -> range.clockFault() != null)
                 .containsExactly(false, true, false);
