@@ -1,0 +1,232 @@
+package io.raftkv.ctl.feature.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.cluster.HistoryPoint;
+import io.raftkv.backup.RestoreTarget;
+import io.raftkv.campaign.Campaign;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.service.repository.BackupChain;
+import io.raftkv.ctl.service.repository.BackupRetentionPolicy;
+import io.raftkv.ctl.service.repository.BackupSelector;
+import io.raftkv.ctl.service.repository.CatalogEntry;
+import io.raftkv.ctl.service.repository.Successor;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Generates histories with forks, and compares every selected restore with a model that knows each entry's true time and
+ * predecessor. Parent selection, restore selection and retention are real; the nodes and archives are simulated.
+ */
+final class ForkedHistoryPropertyTest {
+    private static final int EVENTS = 25;
+    private static final long JUMP_MILLIS = Duration.ofDays(30).toMillis();
+
+    private enum Event {
+        WRITE,
+        BACKUP,
+        FULL_BACKUP,
+        MERGE,
+        RESTART,
+        COPY_VOLUME,
+        REVERT_VOLUME,
+        RESTORE,
+        ABORTED_RESTORE,
+        START_REHEARSAL,
+        REHEARSAL_BACKUP,
+        REHEARSAL_PRUNE,
+        CLOCK_JUMP,
+        PRUNE
+    }
+
+    private int timesRestored;
+    private int timesRefused;
+
+    @Test
+    void shouldRestoreTheModelsStateOrRefuseAndNeverPruneTheNewestBackup() {
+        Campaign.of("forked histories", 2_000, 100_000).forEachSeed(seed -> new Scenario(new Random(seed)).run());
+
+        assertThat(timesRestored).as("restores to a random time").isGreaterThan(timesRefused / 10);
+    }
+
+    private final class Scenario {
+        private final Random random;
+        private final ModelRepository repository = new ModelRepository();
+        private final Instant start = repository.now();
+        private final ModelCluster production = new ModelCluster(repository, ModelEntry.ORIGIN);
+        private final List<Event> events = new ArrayList<>();
+        private ModelCluster.Volume copy = production.volume;
+        private Optional<ModelCluster> rehearsal = Optional.empty();
+
+        /** Whether production has had no backup since a revert, so that the repository alone cannot know of the revert. */
+        private boolean revertIsHidden;
+
+        Scenario(Random random) {
+            this.random = random;
+        }
+
+        void run() throws IOException {
+            production.backUp(true);
+            // Each history uses only some kinds of event, so that quiet histories occur too.
+            List<Event> kinds = Stream.concat(
+                            Stream.of(Event.WRITE, Event.BACKUP),
+                            Stream.of(Event.values()).filter(event -> random.nextInt(3) > 0))
+                    .toList();
+            for (int step = 0; step < EVENTS; step++) {
+                repository.advance(Duration.ofMinutes(2 + random.nextInt(600)));
+                Event event = kinds.get(random.nextInt(kinds.size()));
+                events.add(event);
+                apply(event);
+                checkRestores(Optional.of(production.point()));
+                if (!revertIsHidden) {
+                    checkRestores(Optional.empty());
+                }
+            }
+        }
+
+        private void apply(Event event) throws IOException {
+            switch (event) {
+                case WRITE -> IntStream.rangeClosed(0, random.nextInt(4)).forEach(write -> production.append(0));
+                case BACKUP -> production.backUp(random.nextBoolean());
+                case FULL_BACKUP, MERGE -> production.runJob(event == Event.MERGE);
+                case RESTART, CLOCK_JUMP -> {
+                    production.skewMillis =
+                            event == Event.RESTART ? 0 : random.nextBoolean() ? JUMP_MILLIS : -JUMP_MILLIS;
+                    restartWith(production.volume);
+                }
+                case COPY_VOLUME -> copy = production.volume;
+                case REVERT_VOLUME -> {
+                    restartWith(copy);
+                    revertIsHidden = true;
+                }
+                case RESTORE, ABORTED_RESTORE -> restoreInPlace(event == Event.RESTORE);
+                case START_REHEARSAL -> rehearsal = Optional.of(new ModelCluster(repository, restoreAnyBackup()));
+                case REHEARSAL_BACKUP -> {
+                    if (rehearsal.isPresent()) {
+                        rehearsal.get().runJob(random.nextBoolean());
+                    }
+                }
+                case REHEARSAL_PRUNE -> rehearsal.ifPresent(this::prune);
+                case PRUNE -> prune(production);
+            }
+            revertIsHidden &= !repository.hasBackupOf(production.volume.head());
+        }
+
+        private void restartWith(ModelCluster.Volume volume) {
+            production.volume = volume;
+            production.append(1 + random.nextInt(2));
+        }
+
+        private void restoreInPlace(boolean completes) throws IOException {
+            if (revertIsHidden && completes) {
+                production.backUp(true);
+                revertIsHidden = false;
+            }
+            ModelCluster.Volume before = production.volume;
+            production.restore(restoreAnyBackup());
+            if (random.nextBoolean()) {
+                production.backUp(false);
+            }
+            if (completes) {
+                repository.catalog.update(tree ->
+                        tree.afterRestore(before.head().point, Successor.at(production.point()), repository.now()));
+            } else {
+                restartWith(before);
+            }
+        }
+
+        /** Restores a backup by its ID, which must work on every branch. */
+        private ModelEntry restoreAnyBackup() {
+            List<CatalogEntry> entries = repository.catalog.entries();
+            CatalogEntry named = entries.get(random.nextInt(entries.size()));
+            RestoreTarget target = new RestoreTarget.AtIndex(named.last().index());
+            ModelEntry restored = repository.restore(
+                    repository.catalog.selector(Optional.empty()).chooseWith(named, target), target);
+            assertThat(restored).as("%s after %s", named.id(), events).isSameAs(repository.endOf(named));
+            return restored;
+        }
+
+        private void prune(ModelCluster pruner) {
+            Optional<ModelEntry> newest = newestBackedUp();
+            int count = 1 + random.nextInt(3);
+            BackupRetentionPolicy policy = random.nextBoolean()
+                    ? new BackupRetentionPolicy(count, 0, 0, 0, 0)
+                    : new BackupRetentionPolicy(0, 0, count, 0, 0);
+            repository.catalog.prune(policy, Optional.of(pruner.point()));
+            if (!revertIsHidden) {
+                repository.catalog.pruneMerged();
+            }
+            if (pruner == production || !revertIsHidden) {
+                assertThat(newestBackedUp())
+                        .as("the newest backup after %s", events)
+                        .isEqualTo(newest);
+            }
+            if (!hasForked() && policy.last() == 1) {
+                assertThat(repository.catalog.tree().branches())
+                        .as("branches after %s", events)
+                        .hasSize(1);
+            }
+        }
+
+        private void checkRestores(Optional<HistoryPoint> live) {
+            BackupSelector selector = repository.catalog.selector(live);
+            try {
+                BackupChain latest =
+                        selector.chains(ModelEntry.CLUSTER).newestUsable().orElseThrow();
+                assertThat(newestBackedUp())
+                        .as("latest after %s, live %s", events, live.isPresent())
+                        .containsSame(repository.restore(latest, RestoreTarget.LATEST));
+            } catch (CtlException refusal) {
+                assertThat(refusal).hasMessageContaining("has forked");
+                assertThat(live.isPresent() ? revertIsHidden || looksReverted() : hasForked())
+                        .as("a reason to refuse after %s, live %s", events, live.isPresent())
+                        .isTrue();
+                return;
+            }
+            long millis = random.nextLong(start.toEpochMilli(), repository.now().toEpochMilli());
+            RestoreTarget target = new RestoreTarget.AtTime(Instant.ofEpochMilli(millis));
+            try {
+                ModelEntry restored = repository.restore(
+                        selector.choose(ModelEntry.CLUSTER, target).chain(), target);
+                assertThat(production
+                                .volume
+                                .past()
+                                .filter(entry -> entry.trueMillis <= millis)
+                                .findFirst())
+                        .as("%s after %s", target, events)
+                        .containsSame(restored);
+                timesRestored++;
+            } catch (CtlException refusal) {
+                assertThat(refusal.exitCode()).isEqualTo(ExitCode.NOT_COVERED);
+                timesRefused++;
+            }
+        }
+
+        private Optional<ModelEntry> newestBackedUp() {
+            return production.volume.past().filter(repository::hasBackupOf).findFirst();
+        }
+
+        /** With a wrong clock, a restore can reuse another branch's epoch. Until its first backup, it looks like a revert. */
+        private boolean looksReverted() {
+            return production.volume.head().log().noneMatch(repository::hasBackupOf)
+                    && repository.catalog.entries().stream()
+                            .anyMatch(
+                                    entry -> entry.epoch() == production.point().epoch());
+        }
+
+        private boolean hasForked() {
+            return !Collections.disjoint(
+                    events, List.of(Event.REVERT_VOLUME, Event.ABORTED_RESTORE, Event.REHEARSAL_BACKUP));
+        }
+    }
+}
