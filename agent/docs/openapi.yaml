@@ -2,7 +2,7 @@ openapi: 3.1.0
 
 info:
   title: RaftKV HTTP API
-  version: 1.2.0
+  version: 1.3.0
   description: >-
     The API of raftkv-agent for clients and operators. Any node accepts any request, and forwards it to the leader if
     necessary. Every GET route also supports HEAD. Clients must ignore unknown response fields, because later versions
@@ -3095,6 +3095,7 @@ components:
         stamp_ms: {type: integer, format: int64}
         keep_index: {type: integer, format: int64}
         interval_ms: {type: integer, format: int64}
+        last_error: {type: string}
     BackupPositionStatus:
       type: object
       required: [position, lag_ms, retained, behind]
