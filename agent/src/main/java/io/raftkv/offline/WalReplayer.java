@@ -65,7 +65,10 @@ final class WalReplayer implements WalEntryVisitor {
         return header;
     }
 
-    /** Applies the entries up to the last of the indexes, and returns the state hash at each. The state must be at the first. */
+    /**
+     * Applies the entries up to the last of the indexes, and returns the state hash at each. The state must be at the
+     * first.
+     */
     static Map<Long, String> hashesAt(Disk disk, Path directory, NavigableSet<Long> indexes, KvStateMachine machine)
             throws IOException {
         WalReplayer replay = new WalReplayer(machine, UnaryOperator.identity());

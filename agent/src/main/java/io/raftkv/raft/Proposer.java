@@ -69,7 +69,8 @@ public final class Proposer implements AutoCloseable {
     /**
      * Creates a proposer and starts its thread.
      *
-     * @param clockMillis epoch milliseconds; entries record it unchanged, so that a corrected clock takes effect at once
+     * @param clockMillis epoch milliseconds; entries record it unchanged, so that a corrected clock takes effect at
+     *     once
      */
     public Proposer(
             RaftEngine engine,

@@ -10,8 +10,8 @@ import java.nio.file.StandardOpenOption;
 import org.opentest4j.TestAbortedException;
 
 /**
- * Released agents for upgrade tests. Each is compiled from the git history when a test first needs it. Without the history
- * the test is skipped, and {@code packaging/verify} lists it at the end of the run.
+ * Released agents for upgrade tests. Each is compiled from the git history when a test first needs it. Without the
+ * history the test is skipped, and {@code packaging/verify} lists it at the end of the run.
  */
 public enum ReleasedAgent {
     V1_0_0("1.0.0", "3b9aaa9c5ae436e38297baec620d86031de0c7f3"),

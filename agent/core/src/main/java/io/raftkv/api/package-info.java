@@ -3,7 +3,7 @@
  * programs' exit codes ({@code agent/docs/exit-codes.md}).
  *
  * <p>JSON names are the record components in snake case ({@link io.raftkv.api.Json}). Fields may be added but are never
- * renamed or removed, and readers ignore unknown fields. This package uses only {@code command}, and its only library dependency is
- * Jackson.
+ * renamed or removed, and readers ignore unknown fields. This package uses only {@code command}, and its only library
+ * dependency is Jackson.
  */
 package io.raftkv.api;

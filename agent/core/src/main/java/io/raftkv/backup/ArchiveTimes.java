@@ -30,7 +30,9 @@ public record ArchiveTimes(
                 Objects.requireNonNullElse(latestStampMillis, 0L), Objects.requireNonNullElse(currentAtMillis, 0L));
     }
 
-    /** Limits the claim to be current to a time at which the archive already existed, in case the node's clock is ahead. */
+    /**
+     * Limits the claim to be current to a time at which the archive already existed, in case the node's clock is ahead.
+     */
     public ArchiveTimes existingAt(long millis) {
         return currentAtMillis == null || currentAtMillis <= millis
                 ? this

@@ -98,8 +98,8 @@ public final class RestorePointSearch {
     }
 
     /**
-     * Checks the last verified archive against the current time and the later archives. An archive that was created while
-     * the clock was still ahead is consistent in itself.
+     * Checks the last verified archive against the current time and the later archives. An archive that was created
+     * while the clock was still ahead is consistent in itself.
      */
     private void requireNotAhead(List<VerifiedBackup> verified, List<Path> archives, RestoreTarget target)
             throws IOException {

@@ -45,7 +45,8 @@ public sealed interface RestoreTarget {
     }
 
     /**
-     * The state after the last entry whose leader timestamp is at or before the given time. See {@link TimeCoverage} for the times that a chain covers.
+     * The state after the last entry whose leader timestamp is at or before the given time. See {@link TimeCoverage}
+     * for the times that a chain covers.
      */
     record AtTime(Instant wanted) implements RestoreTarget {
         @Override

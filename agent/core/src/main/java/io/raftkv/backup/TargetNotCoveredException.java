@@ -20,7 +20,9 @@ public final class TargetNotCoveredException extends IOException {
         this.nearestIndex = index;
     }
 
-    /** Creates the exception for a time that cannot be located, because the archives' clock readings are inconsistent. */
+    /**
+     * Creates the exception for a time that cannot be located, because the archives' clock readings are inconsistent.
+     */
     TargetNotCoveredException(RestoreTarget target, String clockFault, long index) {
         super("cannot restore to " + target + " because a clock was wrong: " + clockFault
                 + "; use --to-index with an index from raftkvctl kv history KEY -o wide");

@@ -67,8 +67,8 @@ public record VerifiedBackup(
     }
 
     /**
-     * Returns whether this incremental backup comes from the same history as its parent. The timestamp at the joint also
-     * exposes a fork within one term, and a fork from a parent that has no lineage.
+     * Returns whether this incremental backup comes from the same history as its parent. The timestamp at the joint
+     * also exposes a fork within one term, and a fork from a parent that has no lineage.
      */
     public boolean continues(HistoryPoint parent) {
         return parent.leadsTo(end())

@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 /**
  * The first entry with commands in one Raft term.
  *
- * @param previous the applied position just before the entry, in an earlier term; {@link LogPosition#START} if this term
- *     begins its epoch
+ * @param previous the applied position just before the entry, in an earlier term; {@link LogPosition#START} if this
+ *     term begins its epoch
  * @param fingerprint a digest of the entry's timestamp and the state after the entry, as 16 hexadecimal digits
  */
 public record TermStart(LogPosition previous, LogPosition position, String fingerprint) {

@@ -60,7 +60,10 @@ public record BackupPosition(
         return new BackupPosition(repository, name, clusterId, epoch, index, stampMs, keepIndex, intervalMs, error);
     }
 
-    /** Returns whether continuous backup has stalled. Unless uploads are failing, a margin allows for an election or a restart. */
+    /**
+     * Returns whether continuous backup has stalled. Unless uploads are failing, a margin allows for an election or a
+     * restart.
+     */
     public boolean isBehindAt(long lagMillis) {
         long marginMillis = lastError == null ? LAG_MARGIN.toMillis() : 0;
         return intervalMs > 0 && (lagMillis - marginMillis) / INTERVALS_MAX > intervalMs;

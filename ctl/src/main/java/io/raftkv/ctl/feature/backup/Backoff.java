@@ -19,8 +19,8 @@ final class Backoff {
     /**
      * Doubles the delay.
      *
-     * @param expensive whether the task is a merge or full backup, which waits at least one interval; other tasks wait at
-     *     most one interval
+     * @param expensive whether the task is a merge or full backup, which waits at least one interval; other tasks wait
+     *     at most one interval
      */
     void failed(boolean expensive) {
         Duration doubled = Collections.max(List.of(delay.multipliedBy(2), expensive ? interval : FIRST_RETRY));

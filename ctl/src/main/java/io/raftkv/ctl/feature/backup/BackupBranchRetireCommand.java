@@ -24,7 +24,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Implements {@code raftkvctl backup branch retire}, the operator's confirmation that one branch has replaced another. */
+/**
+ * Implements {@code raftkvctl backup branch retire}, the operator's confirmation that one branch has replaced another.
+ */
 @Command(
         name = "retire",
         description = {

@@ -74,10 +74,10 @@ final class BackupFollowCommand extends CtlCommand {
         NamedRepository location = repository.location(invocation);
         try (ReopenableStorage reopenable = new ReopenableStorage(invocation, location.address());
                 GracefulStopHandler stop = new GracefulStopHandler(invocation.output())) {
-            RepositoryStorage storage = reopenable.view();
+
             FollowThreads threads = new FollowThreads(stop, STOP_TIMEOUT);
             FollowedRepository followed = new FollowedRepository(
-                    storage,
+                    reopenable::current,
                     location,
                     () -> keyFile.key(invocation, location.keyFile()),
                     Clock.systemUTC(),
@@ -91,7 +91,7 @@ final class BackupFollowCommand extends CtlCommand {
                     chainLimit.limit(FULL_INTERVAL),
                     keep.isGiven() ? Optional.of(keep.policy()) : Optional.empty(),
                     keep.givenClusters());
-            Plan plan = plan(invocation, storage, settings);
+            Plan plan = plan(invocation, reopenable.current(), settings);
             if (change.dryRun()) {
                 cluster.state(0);
             }
@@ -103,7 +103,7 @@ final class BackupFollowCommand extends CtlCommand {
                     reopenable::reopen, new EnvironmentCredentials(invocation, location.address())::rejectedBy);
             FollowReporter reporter = new FollowReporter(
                     invocation.output(),
-                    storage,
+                    reopenable::current,
                     metrics,
                     invocation.context().name(),
                     RepositoryOption.owner(invocation, location),

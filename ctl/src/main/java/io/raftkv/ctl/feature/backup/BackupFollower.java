@@ -16,8 +16,9 @@ import java.util.UUID;
 import java.util.concurrent.Executor;
 
 /**
- * Keeps a repository up to date with a cluster, one {@link #step} per interval. Each step extends the chain with a small
- * archive through the {@link ChainExtender}, prunes if that is due, and starts the {@link ChainJobs} that are due.
+ * Keeps a repository up to date with a cluster, one {@link #step} per interval. Each step extends the chain with a
+ * small archive through the {@link ChainExtender}, prunes if that is due, and starts the {@link ChainJobs} that are
+ * due.
  */
 final class BackupFollower {
     /** Pruning lists the repository, so it runs only about as often as merges do. */

@@ -34,7 +34,7 @@ record BranchStatus(Repository repository, BranchTree tree, List<String> cluster
 
     /** Returns the cluster's current history or, if that is unknown, the history that was backed up last. */
     BackupHistory history(String cluster) {
-        return isUnknown(cluster)
+        return tree.isUndetermined(cluster, live)
                 ? Collections.max(
                         tree.candidates(cluster),
                         Comparator.comparingLong(
@@ -58,12 +58,7 @@ record BranchStatus(Repository repository, BranchTree tree, List<String> cluster
     }
 
     boolean isUnknown() {
-        return clusters.stream().anyMatch(this::isUnknown);
-    }
-
-    private boolean isUnknown(String cluster) {
-        return live.filter(point -> point.clusterId().equals(cluster)).isEmpty()
-                && tree.candidates(cluster).size() > 1;
+        return clusters.stream().anyMatch(cluster -> tree.isUndetermined(cluster, live));
     }
 
     void addLinesTo(CommandReport report) {

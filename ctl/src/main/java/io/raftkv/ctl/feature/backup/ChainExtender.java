@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.function.ToLongFunction;
 
 /**
- * Brings a backup chain up to date, for both {@code backup create --incremental} and {@code backup follow}. It selects the
- * parent, falls back to a full backup, closes the gap between two chains, and records the position. Every state can be
- * recovered from the catalog, so the process may be killed at any time.
+ * Brings a backup chain up to date, for both {@code backup create --incremental} and {@code backup follow}. It selects
+ * the parent, falls back to a full backup, closes the gap between two chains, and records the position. Every state can
+ * be recovered from the catalog, so the process may be killed at any time.
  */
 final class ChainExtender {
     private sealed interface State {}

@@ -60,7 +60,9 @@ final class ChainJobs {
         return state instanceof Running;
     }
 
-    /** Resets the mergeable range. With Object Lock, nothing is merged, because the small archives could not be deleted. */
+    /**
+     * Resets the mergeable range. With Object Lock, nothing is merged, because the small archives could not be deleted.
+     */
     void onChainSelected(Repository opened) {
         firstMergeableIndex = opened.lockFor().isEmpty() ? 0 : Long.MAX_VALUE;
     }

@@ -37,8 +37,8 @@ import java.util.stream.Collectors;
  * Replays backup chains to find an incremental backup that comes from another history than its parent. Every checksum
  * of such a chain is correct, but the replay does not reach the state hash that the backup recorded.
  *
- * <p>One replay compares the hashes of all archives that share a full backup, because later writes can hide a difference.
- * A side branch gets its own replay only if it differs from the longest chain.
+ * <p>One replay compares the hashes of all archives that share a full backup, because later writes can hide a
+ * difference. A side branch gets its own replay only if it differs from the longest chain.
  */
 final class ChainReplayCheck {
     private final Invocation invocation;

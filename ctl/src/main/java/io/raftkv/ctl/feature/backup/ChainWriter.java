@@ -75,7 +75,8 @@ record ChainWriter(
      * Adds an incremental backup to a chain.
      *
      * @param mergeLevel present if continuous backup manages the archive
-     * @throws ContinuationRefusedException if no node supplies the log after the chain's end, or the log is from another history
+     * @throws ContinuationRefusedException if no node supplies the log after the chain's end, or the log is from
+     *     another history
      */
     BackupChain extend(BackupChain chain, Optional<Integer> mergeLevel) throws IOException {
         return write(

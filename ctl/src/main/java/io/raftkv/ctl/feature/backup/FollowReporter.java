@@ -27,13 +27,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
-/** Reports continuous backup on the console, in the metrics file, in the cluster and as the repository's last run. Outcomes are also passed to the {@link FollowRecovery}. */
+/**
+ * Reports continuous backup on the console, in the metrics file, in the cluster and as the repository's last run.
+ * Outcomes are also passed to the {@link FollowRecovery}.
+ */
 final class FollowReporter implements FollowListener {
     private static final Duration REPEAT_INTERVAL = Duration.ofMinutes(10);
 
     private final Output output;
-    private final RepositoryStorage storage;
+    private final Supplier<RepositoryStorage> storage;
     private final MetricsDirOption metrics;
     private final String cluster;
     private final RepositoryIdentity owner;
@@ -46,7 +50,7 @@ final class FollowReporter implements FollowListener {
 
     FollowReporter(
             Output output,
-            RepositoryStorage storage,
+            Supplier<RepositoryStorage> storage,
             MetricsDirOption metrics,
             String cluster,
             RepositoryIdentity owner,
@@ -149,7 +153,7 @@ final class FollowReporter implements FollowListener {
 
     private void recordRun(ExitCode code, String problem) {
         try {
-            Repository.open(storage)
+            Repository.open(storage.get())
                     .record(new LastBackupRun(System.currentTimeMillis(), code.value(), newestId, problem));
         } catch (IOException | UncheckedIOException | CtlException unavailable) {
             // The next upload reports that the repository is unavailable.

@@ -18,7 +18,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.function.BooleanSupplier;
 
-/** Runs the steps and the background jobs of continuous backup on their own threads, so that a hung request cannot delay a stop. */
+/**
+ * Runs the steps and the background jobs of continuous backup on their own threads, so that a hung request cannot delay
+ * a stop.
+ */
 final class FollowThreads implements Executor {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The repository that continuous backup writes to. Each call opens it and holds its lock only for that call, so an
@@ -29,7 +30,7 @@ import java.util.function.Consumer;
  * @param progress may throw to cancel a transfer
  */
 record FollowedRepository(
-        RepositoryStorage storage,
+        Supplier<RepositoryStorage> storage,
         NamedRepository location,
         KeySource keySource,
         Clock clock,
@@ -38,7 +39,7 @@ record FollowedRepository(
         PruneScope pruneScope) {
 
     FollowedRepository(
-            RepositoryStorage storage,
+            Supplier<RepositoryStorage> storage,
             NamedRepository location,
             KeySource keySource,
             Clock clock,
@@ -49,7 +50,7 @@ record FollowedRepository(
 
     /** Opens the repository and checks that archives can be written to it. */
     Repository open() throws IOException {
-        Repository repository = Repository.open(storage);
+        Repository repository = Repository.open(storage.get());
         ChainWriter.requireKey(repository, location, keySource.read());
         repository.directory().ifPresent(WritableDirectoryCheck::requireWritable);
         return repository;
@@ -58,7 +59,7 @@ record FollowedRepository(
     /** See {@link ChainWriter#start}. */
     BackupChain start(BackupFetcher origin, Optional<String> gapCause) throws IOException {
         pruneScope.startingChain();
-        Repository repository = Repository.open(storage);
+        Repository repository = Repository.open(storage.get());
         try (RepositoryLock lock = lockToAdd(repository)) {
             repository.renewMarker(warnings);
             return writer(lock, origin).start(gapCause);
@@ -68,7 +69,7 @@ record FollowedRepository(
     /** See {@link ChainWriter#extend}. Returns empty if the chain's end is no longer a usable parent. */
     Optional<BackupChain> extend(BackupChain chain, BackupFetcher origin, int mergeLevel) throws IOException {
         pruneScope.extending();
-        Repository repository = Repository.open(storage);
+        Repository repository = Repository.open(storage.get());
         try (RepositoryLock lock = lockToAdd(repository)) {
             if (!repository.isStillVerified(chain.end())) {
                 return Optional.empty();
@@ -81,12 +82,14 @@ record FollowedRepository(
 
     /** Returns whether the chain's last backup is still in the catalog, without listing anything. */
     boolean hasEndOf(BackupChain chain) throws IOException {
-        return Repository.open(storage).isStillVerified(chain.end());
+        return Repository.open(storage.get()).isStillVerified(chain.end());
     }
 
     /** Returns whether every archive of the chain still exists and has not failed a check. */
     boolean isIntact(BackupChain chain) throws IOException {
-        return Repository.open(storage.since(PruneScope.startOf(chain)).orElse(storage)).verifiedEntries().stream()
+        return Repository.open(storage.get().since(PruneScope.startOf(chain)).orElse(storage.get()))
+                .verifiedEntries()
+                .stream()
                 .anyMatch(entry -> entry.id().equals(chain.end().id()));
     }
 
@@ -98,8 +101,8 @@ record FollowedRepository(
      */
     boolean prune(FollowSettings settings, HistoryPoint live) throws IOException {
         Optional<Instant> start = pruneScope.start(clock.instant());
-        Optional<RepositoryStorage> recent = start.flatMap(storage::since);
-        Repository repository = Repository.open(recent.orElse(storage));
+        Optional<RepositoryStorage> recent = start.flatMap(storage.get()::since);
+        Repository repository = Repository.open(recent.orElse(storage.get()));
         try (RepositoryLock lock = repository.lockExclusive(RepositoryLock.FOLLOW_OPERATION, warnings)) {
             repository.cleanUpAbandoned(lock);
             BackupPruner pruner = new BackupPruner(repository, lock, clock);
@@ -116,7 +119,7 @@ record FollowedRepository(
             repository.renewMarker(warnings);
             if (finished && recent.isEmpty()) {
                 pruneScope.prunedCompletely(clock.instant());
-                storage.performanceWarning().ifPresent(warnings);
+                storage.get().performanceWarning().ifPresent(warnings);
             }
             return finished;
         }
@@ -124,7 +127,7 @@ record FollowedRepository(
 
     /** Removes the locks that an outage kept this process from releasing. Call only while no other call is running. */
     void removeOwnLocks() throws IOException {
-        Repository repository = Repository.open(storage);
+        Repository repository = Repository.open(storage.get());
         for (RepositoryLockFile lock : repository.holders()) {
             if (ProcessIdentity.ofThisProcess().equals(lock.holder().process())
                     && RepositoryLock.FOLLOW_OPERATION.equals(lock.holder().operation())) {
@@ -139,7 +142,7 @@ record FollowedRepository(
 
     /** Opens the repository again, because its key may have been rotated before the lock was acquired. */
     private ChainWriter writer(RepositoryLock lock, BackupFetcher origin) throws IOException {
-        Repository repository = Repository.open(storage);
+        Repository repository = Repository.open(storage.get());
         return new ChainWriter(
                 repository,
                 lock,

@@ -42,8 +42,8 @@ record PositionRecorder(
     }
 
     /**
-     * Records a position that claims no progress, but retains the WAL from now on. Otherwise, the nodes could delete the
-     * entries after a full backup while it is still being uploaded.
+     * Records a position that claims no progress, but retains the WAL from now on. Otherwise, the nodes could delete
+     * the entries after a full backup while it is still being uploaded.
      */
     void beforeFullBackup(Instant now) {
         cluster.ifPresent(state -> {

@@ -130,8 +130,10 @@ record RecoveryStatus(
             }
             report.line(
                     "restorable      ",
-                    Instant.ofEpochMilli(range.fromMillis()) + " to " + Instant.ofEpochMilli(range.toMillis())
-                            + cluster);
+                    Instant.ofEpochMilli(range.fromMillis()) + " to " + Instant.ofEpochMilli(range.toMillis()) + cluster
+                            + (range.clockFault() == null
+                                    ? ""
+                                    : "  by index only, because a clock was wrong: " + range.clockFault()));
             previousEnd = range.toMillis();
         }
     }

@@ -4,11 +4,11 @@ import io.raftkv.ctl.base.context.RepositoryAddress;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.service.repository.RepositoryStorage;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 
-/** Owns a repository's storage, and can replace it together with its credentials, connections, caches and temporary files. */
+/**
+ * Owns a repository's storage, and can replace it together with its credentials, connections, caches and temporary
+ * files.
+ */
 final class ReopenableStorage implements AutoCloseable {
     private final Invocation invocation;
     private final RepositoryAddress address;
@@ -23,20 +23,9 @@ final class ReopenableStorage implements AutoCloseable {
         this.current = open();
     }
 
-    /** Returns a view that forwards every call, including those of default methods, to the current storage. */
-    RepositoryStorage view() {
-        return (RepositoryStorage) Proxy.newProxyInstance(
-                RepositoryStorage.class.getClassLoader(),
-                new Class<?>[] {RepositoryStorage.class},
-                (proxy, method, arguments) -> forward(method, arguments));
-    }
-
-    private Object forward(Method method, Object[] arguments) throws Throwable {
-        try {
-            return method.invoke(current.storage(), arguments);
-        } catch (InvocationTargetException e) {
-            throw e.getCause();
-        }
+    /** Returns the storage, which is valid until the next {@link #reopen}. */
+    RepositoryStorage current() {
+        return current.storage();
     }
 
     /**

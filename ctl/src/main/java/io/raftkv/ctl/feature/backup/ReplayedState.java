@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The output of {@code raftkv-agent offline hash}. The key count and state hash are computed from the keys and never taken from a header.
+ * The output of {@code raftkv-agent offline hash}. The key count and state hash are computed from the keys and never
+ * taken from a header.
  *
  * @param earlierHashes the state hashes by index; {@code null} without {@code --also-at}
  */

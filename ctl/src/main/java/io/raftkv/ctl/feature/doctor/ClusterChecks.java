@@ -498,7 +498,7 @@ final class ClusterChecks {
         Optional<Duration> age = tree.protecting(clusterId, live)
                 .newest(repository.verifiedEntries())
                 .map(entry -> Duration.between(Instant.ofEpochMilli(entry.createdMillis()), Instant.now()));
-        if (age.isEmpty() || age.get().compareTo(BACKUP_AGE_MAX) > 0) {
+        if (!tree.isUndetermined(clusterId, live) && (age.isEmpty() || age.get().compareTo(BACKUP_AGE_MAX) > 0)) {
             findings.add(DoctorFinding.failure(
                     "BACKUP_AGE",
                     null,

@@ -4,11 +4,15 @@ import io.raftkv.backup.TimeCoverage;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.LiveHistory;
 import io.raftkv.ctl.cli.RepositoryOption;
+import io.raftkv.ctl.service.repository.BackupBranch;
 import io.raftkv.ctl.service.repository.BackupChain;
 import io.raftkv.ctl.service.repository.BackupChainResolver;
+import io.raftkv.ctl.service.repository.BranchTree;
 import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.ClockFaults;
+import io.raftkv.ctl.service.repository.Repository;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -55,7 +59,11 @@ final class LogClockCheck {
 
     private static List<CatalogEntry> backups(Invocation invocation, NamedRepository location, String clusterId) {
         try {
-            return RepositoryOption.open(invocation, location).ofCluster(clusterId);
+            Repository repository = RepositoryOption.open(invocation, location);
+            List<BackupBranch> branches = BranchTree.read(repository)
+                    .protecting(clusterId, LiveHistory.find(invocation))
+                    .branches();
+            return branches.isEmpty() ? List.of() : branches.get(0).entries();
         } catch (IOException | CtlException unavailable) {
             return List.of();
         }

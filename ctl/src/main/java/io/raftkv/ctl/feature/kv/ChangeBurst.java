@@ -26,7 +26,10 @@ record ChangeBurst(
                 : Instant.parse(event.time()).minusMillis(1);
     }
 
-    /** Returns this burst extended by a single change, or only that change if it follows a pause or a clock's correction. */
+    /**
+     * Returns this burst extended by a single change, or only that change if it follows a pause or a clock's
+     * correction.
+     */
     ChangeBurst followedBy(ChangeBurst change, boolean afterWrite) {
         KeyEvent event = change.last();
         return change.before().isAfter(end().plus(PAUSE_MAX)) || change.end().isBefore(end().minus(PAUSE_MAX))

@@ -1,6 +1,7 @@
 package io.raftkv.ctl.feature.report;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.host.HostCommand;
 import io.raftkv.ctl.base.output.CtlException;
@@ -85,7 +86,12 @@ final class BackupSummaryCollector {
         Repository repository = RepositoryOption.open(invocation, location);
         String id = cluster.orElseThrow();
         LastClusterDrills drills = repository.lastDrills().of(cluster);
-        BackupHistory history = BranchTree.read(repository).protecting(id, LiveHistory.find(invocation));
+        BranchTree tree = BranchTree.read(repository);
+        Optional<HistoryPoint> live = LiveHistory.find(invocation);
+        if (tree.isUndetermined(id, live)) {
+            throw new CtlException(ExitCode.REFUSED, "its history has forked, and the current branch is unknown");
+        }
+        BackupHistory history = tree.protecting(id, live);
         return new ClusterBackupSummary(
                 location.name(),
                 option,

@@ -206,7 +206,8 @@ final class RestoreKeysCommand extends CtlCommand {
     }
 
     /**
-     * Selects the backups again. Agents before 1.3.0 do not record when a backup was current. If nothing was written after the target time, their latest state is the requested state.
+     * Selects the backups again. Agents before 1.3.0 do not record when a backup was current. If nothing was written
+     * after the target time, their latest state is the requested state.
      */
     private RestoreSelection selectionAfterBackup(Invocation invocation, Optional<String> liveClusterId)
             throws IOException {

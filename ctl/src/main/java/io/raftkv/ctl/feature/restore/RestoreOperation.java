@@ -281,8 +281,8 @@ public final class RestoreOperation implements OperationKind {
     }
 
     /**
-     * Records the succession, removes the staging directory, and updates the host records, because the backup's records may
-     * be outdated.
+     * Records the succession, removes the staging directory, and updates the host records, because the backup's records
+     * may be outdated.
      */
     void cleanUp(RestoreParameters parameters, Operation done) throws IOException {
         new SuccessionRecorder(invocation, done).afterRestore(parameters);

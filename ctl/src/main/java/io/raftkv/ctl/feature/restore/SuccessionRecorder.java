@@ -27,8 +27,8 @@ import java.util.stream.Stream;
 
 /**
  * Records that a completed restore or recovery has replaced a branch, in the source repository and in every named
- * repository. Only an in-place operation replaces a branch: on other machines, it may be a rehearsal. A failure is only a
- * warning, because without the record, pruning keeps more backups and the operator can confirm the succession.
+ * repository. Only an in-place operation replaces a branch: on other machines, it may be a rehearsal. A failure is only
+ * a warning, because without the record, pruning keeps more backups and the operator can confirm the succession.
  */
 record SuccessionRecorder(Invocation invocation, Operation done) {
 
@@ -60,9 +60,11 @@ record SuccessionRecorder(Invocation invocation, Operation done) {
 
     private Optional<Successor> runningSuccessor(String clusterId) {
         invocation.reloadContext(); // a client accepts only one epoch
-        return LiveHistory.find(invocation)
-                .filter(point -> point.clusterId().equals(clusterId))
-                .map(Successor::at);
+        Optional<HistoryPoint> live = LiveHistory.find(invocation);
+        if (live.isEmpty()) {
+            warnNotRecorded("any repository", "the cluster did not report its state");
+        }
+        return live.filter(point -> point.clusterId().equals(clusterId)).map(Successor::at);
     }
 
     /** Returns the backup's epoch if a restored node has taken over the address of one of the backup's members. */
@@ -103,10 +105,14 @@ record SuccessionRecorder(Invocation invocation, Operation done) {
                             + repository.location());
                 }
             } catch (IOException | CtlException e) {
-                invocation.warn("this operation was not recorded in repository " + location.name() + " ("
-                        + ErrorMessages.of(e) + "); to record it later: raftkvctl op resume " + done.id());
+                warnNotRecorded("repository " + location.name(), ErrorMessages.of(e));
             }
         }
+    }
+
+    private void warnNotRecorded(String where, String cause) {
+        invocation.warn("this operation was not recorded in " + where + " (" + cause
+                + "); to record it later: raftkvctl op resume " + done.id());
     }
 
     private List<NamedRepository> repositories(Optional<String> source) {

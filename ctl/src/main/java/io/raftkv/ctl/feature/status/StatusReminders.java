@@ -22,8 +22,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Warns about certificates and tokens that expire soon and about a stalled backup, based on the agents' metrics. The warnings do not affect the
- * health verdict.
+ * Warns about certificates and tokens that expire soon and about a stalled backup, based on the agents' metrics. The
+ * warnings do not affect the health verdict.
  */
 final class StatusReminders {
     private static final String TOKEN_EXPIRY_METRIC = "raftkv_token_expiry_timestamp_seconds";

@@ -54,7 +54,10 @@ public record BackupChain(List<CatalogEntry> archives) {
         return new RecoveryPoint(first().id(), start.index(), period().fromMillis());
     }
 
-    /** Returns the period that the chain's own clock readings cover. {@link ClockFaults} compares them with other clocks. */
+    /**
+     * Returns the period that the chain's own clock readings cover. {@link ClockFaults} compares them with other
+     * clocks.
+     */
     public TimeCoverage period() {
         TimeCoverage period = TimeCoverage.of(
                 Objects.requireNonNullElse(first().snapshotStampMillis(), first().lastStampMillis()),

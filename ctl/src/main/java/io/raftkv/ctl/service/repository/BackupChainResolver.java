@@ -17,8 +17,9 @@ import java.util.stream.Collectors;
 /**
  * Computes from a catalog's entries which points in time can be restored, and from which archives.
  *
- * <p>A {@link BackupBranch} has a single log, so any of its chains that covers the target is correct, and the chain with
- * the least to read is chosen. Other branches reuse the same indexes; the newest branch that covers the target wins.
+ * <p>A {@link BackupBranch} has a single log, so any of its chains that covers the target is correct, and the chain
+ * with the least to read is chosen. Other branches reuse the same indexes; the newest branch that covers the target
+ * wins.
  */
 public final class BackupChainResolver {
     /** Orders the cheapest restore first: latest snapshot, then fewest archives, then newest backup. */

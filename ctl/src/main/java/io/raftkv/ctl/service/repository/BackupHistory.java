@@ -8,8 +8,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * One history of a cluster: its current branch, followed by the branches that this branch has replaced. A restore without
- * a backup ID selects within one history, and the retention rules count within one history.
+ * One history of a cluster: its current branch, followed by the branches that this branch has replaced. A restore
+ * without a backup ID selects within one history, and the retention rules count within one history.
  */
 public record BackupHistory(List<BackupBranch> branches) {
     public static final BackupHistory EMPTY = new BackupHistory(List.of());

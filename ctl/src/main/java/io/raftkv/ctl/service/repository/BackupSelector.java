@@ -82,8 +82,8 @@ public record BackupSelector(
     }
 
     /**
-     * Selects a chain from the named backup, its ancestors and its descendants. If its descendants are on several branches,
-     * only those on the current branch are used.
+     * Selects a chain from the named backup, its ancestors and its descendants. If its descendants are on several
+     * branches, only those on the current branch are used.
      */
     public BackupChain chooseWith(CatalogEntry named, RestoreTarget target) {
         List<BackupBranch> own = tree.containing(named);

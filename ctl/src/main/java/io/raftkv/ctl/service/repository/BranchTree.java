@@ -12,8 +12,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The branches of a repository's backups, and which branches have replaced others. A higher epoch does not make a branch
- * current, because a restore can be rolled back or be a rehearsal. See {@code agent/docs/adr/0011-backup-branches.md}.
+ * The branches of a repository's backups, and which branches have replaced others. A higher epoch does not make a
+ * branch current, because a restore can be rolled back or be a rehearsal. See
+ * {@code agent/docs/adr/0011-backup-branches.md}.
  */
 public final class BranchTree {
     private final List<BackupBranch> branches;
@@ -60,8 +61,8 @@ public final class BranchTree {
     }
 
     /**
-     * Returns the branches that a cluster at this point may be on. There is none if it has had no backup since a restore
-     * or a fork, and there can be several if only its epoch is known.
+     * Returns the branches that a cluster at this point may be on. There is none if it has had no backup since a
+     * restore or a fork, and there can be several if only its epoch is known.
      */
     public List<BackupBranch> branchesAt(HistoryPoint point) {
         List<BackupBranch> ahead = branches.stream()
@@ -132,14 +133,20 @@ public final class BranchTree {
     }
 
     /**
-     * Returns the backups that are known to protect the cluster, for checks that cannot ask for a choice. At a fork, there
-     * are none unless the cluster responds.
+     * Returns the backups that are known to protect the cluster, for checks that cannot ask for a choice. At a fork,
+     * there are none unless the cluster responds.
      */
     public BackupHistory protecting(String clusterId, Optional<HistoryPoint> live) {
         return current(clusterId, live)
                 .or(() -> live.filter(point -> point.clusterId().equals(clusterId))
                         .map(this::historyAt))
                 .orElse(BackupHistory.EMPTY);
+    }
+
+    /** Returns whether the history has forked, and the cluster does not respond. */
+    public boolean isUndetermined(String clusterId, Optional<HistoryPoint> live) {
+        return live.filter(point -> point.clusterId().equals(clusterId)).isEmpty()
+                && candidates(clusterId).size() > 1;
     }
 
     /** Returns the end of the only history that contains the point, which is the last known state of a lost cluster. */
@@ -199,8 +206,8 @@ public final class BranchTree {
     }
 
     /**
-     * Versions before 1.3.0 recorded no successions. One of their branches is presumed to be replaced if no other branch
-     * got backups during its lifetime. This is enough to select a backup, but not to delete one.
+     * Versions before 1.3.0 recorded no successions. One of their branches is presumed to be replaced if no other
+     * branch got backups during its lifetime. This is enough to select a backup, but not to delete one.
      */
     private boolean isPresumedReplaced(BackupBranch branch, BackupBranch later) {
         List<BackupBranch> own = branches(later.tip().clusterId());

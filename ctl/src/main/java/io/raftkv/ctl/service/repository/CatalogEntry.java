@@ -97,8 +97,8 @@ public record CatalogEntry(
             Comparator.comparingLong(CatalogEntry::createdMillis).thenComparing(CatalogEntry::backupId);
 
     /**
-     * Returns the newest backup for a summary: the end of the branch that was backed up last. That branch need not be the
-     * current one, so restores and checks must use a {@link BackupHistory}.
+     * Returns the newest backup for a summary: the end of the branch that was backed up last. That branch need not be
+     * the current one, so restores and checks must use a {@link BackupHistory}.
      */
     public static Optional<CatalogEntry> newest(List<CatalogEntry> entries) {
         return BackupBranch.split(entries).stream().map(BackupBranch::tip).max(BY_CREATION_TIME);

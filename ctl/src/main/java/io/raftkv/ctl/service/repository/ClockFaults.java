@@ -18,8 +18,9 @@ import java.util.stream.Collectors;
 
 /**
  * Finds the chains that cannot be restored by time because a clock was wrong. {@link TimeCoverage} checks a chain's own
- * clock readings. This class also compares them with the clock of the machine that stored each backup, and with the other
- * backups of the same log. The current time is not used, so a fault is still found after the wrong time has passed.
+ * clock readings. This class also compares them with the clock of the machine that stored each backup, and with the
+ * other backups of the same log. The current time is not used, so a fault is still found after the wrong time has
+ * passed.
  */
 public final class ClockFaults {
     /** The longest time from a backup's start to its last entry, which allows for slow snapshots on several nodes. */
@@ -72,7 +73,9 @@ public final class ClockFaults {
         return cause;
     }
 
-    /** Returns whether the chain has a fault, but the leader, the node and the backup job agreed on the time at its end. */
+    /**
+     * Returns whether the chain has a fault, but the leader, the node and the backup job agreed on the time at its end.
+     */
     static boolean hasRecovered(BackupChain chain) {
         ArchiveTimes end = chain.end().times();
         return end != null

@@ -29,8 +29,8 @@ final class RetentionEvaluator {
     private RetentionEvaluator() {}
 
     /**
-     * Returns the histories to which the policy applies. The running cluster only adds a history, and never retires another,
-     * because it may be a rehearsal copy.
+     * Returns the histories to which the policy applies. The running cluster only adds a history, and never retires
+     * another, because it may be a rehearsal copy.
      */
     static List<BackupHistory> histories(BranchTree tree, Optional<HistoryPoint> live) {
         return Stream.concat(tree.histories().stream(), live.map(tree::historyAt).stream())
@@ -113,8 +113,8 @@ final class RetentionEvaluator {
     }
 
     /**
-     * Keeps the newest backup that shows that two histories differ, which is normally the tip. Without it, one history could
-     * pass for the continuation of the other.
+     * Keeps the newest backup that shows that two histories differ, which is normally the tip. Without it, one history
+     * could pass for the continuation of the other.
      */
     private static void keepForks(List<BackupHistory> histories, Map<String, List<String>> reasons) {
         for (BackupHistory history : histories) {

@@ -20,7 +20,10 @@ public record Succession(HistoryPoint predecessor, long lastBackupMillis, Succes
         return new Succession(replaced.tip().end(), replaced.lastCreatedMillis(), successor);
     }
 
-    /** Returns whether this record applies to the branch. A later backup cancels it, because the branch is still running. */
+    /**
+     * Returns whether this record applies to the branch. A later backup cancels it, because the branch is still
+     * running.
+     */
     boolean retires(BackupBranch branch) {
         return branch.tip().end().leadsTo(predecessor) && branch.lastCreatedMillis() <= lastBackupMillis;
     }

@@ -24,8 +24,8 @@ public record Successor(HistoryPoint point, Long latestEpoch) {
     }
 
     /**
-     * Identifies the history of a restored data directory whose agent has not been started. An epoch is the Unix second in
-     * which it starts, so a later start than expected leaves the succession unconfirmed.
+     * Identifies the history of a restored data directory whose agent has not been started. An epoch is the Unix second
+     * in which it starts, so a later start than expected leaves the succession unconfirmed.
      */
     public static Successor startedSoonAfter(String clusterId, Instant restored) {
         return new Successor(

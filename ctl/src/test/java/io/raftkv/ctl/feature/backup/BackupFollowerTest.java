@@ -471,7 +471,7 @@ final class BackupFollowerTest {
         follower = new BackupFollower(
                 cluster,
                 new FollowedRepository(
-                        storage, location, Optional::empty, clock(), BackupProgressListener.NONE, warning -> {}),
+                        () -> storage, location, Optional::empty, clock(), BackupProgressListener.NONE, warning -> {}),
                 new FollowSettings(INTERVAL, new BackupChainLimit(Duration.ofDays(1)), retention, Set.of()),
                 jobs::add,
                 new FollowListener() {

@@ -143,8 +143,8 @@ final class FollowRecoveryTest {
         try {
             recovery.stepSucceeded();
             recovery.reopenIfDue();
-            Files.writeString(storage.view().stage("archive"), "changes");
-            storage.view().list("");
+            Files.writeString(storage.current().stage("archive"), "changes");
+            storage.current().list("");
             return true;
         } catch (IOException | CtlException e) {
             recovery.failed(e);

@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Generates histories with forks, and compares every selected restore with a model that knows each entry's true time and
- * predecessor. Parent selection, restore selection and retention are real; the nodes and archives are simulated.
+ * Generates histories with forks, and compares every selected restore with a model that knows each entry's true time
+ * and predecessor. Parent selection, restore selection and retention are real; the nodes and archives are simulated.
  */
 final class ForkedHistoryPropertyTest {
     private static final int EVENTS = 25;
@@ -68,7 +68,9 @@ final class ForkedHistoryPropertyTest {
         private ModelCluster.Volume copy = production.volume;
         private Optional<ModelCluster> rehearsal = Optional.empty();
 
-        /** Whether production has had no backup since a revert, so that the repository alone cannot know of the revert. */
+        /**
+         * Whether production has had no backup since a revert, so that the repository alone cannot know of the revert.
+         */
         private boolean revertIsHidden;
 
         Scenario(Random random) {
@@ -216,7 +218,10 @@ final class ForkedHistoryPropertyTest {
             return production.volume.past().filter(repository::hasBackupOf).findFirst();
         }
 
-        /** With a wrong clock, a restore can reuse another branch's epoch. Until its first backup, it looks like a revert. */
+        /**
+         * With a wrong clock, a restore can reuse another branch's epoch. Until its first backup, it looks like a
+         * revert.
+         */
         private boolean looksReverted() {
             return production.volume.head().log().noneMatch(repository::hasBackupOf)
                     && repository.catalog.entries().stream()

@@ -34,7 +34,7 @@ final class ManualUploader {
         InstantSource time = () -> now;
         cluster = new FakeFollowedCluster(data);
         repository = new FollowedRepository(
-                storage,
+                () -> storage,
                 new NamedRepository("main", new RepositoryAddress(storage.location()), Optional.empty()),
                 Optional::empty,
                 time.withZone(ZoneOffset.UTC),

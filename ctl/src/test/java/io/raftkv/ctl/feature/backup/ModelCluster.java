@@ -19,8 +19,8 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * A simulated cluster whose backups go through the real {@link ChainExtender}. It supplies any log that it is asked for, so
- * only the selection of the parent prevents a spliced chain.
+ * A simulated cluster whose backups go through the real {@link ChainExtender}. It supplies any log that it is asked
+ * for, so only the selection of the parent prevents a spliced chain.
  */
 final class ModelCluster implements ChainTarget {
     /**

@@ -8,7 +8,8 @@ import java.time.Instant;
 import java.util.stream.Stream;
 
 /**
- * A log entry of a simulated cluster. Each entry has its own state, so two entries are equal only if they are the same object.
+ * A log entry of a simulated cluster. Each entry has its own state, so two entries are equal only if they are the same
+ * object.
  */
 final class ModelEntry {
     static final String CLUSTER = "7f3a0000-0000-4000-8000-000000000001";

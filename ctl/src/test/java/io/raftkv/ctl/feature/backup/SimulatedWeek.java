@@ -80,7 +80,7 @@ final class SimulatedWeek {
         Repository.init(storage, Optional.empty(), Optional.empty(), start);
         InstantSource time = () -> start.plus(INTERVAL.multipliedBy(step));
         return new FollowedRepository(
-                storage,
+                () -> storage,
                 new NamedRepository("week", new RepositoryAddress(directory), Optional.empty()),
                 Optional::empty,
                 time.withZone(ZoneOffset.UTC),

@@ -35,7 +35,9 @@ final class HostUnpackerTest {
     @TempDir
     private Path home;
 
-    /** A killed raftkvctl closes the input of the program that it started, here or behind ssh; nothing else tells it. */
+    /**
+     * A killed raftkvctl closes the input of the program that it started, here or behind ssh; nothing else tells it.
+     */
     @Test
     void shouldUnpackInProcessThatExitsWithItsParent() throws Exception {
         Path data = home.resolve("data");

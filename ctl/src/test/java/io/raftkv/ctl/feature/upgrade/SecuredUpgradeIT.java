@@ -68,7 +68,9 @@ final class SecuredUpgradeIT {
         assertJobKeptItsLock();
     }
 
-    /** This release reports 1.1.0, a version without tokens or locks, so only its announced formats permit the rollback. */
+    /**
+     * This release reports 1.1.0, a version without tokens or locks, so only its announced formats permit the rollback.
+     */
     @Test
     void shouldUpgradeReleaseWithSessionsAndRollBackUntilConsulApiIsEnabled() throws Exception {
         startClusterAndJob(ReleasedAgent.V1_1_0_WITH_SESSIONS.program());

@@ -33,8 +33,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What holds for a repository wherever it is: several use it at the same time, and some of them are killed. The promises
- * of its storage come with it.
+ * What holds for a repository wherever it is: several use it at the same time, and some of them are killed. The
+ * promises of its storage come with it.
  */
 public abstract class RepositoryContract extends RepositoryStorageContract {
     static final Instant BEGUN = Instant.parse("2026-11-22T02:00:01Z");
