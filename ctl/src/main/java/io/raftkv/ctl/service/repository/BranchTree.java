@@ -122,11 +122,13 @@ public final class BranchTree {
             return only(branchesAt(point)).map(this::presumedHistory);
         }
         // The cluster was restored, and has had no backup since.
-        List<BackupBranch> replaced = historyAt(point).branches();
-        if (replaced.isEmpty()) {
+
+        if (successions.stream().noneMatch(succession -> succession.mentionsEpochOf(point))) {
+            // That restore was not recorded, for example because it was onto new machines.
             return only(candidates(clusterId))
                     .filter(history -> history.branches().get(0).epoch() < point.epoch());
         }
+        List<BackupBranch> replaced = historyAt(point).branches();
         return only(candidates(clusterId).stream()
                 .filter(history -> replaced.contains(history.branches().get(0)))
                 .toList());
@@ -219,11 +221,14 @@ public final class BranchTree {
                                 other -> other.equals(branch) || other.endsBefore(branch) || branch.endsBefore(other));
     }
 
+    /** Orders the replaced branches by their last backup, because a slow clock can give a restore a lower epoch. */
     private BackupHistory history(Optional<BackupBranch> current, Predicate<BackupBranch> replaced) {
+        Stream<BackupBranch> earlier = branches.stream()
+                .filter(replaced)
+                .sorted(Comparator.comparingLong(BackupBranch::lastCreatedMillis)
+                        .reversed());
         return new BackupHistory(
-                Stream.concat(current.stream(), branches.stream().filter(replaced))
-                        .distinct()
-                        .toList());
+                Stream.concat(current.stream(), earlier).distinct().toList());
     }
 
     private static List<BackupHistory> unreplaced(

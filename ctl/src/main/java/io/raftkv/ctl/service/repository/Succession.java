@@ -20,6 +20,11 @@ public record Succession(HistoryPoint predecessor, long lastBackupMillis, Succes
         return new Succession(replaced.tip().end(), replaced.lastCreatedMillis(), successor);
     }
 
+    boolean mentionsEpochOf(HistoryPoint point) {
+        HistoryPoint start = HistoryPoint.startOfEpoch(point.clusterId(), point.epoch());
+        return start.leadsTo(predecessor) || successor.includes(start);
+    }
+
     /**
      * Returns whether this record applies to the branch. A later backup cancels it, because the branch is still
      * running.
