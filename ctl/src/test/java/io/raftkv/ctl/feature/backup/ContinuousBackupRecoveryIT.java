@@ -72,6 +72,11 @@ final class ContinuousBackupRecoveryIT {
         remove(home, "raftkv-drill-*");
         ssh.cutConnections();
         writeAndAwaitUpload();
+        // The metrics are up to a second old, so this outage's lag could pass for that of the next.
+        follower.await(
+                "the lag is cleared",
+                () -> !backupStatus().contains("FAILING")
+                        && !ctl.succeed("status").out().contains("BACKUP_LAGGING"));
     }
 
     private void reportFailingUploads() throws Exception {

@@ -7,6 +7,7 @@ import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.DirectoryStorage;
 import io.raftkv.ctl.service.repository.Repository;
 import io.raftkv.ctl.testing.CtlRun;
+import io.raftkv.ctl.testing.KillableCtl;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +42,7 @@ final class SplicedChainIT {
         List<String> ids =
                 repository.catalog().entries().stream().map(CatalogEntry::id).toList();
 
-        CtlRun check = run(CtlRun.with(home), "repo check --read-data");
+        CtlRun check = run(withAgent(), "repo check --read-data");
 
         assertThat(check.code()).as(check.err()).isEqualTo(ExitCode.DAMAGED);
         assertThat(check.err()).contains("another history than its parent " + ids.get(1));
@@ -49,15 +50,14 @@ final class SplicedChainIT {
                 "backup verify " + ids.get(2),
                 "backup verify --read-data " + ids.get(2),
                 "repo check --rebuild --yes")) {
-            assertThat(run(CtlRun.with(home), command).code()).as(command).isEqualTo(ExitCode.DAMAGED);
+            assertThat(run(withAgent(), command).code()).as(command).isEqualTo(ExitCode.DAMAGED);
         }
         assertThat(repository.problems()).containsOnlyKeys(ids.get(2), ids.get(3));
     }
 
     @Test
     void shouldReplayTheChainOfOneBackup() {
-        assertThat(run(CtlRun.with(home), "backup verify --read-data --chain").code())
-                .isEqualTo(ExitCode.DAMAGED);
+        assertThat(run(withAgent(), "backup verify --read-data --chain").code()).isEqualTo(ExitCode.DAMAGED);
     }
 
     @Test
@@ -74,5 +74,9 @@ final class SplicedChainIT {
 
     private CtlRun run(CtlRun.Setup ctl, String command) {
         return ctl.run((command + " --repo " + home.resolve("repo")).split(" "));
+    }
+
+    private CtlRun.Setup withAgent() {
+        return CtlRun.with(home).environment("RAFTKV_AGENT", KillableCtl.AGENT + "/bin/raftkv-agent");
     }
 }

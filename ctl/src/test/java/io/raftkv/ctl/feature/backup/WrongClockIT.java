@@ -97,6 +97,9 @@ final class WrongClockIT {
     }
 
     private CtlRun run(String command) {
-        return CtlRun.with(home).endpoints(node.url("")).run(command.split(" "));
+        return CtlRun.with(home)
+                .environment("RAFTKV_AGENT", KillableCtl.AGENT + "/bin/raftkv-agent")
+                .endpoints(node.url(""))
+                .run(command.split(" "));
     }
 }
