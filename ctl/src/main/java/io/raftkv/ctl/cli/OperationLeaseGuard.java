@@ -70,7 +70,8 @@ final class OperationLeaseGuard implements StepGuard, AutoCloseable {
             }
             throw new CtlException(
                     ExitCode.LOCKED,
-                    "operation " + id + " lost its lease and stopped before '" + step.name() + "': " + e.getMessage(),
+                    "operation " + id + " lost its lease and stopped before '" + step.description() + "': "
+                            + e.getMessage(),
                     "raftkvctl lease show; once the other operation has ended: raftkvctl op resume " + id,
                     e);
         }

@@ -12,9 +12,7 @@ import java.util.List;
 public record RequiredBackup(NamedRepository location, String reason) {
     /** Returns the plan with the backup as its first step. */
     public Plan prependTo(Plan plan) {
-        List<String> steps = new ArrayList<>(plan.steps());
-        steps.add(0, "back up the cluster to " + location.name() + ": " + reason);
-        return new Plan(plan.title(), steps, plan.consequences());
+        return plan.withFirstStep("back up the cluster to " + location.name() + ": " + reason);
     }
 
     public void create(Invocation invocation) throws IOException {

@@ -1,5 +1,6 @@
 package io.raftkv.ctl.base.journal;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -25,7 +26,12 @@ public sealed interface JournalRecord {
 
     long atMillis();
 
-    /** Records the start of the operation. This is always the first record. */
+    /**
+     * Records the start of the operation. This is always the first record.
+     *
+     * @param steps the step names
+     * @param descriptions the steps' display texts; empty in journals written before 1.3
+     */
     record Begun(
             int formatVersion,
             String id,
@@ -38,10 +44,17 @@ public sealed interface JournalRecord {
             String program,
             long atMillis,
             JsonNode parameters,
-            List<String> steps)
+            List<String> steps,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> descriptions)
             implements JournalRecord {
         public Begun {
             steps = List.copyOf(steps);
+            descriptions = descriptions == null ? List.of() : List.copyOf(descriptions);
+        }
+
+        /** Returns a step's description, or its name if the journal has no description. */
+        String description(int step) {
+            return (step <= descriptions.size() ? descriptions : steps).get(step - 1);
         }
     }
 

@@ -40,7 +40,8 @@ public record Operation(Begun begun, List<StepState> steps, boolean aborting, Op
     private static Operation begin(Begun begun) {
         List<StepState> steps = new ArrayList<>();
         for (String name : begun.steps()) {
-            steps.add(StepState.pending(steps.size() + 1, name));
+            int number = steps.size() + 1;
+            steps.add(StepState.pending(number, name, begun.description(number)));
         }
         return new Operation(begun, steps, false, Optional.empty(), begun.atMillis());
     }

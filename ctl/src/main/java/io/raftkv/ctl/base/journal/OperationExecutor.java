@@ -94,32 +94,32 @@ public final class OperationExecutor {
     }
 
     private void execute(int number, Step step) throws IOException {
-        listener.checking(number, step.name());
+        listener.checking(number, step.description());
         if (checkDoneOrRequireReady(number, step)) {
             boolean recorded = journal.operation().steps().get(number - 1).progress() == StepPhase.DONE;
             if (!recorded) {
                 journal.append(new JournalRecord.Done(number, true, clock.millis()));
             }
             if (!recorded && step.hasPriorEffect()) {
-                listener.done(number, step.name()); // this command performed the step before the journal existed
+                listener.done(number, step.description()); // this command performed the step before the journal existed
             } else {
-                listener.alreadyDone(number, step.name());
+                listener.alreadyDone(number, step.description());
             }
             return;
         }
         permit.require(number, step);
         journal.append(new JournalRecord.Intended(number, clock.millis()));
-        ProgressListener progress = listener.started(number, step.name());
+        ProgressListener progress = listener.started(number, step.description());
         try {
             act(step, progress);
         } catch (IOException | RuntimeException e) {
             recordFailure(number, e);
             failedStep = OptionalInt.of(number);
-            listener.failed(number, step.name());
+            listener.failed(number, step.description());
             throw e;
         }
         journal.append(new JournalRecord.Done(number, false, clock.millis()));
-        listener.done(number, step.name());
+        listener.done(number, step.description());
     }
 
     /** @return true if the step is already done, or false if it is ready to run */
@@ -151,7 +151,7 @@ public final class OperationExecutor {
         }
         if (!step.isComplete()) {
             throw new CtlException(
-                    ExitCode.FAILURE, step.name() + ": the step ran, but did not have the expected effect");
+                    ExitCode.FAILURE, step.description() + ": the step ran, but did not have the expected effect");
         }
     }
 
@@ -204,18 +204,18 @@ public final class OperationExecutor {
 
     private void rollBack(int number, Step step) throws IOException {
         permit.require(number, step);
-        ProgressListener progress = listener.started(number, "roll back: " + step.name());
+        ProgressListener progress = listener.started(number, "roll back: " + step.description());
         UndoResult result;
         try {
             result = step.undo(progress);
         } catch (IOException | RuntimeException e) {
             recordFailure(number, e);
-            listener.failed(number, "roll back: " + step.name());
+            listener.failed(number, "roll back: " + step.description());
             throw e;
         }
         Optional<String> remark = result.remark();
         journal.append(new JournalRecord.Undone(number, result.undone(), remark.orElse(null), clock.millis()));
-        listener.undone(number, step.name(), result);
+        listener.undone(number, step.description(), result);
     }
 
     private void recordFailure(int number, Exception e) throws JournalWriteException {

@@ -79,7 +79,8 @@ public final class OperationStore {
                         program,
                         clock.millis(),
                         procedure.parameters(),
-                        procedure.stepNames());
+                        procedure.stepNames(),
+                        procedure.stepDescriptions());
                 return new LockedOperation(
                         path, JournalFile.create(disk, path, FilePermissionPolicy.OWNER_ONLY, begun), lock);
             } catch (IOException | RuntimeException e) {

@@ -63,4 +63,8 @@ public record Procedure(
     public List<String> stepNames() {
         return steps.stream().map(Step::name).toList();
     }
+
+    public List<String> stepDescriptions() {
+        return steps.stream().map(Step::description).toList();
+    }
 }

@@ -8,10 +8,20 @@ import java.io.IOException;
  */
 public interface Step {
     /**
-     * Returns the step's line in the plan, which is the same for the same parameters. Names are journaled, and an
+     * Returns the step's journal name, which is the same for the same parameters. Names are journaled, and an
      * operation resumes only if all names match, so a released name must never be reworded.
      */
     String name();
+
+    /** Returns the text that plans, progress lines and errors show for this step. It can be reworded in any release. */
+    default String description() {
+        return name();
+    }
+
+    /** Wraps this step to give it a description. Use this for a step whose name is chosen by the caller. */
+    default Step describedAs(String description) {
+        return new DescribedStep(this, description);
+    }
 
     /**
      * Checks the postcondition: whether the action's effect is present, regardless of what caused it. The postcondition

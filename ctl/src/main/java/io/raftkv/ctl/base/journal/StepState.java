@@ -13,15 +13,23 @@ import java.util.Optional;
 public record StepState(
         int number,
         String name,
+        String description,
         StepPhase progress,
         boolean mayHaveActed,
         Optional<Long> beganMillis,
         Optional<Long> endedMillis,
         Optional<String> note) {
 
-    static StepState pending(int number, String name) {
+    static StepState pending(int number, String name, String description) {
         return new StepState(
-                number, name, StepPhase.PENDING, false, Optional.empty(), Optional.empty(), Optional.empty());
+                number,
+                name,
+                description,
+                StepPhase.PENDING,
+                false,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** Returns whether an abort must undo this step. */
@@ -36,7 +44,14 @@ public record StepState(
 
     StepState intended(long atMillis) {
         return new StepState(
-                number, name, StepPhase.INTENDED, true, Optional.of(atMillis), Optional.empty(), Optional.empty());
+                number,
+                name,
+                description,
+                StepPhase.INTENDED,
+                true,
+                Optional.of(atMillis),
+                Optional.empty(),
+                Optional.empty());
     }
 
     StepState done(boolean found, long atMillis) {
@@ -52,6 +67,6 @@ public record StepState(
     }
 
     private StepState with(StepPhase next, boolean acted, long atMillis, Optional<String> newNote) {
-        return new StepState(number, name, next, acted, beganMillis, Optional.of(atMillis), newNote);
+        return new StepState(number, name, description, next, acted, beganMillis, Optional.of(atMillis), newNote);
     }
 }

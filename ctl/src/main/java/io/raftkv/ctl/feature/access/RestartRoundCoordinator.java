@@ -82,8 +82,7 @@ final class RestartRoundCoordinator {
                 cluster.ids());
         List<String> consequences = new ArrayList<>(plan.consequences());
         consequences.addAll(rolling.consequences(OBSERVATION_PERIOD));
-        if (!new ConfirmationPrompt(invocation, change)
-                .permitsRolling(new Plan(plan.title(), plan.steps(), consequences), rolling)) {
+        if (!new ConfirmationPrompt(invocation, change).permitsRolling(plan.withConsequences(consequences), rolling)) {
             return false;
         }
         ClusterSecurity.storeContext(invocation);

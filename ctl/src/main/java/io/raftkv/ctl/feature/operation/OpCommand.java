@@ -98,22 +98,23 @@ public final class OpCommand extends GroupCommand {
         }
 
         private Plan plan(Invocation invocation, Operation operation) {
-            List<String> done = operation.steps().stream()
-                    .filter(StepState::isToBeUndone)
-                    .map(StepState::name)
-                    .toList();
+            List<StepState> done =
+                    operation.steps().stream().filter(StepState::isToBeUndone).toList();
+
             String label = operation.id() + ": " + operation.begun().title();
             if (asItStands) {
-                List<String> retainedSteps = new ArrayList<>(
-                        done.stream().map(name -> "not rolled back: " + name).toList());
+                List<String> retainedSteps = done.stream()
+                        .map(step -> "not rolled back: " + step.description())
+                        .toList();
                 return new Plan("Abandon " + label, List.of("mark the operation as failed"), retainedSteps);
             }
-            List<String> rollbackSteps = new ArrayList<>();
-            done.forEach(name -> rollbackSteps.add(0, "roll back: " + name));
-            return new Plan(
-                    "Abort " + label,
-                    rollbackSteps,
-                    invocation.kindOf(operation).rollbackLosses(operation));
+            Plan plan = new Plan(
+                    "Abort " + label, List.of(), invocation.kindOf(operation).rollbackLosses(operation));
+            for (int i = done.size() - 1; i >= 0; i--) {
+                StepState step = done.get(i);
+                plan = plan.withLastStep("roll back: " + step.name(), "roll back: " + step.description());
+            }
+            return plan;
         }
     }
 
@@ -182,13 +183,13 @@ public final class OpCommand extends GroupCommand {
 
         private static Plan plan(OperationKind kind, Operation operation) throws IOException {
             Procedure procedure = kind.rebuild(operation);
-            List<String> remainingSteps = new ArrayList<>();
+            List<Step> remainingSteps = new ArrayList<>();
             for (Step step : procedure.steps()) {
                 if (!remainingSteps.isEmpty() || !step.isComplete()) {
-                    remainingSteps.add(step.name());
+                    remainingSteps.add(step);
                 }
             }
-            return new Plan(
+            return Plan.of(
                     "Resume " + operation.id() + ": " + procedure.title(), remainingSteps, procedure.consequences());
         }
     }

@@ -43,6 +43,7 @@ final class OperationFormatter {
     private record StepItem(
             int step,
             String name,
+            String description,
             StepPhase state,
             boolean mayHaveActed,
             Long begunMillis,
@@ -102,7 +103,7 @@ final class OperationFormatter {
                     step.step(),
                     Cell.of(step.state(), style(step.state())),
                     formatDuration(step),
-                    step.name(),
+                    step.description(),
                     step.note());
         }
         CommandReport report = CommandReport.of(
@@ -158,6 +159,7 @@ final class OperationFormatter {
         return new StepItem(
                 step.number(),
                 step.name(),
+                step.description(),
                 step.progress(),
                 step.mayHaveActed(),
                 step.beganMillis().orElse(null),

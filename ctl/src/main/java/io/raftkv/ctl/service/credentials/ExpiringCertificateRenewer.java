@@ -93,7 +93,7 @@ public final class ExpiringCertificateRenewer {
     public Plan addedTo(Plan plan) {
         List<String> consequences = new ArrayList<>(plan.consequences());
         describe().ifPresent(consequences::add);
-        return new Plan(plan.title(), plan.steps(), consequences);
+        return plan.withConsequences(consequences);
     }
 
     public void renew() {

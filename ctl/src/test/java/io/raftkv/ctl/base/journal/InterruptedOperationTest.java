@@ -165,7 +165,8 @@ final class InterruptedOperationTest {
                     "test",
                     1,
                     null,
-                    procedure.stepNames());
+                    procedure.stepNames(),
+                    procedure.stepDescriptions());
         }
 
         private static OperatorIdentity operator() {

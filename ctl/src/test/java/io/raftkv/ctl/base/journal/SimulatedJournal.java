@@ -52,7 +52,8 @@ public final class SimulatedJournal {
                 "test",
                 1,
                 procedure.parameters(),
-                procedure.stepNames());
+                procedure.stepNames(),
+                procedure.stepDescriptions());
     }
 
     public OperationExecutor run(Procedure procedure, LockedOperation open) {

@@ -1,0 +1,36 @@
+package io.raftkv.ctl.base.journal;
+
+import java.io.IOException;
+
+/** Replaces a step's description, and keeps its journal name and behavior. */
+record DescribedStep(Step step, String description) implements Step {
+    @Override
+    public String name() {
+        return step.name();
+    }
+
+    @Override
+    public boolean isComplete() throws IOException {
+        return step.isComplete();
+    }
+
+    @Override
+    public void requireReady() throws IOException {
+        step.requireReady();
+    }
+
+    @Override
+    public boolean hasPriorEffect() {
+        return step.hasPriorEffect();
+    }
+
+    @Override
+    public void execute(ProgressListener listener) throws IOException {
+        step.execute(listener);
+    }
+
+    @Override
+    public UndoResult undo(ProgressListener listener) throws IOException {
+        return step.undo(listener);
+    }
+}
