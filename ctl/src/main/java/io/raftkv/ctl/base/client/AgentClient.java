@@ -46,11 +46,13 @@ import java.io.Closeable;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A typed HTTP client for the agents of one cluster. Calls throw an {@link AgentException} if an agent returns an
@@ -123,8 +125,20 @@ public final class AgentClient implements Closeable {
                 List.of(Endpoint.parse(endpoint)), transport, token, expectedClusterId, timeout, extraHeaders);
     }
 
+    /**
+     * Returns a client with another timeout. A shorter timeout is extended by the measured latency of a slow link, up to
+     * this client's timeout, so that a distant agent is not mistaken for an unresponsive agent.
+     */
     public AgentClient withTimeout(Duration time) {
-        return new AgentClient(endpoints, transport, token, expectedClusterId, time, extraHeaders);
+        Duration effective = time.compareTo(timeout) < 0
+                ? Collections.min(List.of(time.plus(transport.latencyAllowance()), timeout))
+                : time;
+        return new AgentClient(endpoints, transport, token, expectedClusterId, effective, extraHeaders);
+    }
+
+    /** Tries these endpoints last, in all clients that share this client's connections. Replaces the previous set. */
+    public void deprioritize(Set<String> endpointUrls) {
+        transport.deprioritize(endpointUrls);
     }
 
     /**

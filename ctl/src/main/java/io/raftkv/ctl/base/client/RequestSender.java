@@ -13,6 +13,7 @@ import io.raftkv.api.node.HealthResponse;
 import io.raftkv.ctl.base.output.CtlException;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -78,8 +79,7 @@ public final class RequestSender {
         AgentException leaderless = null;
         for (int round = 0; round < ROUNDS_MAX; round++) {
             boolean anyResponded = false;
-            for (int i = 0; i < endpoints.size(); i++) {
-                int chosen = (preferred + i) % endpoints.size();
+            for (int chosen : attemptOrder()) {
                 try {
                     if (leaderless != null && !reportsLeader(endpoints.get(chosen), authorized, deadline)) {
                         throw leaderless;
@@ -110,6 +110,19 @@ public final class RequestSender {
         throw lastError;
     }
 
+    /** Returns the endpoints' indexes, starting with the last successful endpoint. Deprioritized endpoints are last. */
+    private List<Integer> attemptOrder() {
+        List<Integer> order = new ArrayList<>();
+        List<Integer> last = new ArrayList<>();
+        int first = preferred;
+        for (int i = 0; i < endpoints.size(); i++) {
+            int index = (first + i) % endpoints.size();
+            (transport.isDeprioritized(endpoints.get(index)) ? last : order).add(index);
+        }
+        order.addAll(last);
+        return order;
+    }
+
     /**
      * Returns whether a request that failed for lack of a leader is worth retrying on this endpoint. Without this
      * check, a write would block in the agent again and be cut off at the deadline with an unknown outcome.
@@ -120,8 +133,8 @@ public final class RequestSender {
         HttpCall probe = new HttpCall("GET", "/cluster/leader", headers, new byte[0]);
         try {
             Duration remaining = deadline.remaining();
-            HttpReply reply = transport.send(
-                    endpoint, probe, remaining.compareTo(LEADER_PROBE_TIMEOUT) < 0 ? remaining : LEADER_PROBE_TIMEOUT);
+            Duration limit = LEADER_PROBE_TIMEOUT.plus(transport.latencyAllowance());
+            HttpReply reply = transport.send(endpoint, probe, remaining.compareTo(limit) < 0 ? remaining : limit);
             guard.check(endpoint, reply);
             return !reply.isSuccess()
                     || !json(reply, LeaderResponse.class).leader().isEmpty();

@@ -18,6 +18,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.SocketFactory;
@@ -30,11 +31,17 @@ import javax.net.ssl.SSLHandshakeException;
  */
 final class SocketTransport implements Closeable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration SLOW_ROUND_TRIP = Duration.ofMillis(100);
+
+    /** One round trip for TCP, up to two for TLS, and one for the request. */
+    private static final int ROUND_TRIPS_PER_REQUEST = 4;
 
     private final TlsConnector tls;
     /** Keyed by URL, because bootstrapping a record's generated {@code hashCode} takes longer than a request. */
     private final Map<String, Deque<HttpConnection>> idle = new HashMap<>();
 
+    private long fastestResponseNanos = Long.MAX_VALUE;
+    private volatile Set<String> deprioritized = Set.of();
     private boolean closed;
 
     /**
@@ -63,7 +70,9 @@ final class SocketTransport implements Closeable {
             connection = connect(endpoint, deadline);
         }
         try {
+            long sentNanos = System.nanoTime();
             HttpReply reply = exchange(connection, endpoint, call, deadline);
+            recordResponseTime(System.nanoTime() - sentNanos);
             release(endpoint, connection);
             return reply;
         } catch (IOException e) {
@@ -89,6 +98,27 @@ final class SocketTransport implements Closeable {
             connection.close();
             throw failure(endpoint, e);
         }
+    }
+
+    private synchronized void recordResponseTime(long nanos) {
+        fastestResponseNanos = Math.min(fastestResponseNanos, nanos);
+    }
+
+    /**
+     * Returns the time that a slow link adds to a request on a new connection, estimated from the fastest response.
+     * Returns zero on a fast link and before the first response.
+     */
+    synchronized Duration latencyAllowance() {
+        boolean slow = fastestResponseNanos != Long.MAX_VALUE && fastestResponseNanos >= SLOW_ROUND_TRIP.toNanos();
+        return slow ? Duration.ofNanos(fastestResponseNanos * ROUND_TRIPS_PER_REQUEST) : Duration.ZERO;
+    }
+
+    void deprioritize(Set<String> endpointUrls) {
+        deprioritized = Set.copyOf(endpointUrls);
+    }
+
+    boolean isDeprioritized(Endpoint endpoint) {
+        return deprioritized.contains(endpoint.toString());
     }
 
     /** Translates a failure on an established connection. */
