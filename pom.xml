@@ -463,7 +463,7 @@
       <id>system</id>
       <properties>
         <raftkv.unit.skip>true</raftkv.unit.skip>
-        <raftkv.it.tags>!(smoke | programs)</raftkv.it.tags>
+        <raftkv.it.tags>!(smoke | release-programs)</raftkv.it.tags>
         <raftkv.it.retries>1</raftkv.it.retries>
       </properties>
     </profile>
@@ -472,7 +472,7 @@
       <id>programs</id>
       <properties>
         <raftkv.unit.skip>true</raftkv.unit.skip>
-        <raftkv.it.tags>programs</raftkv.it.tags>
+        <raftkv.it.tags>release-programs</raftkv.it.tags>
         <raftkv.it.forks>2</raftkv.it.forks>
       </properties>
     </profile>
@@ -495,7 +495,7 @@
       <id>torture</id>
       <properties>
         <raftkv.torture>true</raftkv.torture>
-        <raftkv.it.tags>!programs</raftkv.it.tags>
+        <raftkv.it.tags>!release-programs</raftkv.it.tags>
         <raftkv.test.brief/>
         <raftkv.test.limit/>
       </properties>
@@ -504,7 +504,7 @@
     <profile>
       <id>lab</id>
       <properties>
-        <raftkv.it.tags>!programs</raftkv.it.tags>
+        <raftkv.it.tags>!release-programs</raftkv.it.tags>
         <raftkv.lab>**/Lab*IT.java</raftkv.lab>
       </properties>
     </profile>

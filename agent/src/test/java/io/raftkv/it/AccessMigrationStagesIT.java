@@ -23,10 +23,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Three agents go from open to closed and back, by nothing but changed files and restarts. */
+@Tag("release-agent")
 class AccessMigrationStagesIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final String SECRET = "a secret of this test, of more than 32 bytes";

@@ -33,10 +33,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import javax.net.SocketFactory;
 import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** One cluster with TLS on both ports, through the life of its certificates. A member of it begins as version 1.0.0. */
+@Tag("release-agent")
 class CertificateRotationIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final int GARBAGE_FRAMES = 1000;

@@ -18,10 +18,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** {@code raftkv-agent in-turn}, as the packages run it after an update. The test plays the service manager. */
+@Tag("release-agent")
 final class CoordinatedRestartIT {
     private static final Duration SOON = Duration.ofMinutes(2);
 

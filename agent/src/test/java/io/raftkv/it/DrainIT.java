@@ -9,10 +9,12 @@ import io.raftkv.it.cluster.TestNode;
 import io.raftkv.it.cluster.TestResponse;
 import io.raftkv.it.cluster.Writer;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A node is taken out of service, and let in again. */
+@Tag("release-agent")
 class DrainIT {
     @RegisterExtension
     final TestCluster cluster = new TestCluster();

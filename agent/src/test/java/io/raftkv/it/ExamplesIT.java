@@ -34,6 +34,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * The files of {@code agent/docs/examples}, all at once on one cluster that asks for tokens. Go is among them if the property
  * {@code raftkv.go} names its program.
  */
+@Tag("release-agent")
 final class ExamplesIT {
     private static final Path EXAMPLES = Path.of("docs/examples").toAbsolutePath();
     private static final Duration SOON = Duration.ofSeconds(40);

@@ -10,6 +10,7 @@ import io.raftkv.it.cluster.TestNode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -38,6 +39,7 @@ class FencingIT {
     }
 
     @Test
+    @Tag("release-agent")
     void shouldRejectEmptyDataDirectoryWithExistingMemberId() {
         List<TestNode> nodes = cluster.voters(3);
         TestNode third = nodes.get(2);
@@ -51,6 +53,7 @@ class FencingIT {
     }
 
     @Test
+    @Tag("release-agent")
     void shouldRejectStaleDataDirectory() {
         List<TestNode> nodes = cluster.voters(3);
         TestNode third = nodes.get(2);
@@ -171,6 +174,7 @@ class FencingIT {
     }
 
     @Test
+    @Tag("release-agent")
     void shouldNotBeFencedByUnauthenticatedClient() throws IOException {
         List<TestNode> nodes = cluster.voters(3);
         for (TestNode node : nodes) {

@@ -20,10 +20,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What a node gives out after another backup restores behind it, and a node that cannot go on there says so. */
+@Tag("release-agent")
 final class IncrementalBackupStreamIT {
     @RegisterExtension
     final TestCluster cluster = new TestCluster();

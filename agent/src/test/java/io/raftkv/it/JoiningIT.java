@@ -11,10 +11,12 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A node on its way into a cluster. */
+@Tag("release-agent")
 class JoiningIT {
     private static final Duration SOON = Duration.ofSeconds(90);
 

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -26,6 +27,7 @@ class MembershipIT {
     final TestCluster cluster = new TestCluster();
 
     @Test
+    @Tag("release-agent")
     void shouldGrowAndShrinkWithoutLosingAWriteAndKeepRemovedNodesOut() throws IOException {
         List<TestNode> founders = cluster.voters(3);
         TestNode contact = founders.get(0);
@@ -114,6 +116,7 @@ class MembershipIT {
     }
 
     @Test
+    @Tag("release-agent")
     void shouldLetALeaderRemoveItself() throws IOException {
         cluster.voters(3);
         TestNode leader = cluster.awaitLeader();
@@ -128,6 +131,7 @@ class MembershipIT {
     }
 
     @Test
+    @Tag("release-agent")
     void shouldPromoteOnRequestAndTransferLeadership() throws IOException {
         List<TestNode> nodes = cluster.voters(2);
         TestNode leader = cluster.awaitLeader();
@@ -164,6 +168,7 @@ class MembershipIT {
 
     /** Clients that repeat nothing, on every node. Of writes under way in that moment, the outcome may be unknown. */
     @Test
+    @Tag("release-agent")
     void shouldRejectNoWritesDuringLeadershipTransfer() throws Exception {
         List<TestNode> nodes = cluster.voters(3);
         AtomicBoolean enough = new AtomicBoolean();
@@ -201,6 +206,7 @@ class MembershipIT {
 
     /** Who starts without a vote has no reason to stand for election; once it has one, it must. */
     @Test
+    @Tag("release-agent")
     void shouldElectMemberThatWasPromotedAfterRestart() throws IOException {
         TestNode leader = cluster.voters(1).get(0);
         List<TestNode> joiners = List.of(cluster.joining("node2", leader), cluster.joining("node3", leader));

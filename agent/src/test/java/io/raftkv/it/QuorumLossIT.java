@@ -13,10 +13,12 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Two of three are lost for good: the third goes on alone, the old ones stay out, new ones join. */
+@Tag("release-agent")
 class QuorumLossIT {
     private static final Duration SOON = Duration.ofSeconds(90);
 

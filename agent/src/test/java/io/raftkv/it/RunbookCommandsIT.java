@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -30,6 +31,7 @@ class RunbookCommandsIT {
     }
 
     @Test
+    @Tag("release-agent")
     void shouldRunRunbookCommandsOnSingleNode() throws IOException {
         cluster.single();
         runAll(RunbookMode.SINGLE, Map.of());
@@ -37,6 +39,7 @@ class RunbookCommandsIT {
 
     /** All of them are public but the snapshot, which shows its token, and changes of membership, which do not. */
     @Test
+    @Tag("release-agent")
     void shouldRunRunbookCommandsWithAuthentication() throws IOException {
         TestNode node = cluster.newNode("node1")
                 .set("raft.enabled", "false")

@@ -27,6 +27,7 @@ class RunbookProceduresIT {
     private final RunbookProcedures procedures = new RunbookProcedures(cluster, "procedures.yaml");
 
     @Test
+    @Tag("release-agent")
     void shouldKeepDataThroughStepDownAndOutageProcedures() throws IOException {
         List<TestNode> nodes = cluster.voters(3);
         TestResponse written = nodes.get(0).put("kept", "value");
@@ -91,6 +92,7 @@ class RunbookProceduresIT {
 
     /** Of the program there are two files here that stand for it: what is tried is the way through the nodes. */
     @Test
+    @Tag("release-agent")
     void shouldRunRollingUpgradeAndRollback() throws IOException {
         List<TestNode> nodes = cluster.voters(3);
         TestResponse written = nodes.get(0).put("kept", "value");

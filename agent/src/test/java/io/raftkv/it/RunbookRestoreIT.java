@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -36,6 +37,7 @@ class RunbookRestoreIT {
     private JsonNode kept;
 
     @Test
+    @Tag("release-agent")
     void shouldRestoreASingleNode() throws IOException {
         TestNode node = cluster.single();
         try (RunbookProcedures open = procedures.open()) {
@@ -99,6 +101,7 @@ class RunbookRestoreIT {
     }
 
     @Test
+    @Tag("release-agent")
     void shouldRestoreOneNodeAndJoinOthersAfterCompleteClusterLoss() throws IOException {
         List<TestNode> nodes = cluster.voters(3);
         TestNode third = nodes.get(2);

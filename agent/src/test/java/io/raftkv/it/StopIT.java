@@ -6,10 +6,12 @@ import io.raftkv.it.cluster.Await;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** How a node ends when it is told to. */
+@Tag("release-agent")
 class StopIT {
     private static final int EXIT_FORCED = 143;
     private static final Duration SOON = Duration.ofSeconds(60);

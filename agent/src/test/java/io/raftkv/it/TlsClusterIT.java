@@ -9,10 +9,12 @@ import io.raftkv.it.cluster.TestNode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Three nodes that speak TLS everywhere, under an authority that no machine trusts by itself. */
+@Tag("release-agent")
 class TlsClusterIT {
     @RegisterExtension
     final TestCluster cluster = new TestCluster();

@@ -9,10 +9,12 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What a failed test leaves of agents that hang. */
+@Tag("release-agent")
 final class UnresponsiveAgentsIT {
     @RegisterExtension
     final TestCluster cluster = new TestCluster();

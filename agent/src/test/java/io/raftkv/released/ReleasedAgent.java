@@ -75,6 +75,11 @@ public enum ReleasedAgent {
         this.commit = commit;
     }
 
+    /** Returns the most recent release, which the system tier tests against. */
+    public static ReleasedAgent latest() {
+        return values()[values().length - 1];
+    }
+
     public String version() {
         return version;
     }

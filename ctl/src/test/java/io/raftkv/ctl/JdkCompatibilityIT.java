@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import picocli.CommandLine;
  * Whichever Java a machine has, and whoever made its archives of loaded classes: what comes out of the programs is theirs
  * alone. Others read it, raftkvctl itself among them, and cron mails what is left.
  */
+@Tag("release-ctl")
 final class JdkCompatibilityIT {
     private static final Path CTL = Path.of("target/dist").toAbsolutePath();
     private static final Path AGENT =

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the route contracts against a real Consul 1.7, to show that they describe Consul's behavior. */
-@Tag("programs")
+@Tag("release-programs")
 final class ReferenceConsulIT implements RoutesContract, ExpiryContract {
     private static final String CONFIG = """
             node_name = "node1"

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * leader, or refuses. What was acknowledged is read at every node that serves. A node that refused is replaced as it
  * says: removed, emptied, started.
  */
+@Tag("release-agent")
 class ClusterMemberDamageIT {
     private static final Duration SOON = Duration.ofSeconds(90);
 

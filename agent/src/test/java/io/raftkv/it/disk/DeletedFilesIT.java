@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -83,6 +84,7 @@ final class DeletedFilesIT {
     }
 
     @Test
+    @Tag("release-agent")
     void shouldKeepServingReadsWhenHoldingTheLastCopy() throws IOException {
         cluster.equip(each -> each.set("wal.segment_size", "64KiB"));
         TestNode node = cluster.single();
@@ -117,6 +119,7 @@ final class DeletedFilesIT {
 
     /** Their votes have no file to go to. */
     @Test
+    @Tag("release-agent")
     void shouldSurviveElectionWhenOpenFilesAreTheLastCopies() throws IOException {
         cluster.voters(3);
         TestNode leader = cluster.awaitLeader();
@@ -138,6 +141,7 @@ final class DeletedFilesIT {
 
     /** Each of the two would count on the other. */
     @Test
+    @Tag("release-agent")
     void shouldNotExitTogetherWhenOneNodeIsNeededForQuorum() throws IOException {
         List<TestNode> nodes = cluster.voters(3);
         try (Writer writer = Writer.start(cluster, 2)) {

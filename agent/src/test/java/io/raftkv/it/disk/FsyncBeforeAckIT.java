@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,9 +32,19 @@ class FsyncBeforeAckIT {
     /** @param key unique; times on the clock of the probes */
     private record Answered(String key, long sentNanos, long answeredNanos) {}
 
+    @Test
+    void shouldAcknowledgeOnlyAfterQuorumHasFsyncedTheEntry() throws IOException {
+        assertFsyncBeforeAck(3);
+    }
+
     @ParameterizedTest
-    @ValueSource(ints = {1, 3, 5})
-    void shouldAcknowledgeOnlyAfterQuorumHasFsyncedTheEntry(int nodes) throws IOException {
+    @Tag("release-agent")
+    @ValueSource(ints = {1, 5})
+    void shouldWaitForQuorumFsyncInOtherClusterSizes(int nodes) throws IOException {
+        assertFsyncBeforeAck(nodes);
+    }
+
+    private void assertFsyncBeforeAck(int nodes) throws IOException {
         cluster.equip(node -> probes.put(node, DiskProbe.on(node)));
         if (nodes == 1) {
             cluster.single();

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,7 @@ class FsyncFailureIT {
     private final Map<TestNode, DiskProbe> probes = new HashMap<>();
 
     @ParameterizedTest
+    @Tag("release-agent")
     @CsvSource({
         "log, false, *.wal",
         "log, true, *.wal",
@@ -82,6 +84,7 @@ class FsyncFailureIT {
     }
 
     @Test
+    @Tag("release-agent")
     void shouldExitWhenTermCannotBePersisted() throws IOException {
         TestNode node = lone();
         assertThat(node.put("before", "1").status()).isEqualTo(201);
@@ -131,6 +134,7 @@ class FsyncFailureIT {
 
     /** A vote that the disk did not take is not given: the candidate wins without it, or not at all. */
     @Test
+    @Tag("release-agent")
     void shouldExitVoterThatCannotPersistVoteAndElectWithoutIt() throws IOException {
         cluster.equip(node -> probes.put(node, DiskProbe.on(node)));
         cluster.voters(3);

@@ -17,6 +17,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -77,6 +78,7 @@ class FullDiskIT {
 
     /** One key, written again and again: few operations, but much log. */
     @Test
+    @Tag("release-agent")
     void shouldCompactWalToFreeDiskSpace() throws IOException {
         node.set("wal.compaction_margin", "0")
                 .set("storage.snapshot_min_interval", "1s")
@@ -95,6 +97,7 @@ class FullDiskIT {
 
     /** The node is a follower of an idle leader, and its snapshot links the tables with the deleted values. */
     @Test
+    @Tag("release-agent")
     void shouldReclaimTheSpaceOfDeletedKeys() throws IOException {
         node.set("limits.memory", "256MiB").set("wal.compaction_margin", "0");
         start("32MiB");
@@ -132,6 +135,7 @@ class FullDiskIT {
 
     /** One node's disk fills up while the others have room: that must not be the operator's problem at night. */
     @Test
+    @Tag("release-agent")
     void shouldTransferLeadershipToNodeWithDiskSpace() throws IOException {
         node.set("storage.reserve", "16MiB");
         cluster.joining("node2", node);
@@ -172,6 +176,7 @@ class FullDiskIT {
     }
 
     @Test
+    @Tag("release-agent")
     void shouldExitWhenFileSystemBecomesReadOnly() throws IOException {
         start("1MiB");
         write(20, 100);

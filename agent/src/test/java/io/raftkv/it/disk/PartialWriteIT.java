@@ -8,10 +8,12 @@ import io.raftkv.it.cluster.Writer;
 import io.raftkv.it.disk.DiskProbe.Fault;
 import java.io.IOException;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Writes that the kernel carries out in part: finished, or the process ends; a torn record is never acknowledged. */
+@Tag("release-agent")
 class PartialWriteIT {
     private static final int EXIT_FATAL = 70;
 

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * What an answer says of its effect is true, whatever happens to the agents: acknowledged means there, "certainly no
  * effect" means not there, then and later.
  */
+@Tag("release-agent")
 final class OutcomesIT {
     private static final int WRITERS = 6;
     private static final int FAULTS = 4;

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -94,6 +95,7 @@ final class OverloadIT {
     }
 
     @Test
+    @Tag("release-agent")
     void shouldRefuseRatesAboveTheLimit() throws IOException {
         TestNode node = cluster.newNode("node1")
                 .set("raft.enabled", "false")

@@ -18,10 +18,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Clients that are slow on purpose cost others nothing, and are gone within half a minute. */
+@Tag("release-agent")
 final class SlowClientsIT {
     private static final int CONNECTIONS = 500;
     /** The promise is a second; a machine that runs other builds at the same time needs more for anything. */

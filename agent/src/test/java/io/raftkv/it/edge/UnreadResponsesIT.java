@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * served meanwhile, and their connections end when the document says. On a network of its own, where the kernel's
  * buffers are small; that needs root.
  */
+@Tag("release-agent")
 final class UnreadResponsesIT {
     /** Control characters take six bytes each in JSON: ten of these are more than a page. */
     private static final int ITEM_BYTES = 900_000;

@@ -8,10 +8,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** As {@link LinearizabilityIT}, for the two cases in which a leader gives way by itself: no room, and no files. */
+@Tag("release-agent")
 class AutomaticLeadershipTransferIT {
     private static final Duration SOON = Duration.ofMinutes(2);
     private static final String MORE_THAN_ANY_DISK = "1TiB";

@@ -8,6 +8,7 @@ import io.raftkv.raft.jraft.DialOrder;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * After a power cut a majority comes back, and the hosts of the others do not: nobody refuses a connection there,
  * nobody answers at all. A candidate dials all voters one after the other while its time runs.
  */
+@Tag("release-agent")
 class BlackholedHostsIT {
     /** A few elections; candidates that wait for dark hosts need 20 to 80 s. */
     private static final Duration LEADER_WITHIN = Duration.ofSeconds(15);

@@ -2,12 +2,14 @@ package io.raftkv.it.faults;
 
 import io.raftkv.campaign.Campaign;
 import io.raftkv.it.cluster.TestCluster;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * As {@link LinearizabilityIT}, with five nodes and the faults that come after those of three; apart, to run beside it.
  */
+@Tag("release-agent")
 class FiveNodeLinearizabilityIT {
     private static final int FAULTS = Campaign.scaled(6, 14);
 

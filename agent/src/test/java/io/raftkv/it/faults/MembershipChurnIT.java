@@ -3,6 +3,7 @@ package io.raftkv.it.faults;
 import io.raftkv.campaign.Campaign;
 import io.raftkv.it.clients.VerifiedClients;
 import io.raftkv.it.cluster.TestCluster;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * A cluster stays linearizable and able to decide while its members change under kills and partitions, and each change
  * is carried out in the end, or was never begun.
  */
+@Tag("release-agent")
 class MembershipChurnIT {
     private static final int NODES = 5;
 

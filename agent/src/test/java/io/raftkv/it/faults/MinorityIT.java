@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -33,6 +34,7 @@ class MinorityIT {
     }
 
     @Test
+    @Tag("release-agent")
     void shouldNotServeFromLeadersMinorityPartitionOfFiveNodes() throws IOException {
         try (NodeNetwork network = FaultCluster.network(5)) {
             FaultCluster.start(cluster, network);

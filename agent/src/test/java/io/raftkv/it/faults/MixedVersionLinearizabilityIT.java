@@ -12,10 +12,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Checks the clients' history under faults while one of three members runs an earlier release. Each version leads at
@@ -28,15 +27,19 @@ class MixedVersionLinearizabilityIT {
     @RegisterExtension
     final TestCluster cluster = new TestCluster();
 
-    /** Long runs add 1.1.0, which neither accepts forwarded batches nor sends commit notifications. */
-    static Stream<ReleasedAgent> releases() {
-        return Stream.of(ReleasedAgent.V1_2_0, ReleasedAgent.V1_1_0_WITH_SESSIONS)
-                .limit(Campaign.scaled(1, 2));
+    @Test
+    void shouldStayLinearizableWithTheLatestRelease() {
+        assertLinearizableWhicheverVersionLeads(ReleasedAgent.latest());
     }
 
-    @ParameterizedTest
-    @MethodSource("releases")
-    void shouldStayLinearizableWhicheverVersionLeads(ReleasedAgent release) {
+    /** Version 1.1.0 neither accepts forwarded batches nor sends commit notifications. */
+    @Test
+    @Tag("release-agent")
+    void shouldStayLinearizableWithAReleaseWithoutBatchForwarding() {
+        assertLinearizableWhicheverVersionLeads(ReleasedAgent.V1_1_0_WITH_SESSIONS);
+    }
+
+    private void assertLinearizableWhicheverVersionLeads(ReleasedAgent release) {
         Path released = release.program();
         Campaign.of("faults on mixed versions", 1, 5).forEachSeed(seed -> {
             cluster.equip(node -> {

@@ -13,6 +13,7 @@ import io.raftkv.linearizability.History;
 import io.raftkv.linearizability.HistoryChecker;
 import io.raftkv.linearizability.Verdict;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * The proof that {@link LinearizabilityIT} can fail: the same clients, whose reads are answered by each node from what
  * it has and are recorded as if they were linearizable, make a history that is rejected.
  */
+@Tag("release-agent")
 class StaleReadIT {
     private static final int OPERATIONS = 600;
     private static final Duration WITHIN = Duration.ofMinutes(2);

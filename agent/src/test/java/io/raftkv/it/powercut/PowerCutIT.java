@@ -6,6 +6,7 @@ import io.raftkv.it.disk.LoopDisks;
 import java.io.IOException;
 import java.util.Random;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * snapshots are made and it starts: it comes up again, and every acknowledged write is there with its revision. Each
  * run is one power cut of a node that has lived through the ones before.
  */
+@Tag("release-agent")
 class PowerCutIT {
     @RegisterExtension
     @Order(1)

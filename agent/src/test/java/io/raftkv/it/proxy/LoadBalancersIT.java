@@ -19,10 +19,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Ordinary HTTP clients use the configurations from {@code load-balancers.md} during a rolling restart. */
+@Tag("release-agent")
 final class LoadBalancersIT {
     private static final Duration SOON = Duration.ofSeconds(90);
     private static final Duration LENGTH_MIN =

@@ -8,10 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code access.md}, {@code certificates.md} and {@code secret.md} on real hosts, as a user with sudo. */
+@Tag("release-lab-access")
 final class LabAccessIT {
     private static final String TLS = "/etc/raftkv/tls";
 

@@ -9,10 +9,12 @@ import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups that nobody watches, by systemd's timers on a workstation; and of a host whose agent is stopped. */
+@Tag("release-lab-maintenance")
 final class LabBackupIT {
     private static final String REPOSITORY = "/srv/backup";
     private static final String METRICS = "/var/lib/metrics";

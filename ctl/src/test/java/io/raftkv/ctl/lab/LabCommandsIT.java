@@ -11,10 +11,12 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What an operator types, against real services over real OpenSSH: results, and each trouble's own exit code. */
+@Tag("release-lab-hosts")
 final class LabCommandsIT {
     /** Without limits each trouble would wait for ever; a machine with much else to do is slow. */
     private static final Duration BOUND = Duration.ofSeconds(60);

@@ -10,10 +10,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What happens to the data directories of real hosts: deleted, full, or somewhere else. Each remedy is followed. */
+@Tag("release-lab-hosts")
 final class LabDisksIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final String PROCESS = "systemctl show --property=MainPID --value raftkv";

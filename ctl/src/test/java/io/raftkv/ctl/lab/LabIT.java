@@ -27,10 +27,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** As the ordinary user {@code deploy} with sudo, over real OpenSSH. */
+@Tag("release-lab-hosts")
 final class LabIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     /** A machine with much else to do; without limits, each of these would wait for ever. */

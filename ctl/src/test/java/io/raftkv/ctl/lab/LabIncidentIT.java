@@ -18,10 +18,12 @@ import java.util.regex.Pattern;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a scripted incident on a secured cluster and compares the timeline and the report with the script. */
+@Tag("release-lab-hosts")
 final class LabIncidentIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     /** A node needs an election timeout and one poll to detect a failure. */

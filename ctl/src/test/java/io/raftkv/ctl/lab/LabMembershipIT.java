@@ -11,6 +11,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the one before it ended: an installation takes too long to begin anew.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("release-lab-members")
 final class LabMembershipIT {
     private static final String SECRET = "a-secret-that-nobody-may-see-0123456789";
 

@@ -11,10 +11,12 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Alice offboards Bob, who created the cluster, while an application keeps writing. */
+@Tag("release-lab-access")
 final class LabOffboardingIT {
     /** Rereads its files for each request, and tries the next node only if a node is restarting. */
     private static final String APPLICATION = """

@@ -14,12 +14,14 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Offboards the person who issued the operator's own token, after the CA directory was lost. */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
+@Tag("release-lab-access")
 final class LabOffboardingLostCaIT {
     private static final String OPTIONS = " --kit ~/new.kit --passphrase-file ~/passphrase --yes --confirm playground";
 

@@ -11,10 +11,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two of three hosts are destroyed: the last one goes on, over real services and real OpenSSH. */
+@Tag("release-lab-recovery")
 final class LabRecoveryIT {
     private static final Duration SOON = Duration.ofMinutes(2);
     private static final Pattern CONSENT = Pattern.compile("--accept-data-loss=[0-9a-f-]+");

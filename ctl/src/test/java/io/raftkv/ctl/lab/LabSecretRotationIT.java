@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.api.ExitCode;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Access control is switched on by hand, and its secret is changed by hand as {@code secret.md} says. */
+@Tag("release-lab-access")
 final class LabSecretRotationIT {
     private static final String OLD = "the-old-secret-of-at-least-32-bytes";
     private static final String NEW = "the-new-secret-of-at-least-32-bytes";

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Two administrators take turns at maintaining a secured cluster. Each test continues from the previous test's state.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("release-lab-members")
 final class LabTeamIT {
     @TempDir
     private static Path directory;

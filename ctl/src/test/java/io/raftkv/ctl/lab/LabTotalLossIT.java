@@ -16,10 +16,12 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Destroys a secured cluster and its workstation. Each test recovers on new hosts from the items in the safe. */
+@Tag("release-lab-recovery")
 final class LabTotalLossIT {
     private static final String PASSPHRASE = "correct horse battery staple";
 

@@ -10,10 +10,12 @@ import java.util.Arrays;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes get another package or another setting, as the user {@code deploy} with sudo, and go back. */
+@Tag("release-lab-maintenance")
 final class LabUpgradeIT {
     private static final String VERSION = "dpkg-query -W -f '${Version}' raftkv-agent";
 

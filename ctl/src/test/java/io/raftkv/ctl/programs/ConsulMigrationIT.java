@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Follows the migration runbook, starting from a real Consul. */
-@Tag("programs")
+@Tag("release-programs")
 final class ConsulMigrationIT {
     private static final Guide RUNBOOK = new Guide(Path.of("../runbooks/migrate-from-consul.md"));
 

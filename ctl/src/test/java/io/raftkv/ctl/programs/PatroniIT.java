@@ -3,10 +3,12 @@ package io.raftkv.ctl.programs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Runs one real Consul client in the system tier, using only Debian packages. */
+@Tag("release-programs")
 final class PatroniIT {
     @RegisterExtension
     static final ProgramCluster CLUSTER = new ProgramCluster();

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each program does its usual work with the token and configuration from its guide. */
-@Tag("programs")
+@Tag("release-programs")
 final class ProgramsIT {
     private static final int LARGE_STATE_BYTES = 1_800_000;
 

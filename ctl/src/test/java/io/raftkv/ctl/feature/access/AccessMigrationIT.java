@@ -31,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -123,6 +124,7 @@ final class AccessMigrationIT {
     }
 
     @Test
+    @Tag("release-ctl")
     void shouldAddTlsAndRotateSecretWithoutDisablingAuthentication() throws Exception {
         program.succeed("playground", "start", "--nodes", "1");
         program.succeed("context", "use", "playground");

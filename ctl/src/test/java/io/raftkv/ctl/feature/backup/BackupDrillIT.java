@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -97,6 +98,7 @@ final class BackupDrillIT {
     }
 
     @Test
+    @Tag("release-ctl")
     void shouldRestoreChainWithoutClusterAndHonorQuiet() throws Exception {
         program.succeed("kv", "put", "later", "secret-later", "--context", "playground");
         program.succeed("backup", "create", "--incremental", "--repo", "main", "--context", "playground");
@@ -113,6 +115,7 @@ final class BackupDrillIT {
 
     /** All digests are right, and the archive verifies: only who restores it and reads every key can tell. */
     @Test
+    @Tag("release-ctl")
     void shouldDetectValueCorruptedBeforeBackup() throws Exception {
         program.succeed("kv", "put", "key05", "secret-good", "--context", "playground");
         program.succeed("playground", "kill", "node1");
@@ -135,6 +138,7 @@ final class BackupDrillIT {
      * The next drill clears away what a killed one left; no process outlives its maker; of the backup it says nothing.
      */
     @Test
+    @Tag("release-ctl")
     void shouldCleanUpAfterKillOrInterruptAtAnyPoint() throws Exception {
         long started = System.nanoTime();
         assertThat(drill().code()).isEqualTo(ExitCode.OK);

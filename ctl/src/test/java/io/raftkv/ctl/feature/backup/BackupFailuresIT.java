@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -133,6 +134,7 @@ final class BackupFailuresIT {
     }
 
     @ParameterizedTest
+    @Tag("release-ctl")
     @EnumSource
     void shouldReportFailureAndLeaveNoFiles(Trouble trouble) throws Exception {
         make(trouble);
@@ -174,6 +176,7 @@ final class BackupFailuresIT {
 
     /** When nothing can be written any more, this is the way out. */
     @Test
+    @Tag("release-ctl")
     void shouldPruneAFullDisk() throws Exception {
         succeed("backup", "create", "--quiet");
         disk.fill();
@@ -188,6 +191,7 @@ final class BackupFailuresIT {
     }
 
     @Test
+    @Tag("release-ctl")
     void shouldRefuseRestoreToFullOrReadOnlyDisk() throws Exception {
         Path data = mounted.resolve("data");
         Files.createDirectories(data.resolve("snapshots"));
@@ -203,6 +207,7 @@ final class BackupFailuresIT {
     }
 
     @Test
+    @Tag("release-ctl")
     void shouldDistinguishMissingKeyFromWrongKey() throws Exception {
         Path encrypted = home.resolve("encrypted");
         Path key = home.resolve("right.key");

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * moments with a model. The nodes compact their logs so often that only the retention for backups prevents a gap.
  */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
+@Tag("release-ctl")
 final class ContinuousBackupFaultsIT {
     private static final Duration INTERVAL = Duration.ofMillis(200);
     private static final int SEGMENT_BYTES = 256 << 10;

@@ -15,12 +15,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Changes the surroundings of a {@code backup follow} process that uploads over SFTP. */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
+@Tag("release-ctl")
 final class ContinuousBackupRecoveryIT {
     @TempDir
     private Path home;

@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,6 +51,7 @@ final class ForkedHistoryIT {
     }
 
     @Test
+    @Tag("release-ctl")
     void shouldFollowTheRunningHistoryAfterAnAbortedRestore() throws Exception {
         String first = putAndBackUp("first");
         follower = new FollowProcess(home, "main", Duration.ofSeconds(1));
@@ -100,6 +102,7 @@ final class ForkedHistoryIT {
     }
 
     @ParameterizedTest(name = "with {0} writes after the revert")
+    @Tag("release-ctl")
     @ValueSource(ints = {0, 30})
     void shouldStartANewChainAfterTheDataDirectoryIsReverted(int writes) throws Exception {
         putAndBackUp("first");
@@ -140,6 +143,7 @@ final class ForkedHistoryIT {
     }
 
     @Test
+    @Tag("release-ctl")
     void shouldNeedNoChoiceAfterInPlaceRestoresOfAStoppedNode() throws Exception {
         putAndBackUp("first");
         ctl.succeed("playground", "kill", "node1");

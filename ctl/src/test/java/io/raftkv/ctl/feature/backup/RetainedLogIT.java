@@ -22,12 +22,14 @@ import java.time.Instant;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Incremental backups of a real node with the default WAL settings. */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
+@Tag("release-ctl")
 final class RetainedLogIT {
     private static final int MEGABYTES = 150;
 

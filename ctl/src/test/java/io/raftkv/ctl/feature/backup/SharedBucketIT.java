@@ -21,10 +21,12 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Continuous backup shares a bucket with a second uploader and with the raftkvctl of release 1.2.0. */
+@Tag("release-ctl")
 final class SharedBucketIT {
     private static final int ROUNDS = 10;
 

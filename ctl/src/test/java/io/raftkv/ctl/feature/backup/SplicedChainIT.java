@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,11 +57,13 @@ final class SplicedChainIT {
     }
 
     @Test
+    @Tag("release-ctl")
     void shouldReplayTheChainOfOneBackup() {
         assertThat(run(withAgent(), "backup verify --read-data --chain").code()).isEqualTo(ExitCode.DAMAGED);
     }
 
     @Test
+    @Tag("release-ctl")
     void shouldSucceedButReportThatNothingWasReplayedWithoutAnAgent() {
         CtlRun check = run(
                 CtlRun.with(home)

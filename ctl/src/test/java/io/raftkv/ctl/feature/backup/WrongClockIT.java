@@ -13,11 +13,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restores by time after a real agent has run with a wrong clock. Requires libfaketime. */
+@Tag("release-ctl")
 final class WrongClockIT {
     @RegisterExtension
     final TestCluster cluster = new TestCluster();

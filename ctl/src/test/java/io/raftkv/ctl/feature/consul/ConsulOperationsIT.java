@@ -26,12 +26,14 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Operates the Consul API on a secured leader and follower that log as much as they can. */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
+@Tag("release-ctl")
 final class ConsulOperationsIT {
     private static final Duration SOON = Duration.ofSeconds(30);
     private static final String REQUESTS = "kvstore_http_requests_total";

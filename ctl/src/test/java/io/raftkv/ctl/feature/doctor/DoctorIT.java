@@ -43,6 +43,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -120,6 +121,7 @@ final class DoctorIT {
     }
 
     @Test
+    @Tag("release-ctl")
     void shouldDetectUnsuitableSettings() throws Exception {
         startPlayground();
         program.succeed(
@@ -172,6 +174,7 @@ final class DoctorIT {
     }
 
     @Test
+    @Tag("release-ctl")
     void shouldDetectDataLossAndRebuildNode() throws Exception {
         startPlayground();
         program.succeed("kv", "put", "kept", "value");
@@ -209,6 +212,7 @@ final class DoctorIT {
 
     /** An agent with certificates for clients and for members, and an operator with a token, all for a few days only. */
     @Test
+    @Tag("release-ctl")
     void shouldWarnBeforeCertificateOrTokenExpires() throws Exception {
         List<Integer> ports = FreePortFinder.choose(2);
         String url = "https://127.0.0.1:" + ports.get(0);

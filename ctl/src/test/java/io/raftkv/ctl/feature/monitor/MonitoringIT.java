@@ -34,6 +34,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -139,6 +140,7 @@ final class MonitoringIT {
 
     /** In a thirtieth of the time: what has to last for a minute lasts for two seconds. */
     @Test
+    @Tag("release-ctl")
     void shouldFireAlertsDuringRealFault() throws Exception {
         succeed("playground", "start", "--nodes", "3");
         Path configuration = generate();
@@ -322,6 +324,7 @@ final class MonitoringIT {
     }
 
     @Test
+    @Tag("release-ctl")
     void shouldFireEachAlertWhileItsFaultLastsAndNotBeforeOrAfter() throws Exception {
         for (String tests : List.of(
                 "raftkv_alerts.yml",

@@ -24,6 +24,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -98,6 +99,7 @@ final class InterruptedRestartIT {
     }
 
     @Test
+    @Tag("release-ctl")
     void shouldLeaveEveryNodeServingWhenItIsKilledAndAborted() throws Exception {
         int aborted = 0;
         try (ContinuousWriter writer = ContinuousWriter.start(urls())) {
@@ -133,6 +135,7 @@ final class InterruptedRestartIT {
     }
 
     @Test
+    @Tag("release-ctl")
     void shouldStopAtNodeThatFailsToStartAndResumeAfterRepair() throws Exception {
         Path config = home.resolve(".local/state/raftkvctl/playgrounds/playground/node2/config.yaml");
         String good = Files.readString(config);

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -103,6 +104,7 @@ final class ConflictingOperationsIT {
 
     /** Each lease is of a cluster of its own, so that both expire at the same time. */
     @Test
+    @Tag("release-ctl")
     void shouldAllowNextOperationAfterLeaseOfKilledOrSuspendedProcessExpires() throws Exception {
         succeed("playground", "start", "--name", ALONE, "--nodes", "1");
         Running killed = killWithALeaseOf(ALONE, other);

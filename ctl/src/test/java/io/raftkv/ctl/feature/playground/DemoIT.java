@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The demonstration that README.md promises, run as a newcomer runs it, but without the build. */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Tag("release-ctl")
 final class DemoIT {
     private static final Path SCRIPT =
             Path.of("../packaging/demo/run").toAbsolutePath().normalize();

@@ -16,12 +16,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A playground of the real agents that the build made. */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
+@Tag("release-ctl")
 final class PlaygroundIT {
     private static final Path AGENT =
             Path.of("../agent/target/dist/bin/raftkv-agent").toAbsolutePath();

@@ -18,6 +18,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -116,6 +117,7 @@ final class InterruptedRestoreIT {
     }
 
     @Test
+    @Tag("release-ctl")
     void shouldRollBackWhenKilledInEachStepAndAborted() throws Exception {
         backUp(Campaign.scaled(1, 3), seed());
         int aborted = 0;
@@ -150,6 +152,7 @@ final class InterruptedRestoreIT {
     }
 
     @Test
+    @Tag("release-ctl")
     void shouldStopBetweenTwoStepsWhenControlCIsPressed() throws Exception {
         backUp(2, seed());
         Process process = program.start("restore", "run", archive.toString(), "--context", "playground", "--yes");
@@ -171,6 +174,7 @@ final class InterruptedRestoreIT {
      * Also where a real SSH session would leave them: nothing in the journal is secret, and only its owner reads it.
      */
     @Test
+    @Tag("release-ctl")
     void shouldKeepNoSecretInTheJournal() throws Exception {
         backUp(1, seed());
         Files.writeString(home.resolve("token"), "secret-token");

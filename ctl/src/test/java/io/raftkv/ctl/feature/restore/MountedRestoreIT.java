@@ -14,12 +14,14 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restores of a real cluster whose data directories are mount points, each killed once on its way. Needs root. */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
+@Tag("release-ctl")
 final class MountedRestoreIT {
     private static final int NODES = 2;
 

@@ -26,15 +26,15 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three real agents of version 1.0.0 get this version and give it back, while a client writes. */
+/** Upgrades three real agents from a released version and rolls them back, while a client writes. */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
 final class RollingUpgradeIT {
-    private static final String OLD = "1.0.0";
+    private static final ReleasedAgent OLDEST = ReleasedAgent.V1_0_0;
     private static final int STRIDE_MAX = 3;
     /** Its beginning, and two records for each step of three nodes. */
     private static final int RECORDS_OF_AN_UPGRADE = 7;
@@ -47,12 +47,11 @@ final class RollingUpgradeIT {
     private Random random;
     private KillableCtl program;
 
-    @BeforeEach
-    void startPlayground() {
+    private void startPlayground(ReleasedAgent release) {
         long seed = Campaign.of("upgrade killed", 1, 1).firstSeed();
         System.out.println("upgrade to be interrupted, seed " + seed);
         random = new Random(seed);
-        program = new KillableCtl(home, random, ReleasedAgent.V1_0_0.program());
+        program = new KillableCtl(home, random, release.program());
         program.succeed("playground", "start", "--nodes", "3");
     }
 
@@ -64,18 +63,29 @@ final class RollingUpgradeIT {
     }
 
     @Test
-    void shouldUpgradeAndRollBackWithoutClientErrors() throws Exception {
+    void shouldUpgradeLatestReleaseAndRollBackWithoutClientErrors() throws Exception {
+        upgradeAndRollBack(ReleasedAgent.latest());
+    }
+
+    @Test
+    @Tag("release-ctl")
+    void shouldUpgradeOldestReleaseAndRollBackWithoutClientErrors() throws Exception {
+        upgradeAndRollBack(OLDEST);
+    }
+
+    private void upgradeAndRollBack(ReleasedAgent release) throws Exception {
+        startPlayground(release);
         Map<String, String> agents = program.agents();
         try (ContinuousWriter writer = ContinuousWriter.start(List.copyOf(agents.values()));
                 VerifiedClients clients =
                         VerifiedClients.start(servers(agents), VerifiedClients.QUIET, random.nextLong())) {
             int kills = upgradeKilledAndResumed();
-            assertThat(versions()).doesNotContain(OLD).hasSize(1);
+            assertThat(versions()).doesNotContain(release.version()).hasSize(1);
             requireNothingLost(writer);
 
             program.succeed("upgrade", "rollback", "--context", "playground", "--yes");
 
-            assertThat(versions()).containsExactly(OLD);
+            assertThat(versions()).containsExactly(release.version());
             requireNothingLost(writer);
             System.out.println("upgrade killed " + kills + " times and rolled back: "
                     + writer.acknowledged().size() + " writes, longest gap " + writer.longestGapMillis() + " ms");
@@ -93,7 +103,9 @@ final class RollingUpgradeIT {
 
     /** Whether it was upgraded, is being upgraded, or waits for its turn. Programs watch and lock as soon as they can. */
     @Test
+    @Tag("release-ctl")
     void shouldResumeUpgradeAfterCrashedNodeRecovers() throws Exception {
+        startPlayground(OLDEST);
         Map<String, String> agents = program.agents();
         String victim = List.copyOf(agents.keySet()).get(random.nextInt(agents.size()));
         // Not before the first step: an upgrade that has changed nothing ends, and cannot be resumed.
@@ -113,7 +125,7 @@ final class RollingUpgradeIT {
             program.ctl("playground", "start", victim); // the upgrade may have started it
             program.succeed("op", "resume", id);
 
-            assertThat(versions()).doesNotContain(OLD).hasSize(1);
+            assertThat(versions()).doesNotContain(OLDEST.version()).hasSize(1);
             requireNothingLost(writer);
             assertThat(writer.failures())
                     .as("writes that the dead node had not answered yet")
@@ -140,7 +152,9 @@ final class RollingUpgradeIT {
     }
 
     @Test
+    @Tag("release-ctl")
     void shouldRollBackNodeThatIsUnhealthyWithNewBinary() throws Exception {
+        startPlayground(OLDEST);
         CtlRun plan = program.succeed(
                 "upgrade", "plan", "--package", KillableCtl.AGENT.toString(), "--context", "playground", "node2");
         assertThat(plan.out()).contains("rollback becomes impossible once a client uses a TTL or a session");
@@ -148,14 +162,14 @@ final class RollingUpgradeIT {
         CtlRun ended = program.ctl(upgrade(build("exit 1"), "node2"));
         assertThat(ended.code()).as(ended.err()).isEqualTo(ExitCode.ROLLED_BACK);
         assertThat(ended.err()).contains("node2 was unhealthy", "and was rolled back");
-        assertThat(versions()).containsExactly(OLD);
+        assertThat(versions()).containsExactly(OLDEST.version());
         program.succeed("upgrade", "rollback", "--context", "playground", "--yes");
 
         CtlRun sick =
                 program.ctl(upgrade(build("echo \"$(date -u -d '1 minute' +%FT%T.000Z) ERROR  it hurts\""), "node2"));
         assertThat(sick.code()).as(sick.err()).isEqualTo(ExitCode.ROLLED_BACK);
         assertThat(sick.err()).contains("has logged an error since it started", "it hurts");
-        assertThat(versions()).containsExactly(OLD);
+        assertThat(versions()).containsExactly(OLDEST.version());
         program.succeed("upgrade", "rollback", "--context", "playground", "--yes");
 
         assertThat(program.succeed("op", "list", "--unfinished", "-o", "name").out())

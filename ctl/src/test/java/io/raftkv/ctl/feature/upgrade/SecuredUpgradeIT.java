@@ -72,6 +72,7 @@ final class SecuredUpgradeIT {
      * This release reports 1.1.0, a version without tokens or locks, so only its announced formats permit the rollback.
      */
     @Test
+    @Tag("release-ctl")
     void shouldUpgradeReleaseWithSessionsAndRollBackUntilConsulApiIsEnabled() throws Exception {
         startClusterAndJob(ReleasedAgent.V1_1_0_WITH_SESSIONS.program());
 

@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -89,6 +90,7 @@ final class S3RepositoryIT {
 
     /** The program or the store, at any moment after the backup has begun. */
     @Test
+    @Tag("release-ctl")
     void shouldSucceedWhenRerunAfterKill() throws Exception {
         backUp(repo);
 

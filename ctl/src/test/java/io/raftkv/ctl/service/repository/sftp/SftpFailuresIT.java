@@ -11,10 +11,12 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a person reads when a server does not take a repository. */
+@Tag("release-ctl")
 final class SftpFailuresIT {
     private static final String PLAIN = "exec /usr/lib/openssh/sftp-server";
 

@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -114,6 +115,7 @@ final class SftpRepositoryIT {
     }
 
     @Test
+    @Tag("release-ctl")
     void shouldLeaveOnlyCompleteBackupsWhenAnyProcessIsKilled() throws Exception {
         succeed("repo", "init", repo);
 
