@@ -1,6 +1,7 @@
 package io.raftkv.ctl.feature.restore;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.ExitCode;
 import io.raftkv.backup.RestorePoint;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.HostService;
@@ -19,6 +20,8 @@ import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cli.ProvisioningSteps;
 import io.raftkv.ctl.service.credentials.RotatedSecret;
 import io.raftkv.ctl.service.credentials.RotationRecords;
+import io.raftkv.ctl.service.diagnosis.FormerHost;
+import io.raftkv.ctl.service.diagnosis.FormerHostClient;
 import io.raftkv.ctl.service.kit.KitStatus;
 import io.raftkv.ctl.service.kit.RecoveryKit;
 import java.io.IOException;
@@ -51,7 +54,8 @@ public final class RebuildOperation implements OperationKind {
             List<RestoredToken> tokens,
             List<RestoredLock> locks,
             List<String> clientChanges,
-            List<String> warnings) {}
+            List<String> warnings,
+            List<String> formerHosts) {}
 
     ClusterProvisioner provisioner() {
         return provisioner;
@@ -163,12 +167,26 @@ public final class RebuildOperation implements OperationKind {
     @Override
     public void cleanUp(Operation done) throws IOException {
         RebuildParameters parameters = done.parameters(RebuildParameters.class);
+        recordFormerHosts(parameters.formerHosts(), done.id());
         if (parameters.securing()) { // marks any earlier kit as outdated
             new RotationRecords(invocation.client()).record(RotatedSecret.JWT_SECRET, invocation.output());
         }
         new RestoreOperation(invocation).cleanUp(parameters.restore(), done);
         kitSteps(parameters, done.id()).forEach(KitFilesStep::cleanUp);
         provisioner.cleanUp(parameters.provisioning(), done.id());
+    }
+
+    /** Only warns on failure, because the recovery itself has succeeded. */
+    private void recordFormerHosts(List<FormerHost> hosts, String operation) {
+        for (FormerHost host : hosts) {
+            try {
+                new FormerHostClient(invocation.client()).put(host);
+            } catch (CtlException e) {
+                invocation.warn("doctor will not report the return of " + host.name()
+                        + ", because the host was not recorded: " + e.getMessage()
+                        + (e.exitCode() == ExitCode.REFUSED ? "" : "; to retry: raftkvctl op resume " + operation));
+            }
+        }
     }
 
     @Override
@@ -190,7 +208,10 @@ public final class RebuildOperation implements OperationKind {
                                 tokens,
                                 locks.locks(),
                                 parameters.clientChanges(),
-                                warnings))
+                                warnings,
+                                parameters.formerHosts().stream()
+                                        .map(FormerHost::name)
+                                        .toList()))
                 .names(restore.nodes())
                 .line(
                         restore.cluster(),
@@ -199,6 +220,9 @@ public final class RebuildOperation implements OperationKind {
         RestoredToken.addTo(report, tokens);
         locks.addTo(report);
         parameters.clientChanges().forEach(change -> report.line("  ", change));
+        if (!parameters.formerHosts().isEmpty()) {
+            report.line("  ", RebuildTarget.splitBrainRisk(restore.cluster(), parameters.formerHosts()));
+        }
         warnings.forEach(warning -> report.line("  WARNING: ", warning));
         return report.line(
                 "  next: create a backup and a new kit, and install the backup schedule again: raftkvctl runbook show total-loss");

@@ -1,6 +1,7 @@
 package io.raftkv.ctl.feature.restore;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.ctl.service.diagnosis.FormerHost;
 import java.util.List;
 
 /**
@@ -11,6 +12,7 @@ import java.util.List;
  * @param securing see {@link RebuildTarget#securing}
  * @param keptAdmins the restored admin tokens that are not revoked
  * @param clientChanges the changes that applications need
+ * @param formerHosts the lost cluster's hosts that the new cluster does not use; absent from older journals
  */
 record RebuildParameters(
         RestoreParameters restore,
@@ -19,4 +21,14 @@ record RebuildParameters(
         boolean requiresTokens,
         boolean securing,
         List<String> keptAdmins,
-        List<String> clientChanges) {}
+        List<String> clientChanges,
+        List<FormerHost> formerHosts) {
+    RebuildParameters {
+        formerHosts = formerHosts == null ? List.of() : List.copyOf(formerHosts);
+    }
+
+    RebuildParameters withFormerHosts(List<FormerHost> hosts) {
+        return new RebuildParameters(
+                restore, provisioning, kit, requiresTokens, securing, keptAdmins, clientChanges, hosts);
+    }
+}

@@ -9,13 +9,19 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.ClusterProvisioner;
 import io.raftkv.ctl.cli.InitialAccess;
 import io.raftkv.ctl.service.credentials.NodeCertificateProvisioner;
+import io.raftkv.ctl.service.diagnosis.FormerHost;
 import io.raftkv.ctl.service.kit.RecoveryKit;
+import io.raftkv.snapshot.SnapshotMember;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The cluster that {@code recover cluster} builds, compared with the lost cluster.
@@ -153,6 +159,37 @@ record RebuildTarget(
                         : TokenPreserver.UNSECURED,
                 kit.map(saved -> "the nodes get their configuration from the kit of " + saved.created())
                         .orElse("without a kit, the nodes get the default configuration"),
-                "the lost nodes must stay off; if one still has its data, use raftkvctl recover quorum instead");
+                "if a lost node still has its data, use raftkvctl recover quorum instead");
+    }
+
+    /** Returns the hosts in the previous context, the kit and the backup that the new cluster does not use. */
+    List<FormerHost> formerHosts(List<SnapshotMember> backedUp) {
+        List<NodeEntry> known = new ArrayList<>(previous.map(Context::nodes).orElse(List.of()));
+        kit.ifPresent(saved -> saved.nodes().forEach(node -> known.add(node.entry())));
+        backedUp.stream()
+                .filter(member -> !member.http().isBlank())
+                .forEach(member -> known.add(new NodeEntry(
+                        member.id(), member.http(), Optional.empty(), Optional.empty(), Optional.empty(), true)));
+        Set<String> seen = nodes.stream().map(KitNodeAdapter::host).collect(Collectors.toCollection(HashSet::new));
+        Map<String, FormerHost> former = new LinkedHashMap<>();
+        for (NodeEntry node : known) {
+            if (seen.add(KitNodeAdapter.host(node))) {
+                FormerHost host = FormerHost.of(node);
+                former.putIfAbsent(host.name(), host);
+            }
+        }
+        return List.copyOf(former.values());
+    }
+
+    /** Describes the risk that the lost cluster returns. The risk exists even if no former host is known. */
+    static String splitBrainRisk(String context, List<FormerHost> former) {
+        return "SPLIT BRAIN RISK: if the lost hosts"
+                + (former.isEmpty() ? "" : " (" + FormerHost.names(former, ", ") + ")")
+                + " return, they can form a second cluster that accepts the same tokens and grants the same locks."
+                + " Keep them powered off"
+                + (former.isEmpty()
+                        ? ""
+                        : ". If they return, doctor reports them; unless this is a rehearsal, fence them then: "
+                                + FormerHost.fenceCommand(context, former));
     }
 }

@@ -2,6 +2,8 @@ package io.raftkv.ctl.feature.restore;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
+import io.raftkv.backup.BackupManifest;
+import io.raftkv.backup.BackupVerifier;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.RequestSender;
 import io.raftkv.ctl.base.cluster.Parallel;
@@ -32,8 +34,11 @@ import io.raftkv.ctl.service.credentials.NodeCertificateProvisioner;
 import io.raftkv.ctl.service.kit.KitFile;
 import io.raftkv.ctl.service.kit.RecoveryKit;
 import io.raftkv.ctl.service.repository.Repository;
+import io.raftkv.disk.LocalDisk;
+import io.raftkv.snapshot.SnapshotMember;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -224,7 +229,8 @@ final class RecoverClusterCommand extends CtlCommand {
                     ExitCode.REFUSED,
                     "cluster " + previous.name() + " is not lost: " + urls.get(running.indexOf(true))
                             + " responds; nothing was changed",
-                    "to keep that node's data: raftkvctl recover quorum; to replace the data: raftkvctl restore run");
+                    "to keep that node's data: raftkvctl recover quorum --context " + previous.name()
+                            + "; to replace the data: raftkvctl restore run latest --context " + previous.name());
         }
     }
 
@@ -258,10 +264,10 @@ final class RecoverClusterCommand extends CtlCommand {
         JsonNode provisioning = kind.provisioner()
                 .prepare(new ProvisioningRequest(
                         target.name(), target.nodes(), agent, target.securing(), tlsNames, templates));
-        Procedure procedure;
+        RebuildParameters parameters;
         boolean confirmed = false;
         try {
-            RebuildParameters parameters = new RebuildParameters(
+            parameters = new RebuildParameters(
                     RestoreParameters.of(
                             selection,
                             preview,
@@ -274,8 +280,9 @@ final class RecoverClusterCommand extends CtlCommand {
                     target.requiresTokens(),
                     target.securing(),
                     keptAdmins,
-                    target.clientChanges(invocation.certificates()));
-            procedure = kind.procedure(
+                    target.clientChanges(invocation.certificates()),
+                    target.formerHosts(backedUpMembers(selection, preview.archives())));
+            Procedure procedure = kind.procedure(
                     parameters, id, preview.verified(), notes(invocation, target, selection, parameters));
             confirmed = new ConfirmationPrompt(invocation, change)
                     .showConsequences()
@@ -287,9 +294,31 @@ final class RecoverClusterCommand extends CtlCommand {
         }
         if (confirmed) {
             selection.fetch();
+            // A remote backup's members are known only after the download.
+            Procedure procedure = kind.procedure(
+                    parameters.withFormerHosts(target.formerHosts(backedUpMembers(selection, preview.archives()))),
+                    id,
+                    preview.verified(),
+                    List.of());
             saveContext(invocation, target, preview.point().clusterId());
             invocation.print(kind.report(runner.execute(kind, procedure, id)));
         }
+    }
+
+    /** Returns the members in the newest archive that lists any and is on this machine. */
+    private static List<SnapshotMember> backedUpMembers(RestoreSelection selection, List<Path> archives)
+            throws IOException {
+        BackupVerifier verifier = new BackupVerifier(new LocalDisk(), RestoreOperation.key(selection.keyFile()));
+        List<SnapshotMember> members = List.of();
+        for (int i = archives.size() - 1; i >= 0 && members.isEmpty(); i--) {
+            Path archive = archives.get(i);
+            if (Files.exists(archive)) {
+                members = verifier.manifestOf(archive)
+                        .map(BackupManifest::members)
+                        .orElse(List.of());
+            }
+        }
+        return members;
     }
 
     private Optional<KitReference> kitReference(RebuildTarget target) {
@@ -327,6 +356,7 @@ final class RecoverClusterCommand extends CtlCommand {
                         + "; the lost cluster is " + lost));
         Stream.of(selection.notes(), restored.warnings(), target.notes(), parameters.clientChanges())
                 .forEach(notes::addAll);
+        notes.add(RebuildTarget.splitBrainRisk(target.name(), parameters.formerHosts()));
         return notes;
     }
 

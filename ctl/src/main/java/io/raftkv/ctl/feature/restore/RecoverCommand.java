@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
             "Recover from permanent quorum loss or the loss of all nodes.",
             "Use 'quorum' if at least one member survives, and 'cluster' if only a backup is left."
         },
-        subcommands = {RecoverQuorumCommand.class, RecoverClusterCommand.class})
+        subcommands = {RecoverQuorumCommand.class, RecoverClusterCommand.class, RecoverFenceCommand.class})
 public final class RecoverCommand extends GroupCommand {
     /** Implements {@code raftkvctl recover quorum}. */
     @Command(
