@@ -17,8 +17,6 @@ import io.raftkv.ctl.feature.access.TokenCommand;
 import io.raftkv.ctl.feature.access.WhoAmICommand;
 import io.raftkv.ctl.feature.audit.AuditCommand;
 import io.raftkv.ctl.feature.backup.BackupCommand;
-import io.raftkv.ctl.feature.backup.BackupCopyCommand;
-import io.raftkv.ctl.feature.backup.BackupCreateCommand;
 import io.raftkv.ctl.feature.backup.RepoCommand;
 import io.raftkv.ctl.feature.bench.BenchCommand;
 import io.raftkv.ctl.feature.config.ConfigApplyOperation;
@@ -66,7 +64,6 @@ import io.raftkv.ctl.feature.support.SupportCommand;
 import io.raftkv.ctl.feature.timeline.TimelineCommand;
 import io.raftkv.ctl.feature.tls.CaRotationOperation;
 import io.raftkv.ctl.feature.tls.TlsCommand;
-import io.raftkv.ctl.feature.tls.TlsRenewCommand;
 import io.raftkv.ctl.feature.upgrade.UpgradeCommand;
 import io.raftkv.ctl.feature.upgrade.UpgradeOperation;
 import java.nio.file.Path;
@@ -105,17 +102,7 @@ final class CommandTree {
                     new ConfigApplyOperation(invocation),
                     new SecurityStageOperation(invocation),
                     new SecretRotationOperation(invocation)),
-            Map.of(
-                    "status",
-                    StatusCommand::new,
-                    "doctor",
-                    DoctorCommand::new,
-                    "backup create",
-                    BackupCreateCommand::new,
-                    "backup copy",
-                    BackupCopyCommand::new,
-                    "tls renew",
-                    TlsRenewCommand::new));
+            FeatureCommands.INSTANCE);
 
     private CommandTree() {}
 
