@@ -81,8 +81,7 @@ final class FormerHostCheck {
             boolean fenced = LegacyHealthParser.problems(health).stream().anyMatch(RejoinAdvice::isNeeded);
             boolean old = agent.cluster()
                     .filter(tag -> tag.clusterId().equals(status.clusterId()))
-                    .filter(tag -> !Objects.equals(tag.epoch(), status.epoch())
-                            || status.member(health.nodeId()).isEmpty())
+                    .filter(tag -> !Objects.equals(tag.epoch(), status.epoch()))
                     .isPresent();
             return old && !fenced ? Observation.OLD_CLUSTER : Observation.NO_CONFLICT;
         } catch (CtlException e) {

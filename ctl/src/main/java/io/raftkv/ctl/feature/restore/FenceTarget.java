@@ -28,7 +28,7 @@ record FenceTarget(FormerHost host, ManagedNode node, Path aside) {
      * Reads the data directory's identity over SSH. The host name alone proves nothing, because it may now be an alias
      * of a new node or belong to another cluster. {@code offline inspect} cannot be used while the agent is running.
      *
-     * @return empty if the directory has no identity, or belongs to a current member or another cluster
+     * @return empty if the directory has no identity, or belongs to the current epoch or another cluster
      */
     static Optional<FenceTarget> inspect(Invocation invocation, ClusterStatus current, FormerHost host, NodeEntry entry)
             throws IOException {
@@ -39,9 +39,8 @@ record FenceTarget(FormerHost host, ManagedNode node, Path aside) {
         }
         JsonNode identity = parseIdentity(content.get())
                 .orElseThrow(() -> new CtlException(ExitCode.DAMAGED, file + " is corrupt"));
-        boolean member = Objects.equals(identity.path("epoch").asLong(), current.epoch())
-                && current.member(identity.path("node_id").asText()).isPresent();
-        if (member || !identity.path("cluster_id").asText().equals(current.clusterId())) {
+        boolean currentEpoch = Objects.equals(identity.path("epoch").asLong(), current.epoch());
+        if (currentEpoch || !identity.path("cluster_id").asText().equals(current.clusterId())) {
             return Optional.empty();
         }
         ManagedNode node = invocation.cluster().node(entry);

@@ -67,7 +67,7 @@ final class RecoverFenceCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         ClusterStatus status = invocation.clusterProbe().collectWithRetry();
-        if (!status.hasLeader() || status.clusterId() == null) {
+        if (!status.hasLeader() || status.clusterId() == null || status.epoch() == null) {
             throw new CtlException(
                     ExitCode.NO_LEADER,
                     "no leader of " + status.name()

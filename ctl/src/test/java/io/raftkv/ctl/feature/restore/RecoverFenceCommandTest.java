@@ -12,12 +12,12 @@ import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.DataDirectoryFixture;
 import io.raftkv.ctl.testing.FakeCluster;
 import io.raftkv.ctl.testing.FakeHosts;
-import io.raftkv.disk.LocalDisk;
 import io.raftkv.snapshot.SnapshotMember;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
@@ -70,11 +70,9 @@ final class RecoverFenceCommandTest {
     private void returnsWith(int host, UUID clusterId, long epoch) throws IOException {
         recordHost(host);
         hosts.start(host, "active");
-        new IdentityFile(
-                        new LocalDisk(),
-                        Files.createDirectories(hosts.data(host).resolve("raft")))
-                .write(new StoredIdentity(
-                        "node1", "node1:7000", true, "instance", 1, clusterId, epoch, List.of(), null, List.of()));
+        Files.write(
+                Files.createDirectories(hosts.data(host).resolve("raft")).resolve("identity"),
+                Json.bytes(Map.of("identity", Map.of("cluster_id", clusterId, "epoch", epoch))));
     }
 
     @Test
