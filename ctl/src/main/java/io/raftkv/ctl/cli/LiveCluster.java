@@ -24,6 +24,7 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.util.DaemonThreads;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -39,6 +40,9 @@ final class LiveCluster implements Cluster {
     static final Duration MEMBERSHIP_CHANGE_TIMEOUT = Duration.ofSeconds(75);
 
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
+
+    /** Allows for a TLS handshake and one request on a slow link. */
+    private static final Duration CONNECT_TIMEOUT_MAX = Duration.ofSeconds(10);
 
     private final Invocation invocation;
 
@@ -157,7 +161,9 @@ final class LiveCluster implements Cluster {
             Context context = invocation.context();
             Context nodeContext = Context.of(id, List.of(http())).withTls(context.tls());
             return AgentClient.of(
-                    nodeContext, invocation.globalOptions().token(context, invocation.environment()), PROBE_TIMEOUT);
+                    nodeContext,
+                    invocation.globalOptions().token(context, invocation.environment()),
+                    Collections.min(List.of(invocation.timeout(), CONNECT_TIMEOUT_MAX)));
         }
 
         @Override

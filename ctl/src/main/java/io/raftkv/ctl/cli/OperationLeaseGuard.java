@@ -40,7 +40,11 @@ final class OperationLeaseGuard implements StepGuard, AutoCloseable {
 
     /** Takes over any lease left by a killed process. Called before an operation is resumed or ended. */
     void reclaim() {
-        held = HeldLease.reclaim(invocation.client().withTimeout(RECLAIM_TIMEOUT), operation);
+        if (invocation.client().endpoints().size() > 1) {
+            invocation.clusterProbe().collect(); // makes the client try unresponsive nodes last
+        }
+        Duration timeout = invocation.explicitTimeout().orElse(RECLAIM_TIMEOUT);
+        held = HeldLease.reclaim(invocation.client().withTimeout(timeout), operation);
         held.ifPresent(invocation::useLease);
     }
 

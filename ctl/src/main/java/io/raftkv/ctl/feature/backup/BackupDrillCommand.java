@@ -226,7 +226,8 @@ final class BackupDrillCommand extends CtlCommand {
      * stored.
      */
     private static Optional<AgentClient> liveClient(Invocation invocation) {
-        return Optional.of(invocation.client().withTimeout(LIVE_REQUEST_TIMEOUT));
+        return Optional.of(
+                invocation.client().withTimeout(invocation.explicitTimeout().orElse(LIVE_REQUEST_TIMEOUT)));
     }
 
     private DrillTarget subject(Invocation invocation) throws IOException {
