@@ -68,12 +68,9 @@ class AccessDisableCommand extends CtlCommand {
             consequences.add("HTTPS clients fail once the last rolling restart begins; --halfway gives them time"
                     + " to switch to HTTP");
         }
-        return new Plan(
-                "Disable TLS and authentication on " + invocation.context().name(),
-                phases.stream()
-                        .map(rolloutPhase -> RestartRoundCoordinator.describeStep(cluster, rolloutPhase.description()))
-                        .toList(),
-                consequences);
+        String title =
+                "Disable TLS and authentication on " + invocation.context().name();
+        return RestartRoundCoordinator.withRounds(new Plan(title, List.of(), consequences), cluster, phases);
     }
 
     /** Keeps the name that earlier releases used. */

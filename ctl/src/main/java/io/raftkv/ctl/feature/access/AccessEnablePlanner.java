@@ -1,7 +1,6 @@
 package io.raftkv.ctl.feature.access;
 
 import io.raftkv.ctl.base.journal.Plan;
-import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.service.credentials.SecurityStage;
 import java.io.IOException;
@@ -60,11 +59,6 @@ final class AccessEnablePlanner {
     /** Returns the plan that the operator confirms. The migration must have at least one round. */
     Plan describe(AccessMigration migration) {
         List<AccessMigrationPhase> rounds = migration.rounds();
-        List<String> steps = new ArrayList<>(migration.credentials().steps(invocation).stream()
-                .map(Step::name)
-                .toList());
-        rounds.forEach(rolloutPhase ->
-                steps.add(RestartRoundCoordinator.describeStep(migration.before(), rolloutPhase.description())));
         String name = invocation.context().name();
         String requirements = withoutTls ? "a token" : "HTTPS, the CA certificate and a token";
         List<String> consequences = new ArrayList<>();
@@ -75,6 +69,7 @@ final class AccessEnablePlanner {
         if (rounds.get(0).stage() != SecurityStage.CLOSED) {
             consequences.add("context " + name + " is updated to use " + requirements);
         }
-        return new Plan("Secure " + name, steps, consequences);
+        Plan preparation = Plan.of("Secure " + name, migration.credentials().steps(invocation), consequences);
+        return RestartRoundCoordinator.withRounds(preparation, migration.before(), rounds);
     }
 }

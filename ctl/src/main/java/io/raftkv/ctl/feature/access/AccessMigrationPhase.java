@@ -62,6 +62,18 @@ record AccessMigrationPhase(boolean closing, boolean withTls, SecurityStage stag
 
     /** Describes how this phase changes a node's behavior. */
     String description() {
+        String protection = withTls ? "TLS and tokens" : "tokens";
+        return switch (stage) {
+            case OPEN -> "disable TLS and authentication";
+            case ABLE -> closing ? "accept " + protection : "connect to the other members without TLS";
+            case CHANGING ->
+                closing ? "use " + protection + " without requiring them" : "accept clients without TLS or a token";
+            case CLOSED -> "require " + protection;
+        };
+    }
+
+    /** Returns this phase's part of the journaled step names, which must never be reworded. */
+    String stepName() {
         return switch (stage) {
             case OPEN -> "switch TLS and tokens off";
             case ABLE ->

@@ -126,6 +126,11 @@ record CredentialInstallPlan(List<String> certified, List<String> moreNames, Str
         }
 
         @Override
+        public String description() {
+            return "create the CA and the node certificates, if they are missing";
+        }
+
+        @Override
         public boolean isComplete() {
             return !Parallel.map(nodes, certificates::hasValidCertificate).contains(false);
         }

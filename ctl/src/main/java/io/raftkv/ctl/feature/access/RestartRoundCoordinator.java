@@ -60,6 +60,16 @@ final class RestartRoundCoordinator {
         }
     }
 
+    /** Appends one step for each phase's rolling restart. */
+    static Plan withRounds(Plan preparation, ClusterSecurity cluster, List<AccessMigrationPhase> phases) {
+        Plan plan = preparation;
+        for (AccessMigrationPhase phase : phases) {
+            plan = plan.withLastStep(
+                    describeStep(cluster, phase.stepName()), describeStep(cluster, phase.description()));
+        }
+        return plan;
+    }
+
     /** Returns the plan line for one rolling restart. */
     static String describeStep(ClusterSecurity cluster, String description) {
         return "restart " + String.join(", ", cluster.ids()) + (cluster.ids().size() > 1 ? " one at a time: " : ": ")

@@ -132,7 +132,7 @@ public final class SecretRotationOperation extends FileRolloutOperation<SecretRo
         }
 
         @Override
-        public String describe(RollingUpdateTarget node) {
+        public String stepName(RollingUpdateTarget node) {
             return parameters.turn().description();
         }
 

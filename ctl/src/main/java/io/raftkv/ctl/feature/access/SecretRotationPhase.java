@@ -19,6 +19,7 @@ enum SecretRotationPhase {
         this.description = description;
     }
 
+    /** Returns the text for plans. It is also part of the journaled step names, so it must never be reworded. */
     String description() {
         return description;
     }

@@ -118,7 +118,7 @@ public final class SecurityStageOperation extends FileRolloutOperation<SecurityS
     protected String title(Parameters parameters) {
         RollingUpdatePlan rolling = parameters.rolling();
         return (parameters.round().closing() ? "Secure " : "Disable TLS and authentication on ") + rolling.cluster()
-                + ": " + parameters.round().description();
+                + ": " + parameters.round().stepName();
     }
 
     @Override
@@ -161,7 +161,12 @@ public final class SecurityStageOperation extends FileRolloutOperation<SecurityS
         }
 
         @Override
-        public String describe(RollingUpdateTarget node) {
+        public String stepName(RollingUpdateTarget node) {
+            return parameters.round().stepName();
+        }
+
+        @Override
+        public String description(RollingUpdateTarget node) {
             return parameters.round().description();
         }
 
@@ -209,6 +214,11 @@ public final class SecurityStageOperation extends FileRolloutOperation<SecurityS
         @Override
         public String name() {
             return "let each agent check its new configuration";
+        }
+
+        @Override
+        public String description() {
+            return "validate the new configuration on each node";
         }
 
         @Override

@@ -111,8 +111,13 @@ public final class ConfigApplyOperation extends FileRolloutOperation<ConfigApply
         }
 
         @Override
-        public String describe(RollingUpdateTarget node) {
+        public String stepName(RollingUpdateTarget node) {
             return "change its configuration";
+        }
+
+        @Override
+        public String description(RollingUpdateTarget node) {
+            return "update the configuration and restart";
         }
 
         @Override

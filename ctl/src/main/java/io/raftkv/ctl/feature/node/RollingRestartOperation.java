@@ -105,7 +105,7 @@ public final class RollingRestartOperation implements OperationKind {
         }
 
         @Override
-        public String describe(RollingUpdateTarget node) {
+        public String stepName(RollingUpdateTarget node) {
             String serviceLabel = service.apply(node.id());
             if (node.hung()) {
                 return "stop " + serviceLabel + ", which runs and does not answer, start it, let it catch up";
@@ -114,6 +114,18 @@ public final class RollingRestartOperation implements OperationKind {
                             ? "start " + serviceLabel + ", which is down"
                             : "drain it, restart " + serviceLabel)
                     + ", let it catch up";
+        }
+
+        @Override
+        public String description(RollingUpdateTarget node) {
+            String serviceLabel = service.apply(node.id());
+            String action = "drain, restart " + serviceLabel;
+            if (node.hung()) {
+                action = "restart the unresponsive " + serviceLabel;
+            } else if (node.bootId() == null) {
+                action = "start " + serviceLabel + ", which is down";
+            }
+            return action + ", wait for the node to catch up";
         }
 
         @Override

@@ -98,6 +98,11 @@ final class CaRotationSteps {
         }
 
         @Override
+        public String description() {
+            return "create a new CA, and cross-sign it with the old CA";
+        }
+
+        @Override
         public boolean isComplete() {
             return !isFormer(authority().own().certificate());
         }
@@ -135,6 +140,11 @@ final class CaRotationSteps {
         @Override
         public String name() {
             return id + ": trust the new CA too";
+        }
+
+        @Override
+        public String description() {
+            return id + ": trust both the old and the new CA";
         }
 
         @Override
@@ -180,6 +190,11 @@ final class CaRotationSteps {
         @Override
         public String name() {
             return id + ": use a certificate of the new CA";
+        }
+
+        @Override
+        public String description() {
+            return id + ": install a certificate from the new CA";
         }
 
         @Override
@@ -241,8 +256,13 @@ final class CaRotationSteps {
      */
     private final class RemoveOldCa implements NodeUpdate {
         @Override
-        public String describe(RollingUpdateTarget node) {
+        public String stepName(RollingUpdateTarget node) {
             return "restart it without the old CA";
+        }
+
+        @Override
+        public String description(RollingUpdateTarget node) {
+            return "remove the old CA and restart";
         }
 
         @Override
@@ -298,6 +318,11 @@ final class CaRotationSteps {
         @Override
         public String name() {
             return "take the old CA out of ca.pem on this machine";
+        }
+
+        @Override
+        public String description() {
+            return "remove the old CA from ca.pem on this machine";
         }
 
         @Override

@@ -211,7 +211,7 @@ public final class UpgradeOperation implements OperationKind {
         }
 
         @Override
-        public String describe(RollingUpdateTarget node) {
+        public String stepName(RollingUpdateTarget node) {
             return "install raftkv-agent " + parameters.exchanges().get(0).version();
         }
 

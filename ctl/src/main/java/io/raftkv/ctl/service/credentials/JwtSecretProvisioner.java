@@ -54,6 +54,11 @@ public final class JwtSecretProvisioner {
             return "give all nodes the same secret, in raftkv.env";
         }
 
+        @Override
+        public String description() {
+            return "install the JWT secret in raftkv.env on all nodes";
+        }
+
         private List<Optional<String>> installedSecrets() {
             return Parallel.map(nodes, node -> new ServiceEnvFile(hosts, node).value(ServiceEnvFile.SECRET));
         }

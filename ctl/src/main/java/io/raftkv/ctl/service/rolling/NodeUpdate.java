@@ -7,8 +7,13 @@ import java.time.Duration;
  * Implementations inspect the node instead of keeping state, so every method is idempotent.
  */
 public interface NodeUpdate {
+    /** Returns this change's part of the journaled step name, which must never be reworded. */
+    String stepName(RollingUpdateTarget node);
+
     /** Returns a short description for the plan, such as {@code install raftkv-agent 1.1.0}. */
-    String describe(RollingUpdateTarget node);
+    default String description(RollingUpdateTarget node) {
+        return stepName(node);
+    }
 
     /** Returns how long a node must stay healthy, without logging an error, before the next node is updated. */
     default Duration observationPeriod() {

@@ -160,7 +160,8 @@ public record RollingUpdatePlan(
         for (int i = 0; i < trackers.size(); i++) {
             RollingUpdateTarget node = nodes.get(i);
             steps.add(new RollingUpdateStep(
-                    node.id() + ": " + (node.led() ? "hand leadership over, " : "") + edit.describe(node),
+                    node.id() + ": " + (node.led() ? "hand leadership over, " : "") + edit.stepName(node),
+                    node.id() + ": " + (node.led() ? "transfer leadership, " : "") + edit.description(node),
                     live,
                     trackers.get(i),
                     trackers.subList(i + 1, trackers.size()),

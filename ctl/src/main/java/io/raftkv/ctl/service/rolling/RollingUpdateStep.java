@@ -27,6 +27,7 @@ import java.util.regex.Pattern;
  */
 record RollingUpdateStep(
         String name,
+        String description,
         Cluster cluster,
         RestartTracker tracker,
         List<RestartTracker> later,
@@ -158,7 +159,7 @@ record RollingUpdateStep(
         }
         return new CtlException(
                 ExitCode.ROLLED_BACK,
-                id() + " was unhealthy after '" + name + "' and was rolled back: " + reason,
+                id() + " was unhealthy after '" + description + "' and was rolled back: " + reason,
                 remedy() + "; nodes that were changed earlier keep the change until you roll back the operation",
                 failure);
     }

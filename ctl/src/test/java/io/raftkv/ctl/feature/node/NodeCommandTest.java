@@ -207,7 +207,7 @@ final class NodeCommandTest {
             Files.writeString(home.resolve("state"), state + "\n");
             assertThat(run("node", "restart", "node3", "--dry-run").out())
                     .as(state)
-                    .contains("1. node3: stop service raftkv on host3, which runs and does not answer, start it");
+                    .contains("1. node3: restart the unresponsive service raftkv on host3");
         }
         Files.writeString(home.resolve("state"), "active\n");
         assertThat(run("node", "start", "node3", "--timeout", "1s").err())

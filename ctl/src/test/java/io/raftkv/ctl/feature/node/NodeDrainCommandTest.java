@@ -152,10 +152,10 @@ final class NodeDrainCommandTest {
         assertThat(run.outLines())
                 .startsWith(
                         "PLAN  Restart 4 nodes of prod, one after another",
-                        "  1. node3: drain it, restart service raftkv on host3, let it catch up",
-                        "  2. node1: drain it, restart service raftkv on host1, let it catch up")
+                        "  1. node3: drain, restart service raftkv on host3, wait for the node to catch up",
+                        "  2. node1: drain, restart service raftkv on host1, wait for the node to catch up")
                 .contains(
-                        "  4. node2: hand leadership over, drain it, restart service raftkv on host2, let it catch up");
+                        "  4. node2: transfer leadership, drain, restart service raftkv on host2, wait for the node to catch up");
         assertThat(run.err()).isEqualTo("DRY RUN: nothing changed\n");
     }
 
@@ -170,7 +170,7 @@ final class NodeDrainCommandTest {
                 .contains("without node2 the cluster would lose quorum", "only 1 would be left (node3 is down)");
         assertThat(run("node", "restart", "--all", "--dry-run").outLines().get(1))
                 .as("what is down comes first")
-                .isEqualTo("  1. node3: start service raftkv on host3, which is down, let it catch up");
+                .isEqualTo("  1. node3: start service raftkv on host3, which is down, wait for the node to catch up");
     }
 
     @Test

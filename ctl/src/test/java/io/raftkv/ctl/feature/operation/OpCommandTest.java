@@ -63,7 +63,7 @@ final class OpCommandTest {
                 "context prod " + id,
                 Optional.of("7f3a"),
                 Json.mapper().createObjectNode(),
-                List.of(new NoOpStep("install on node2"), new NoOpStep("restart node2")),
+                List.of(new NoOpStep("install on node2"), new NoOpStep("bounce node2").describedAs("restart node2")),
                 List.of());
         return store.begin(procedure, id, context, EVA, "raftkvctl 1.9.0");
     }
@@ -167,6 +167,8 @@ final class OpCommandTest {
         JsonNode json =
                 Json.mapper().readTree(run("op", "show", ID, "-o", "json").out());
         assertThat(json.at("/operation/id").asText()).isEqualTo(ID);
+        assertThat(json.at("/steps/1/name").asText()).isEqualTo("bounce node2");
+        assertThat(json.at("/steps/1/description").asText()).isEqualTo("restart node2");
         assertThat(json.at("/steps/1/state").asText()).isEqualTo("intended");
         assertThat(json.at("/steps/1/may_have_acted").asBoolean()).isTrue();
     }

@@ -32,7 +32,7 @@ final class RollingUpdatePlanTest {
     /** Another program for each node. */
     private record Programs(SimulatedCluster cluster) implements NodeUpdate {
         @Override
-        public String describe(RollingUpdateTarget node) {
+        public String stepName(RollingUpdateTarget node) {
             return "install 2";
         }
 
