@@ -61,6 +61,7 @@ public final class Invocation implements Closeable {
     private AgentClient client;
     private AgentClient leasedClient;
     private String operation;
+    private String parentCommand;
     private boolean anyCluster;
     private HostConnector hosts;
     private Duration timeoutOverride;
@@ -79,6 +80,7 @@ public final class Invocation implements Closeable {
     public Invocation nested() {
         Invocation nested = new Invocation(registry, options, environment, output.toStderr());
         nested.context = context;
+        nested.parentCommand = parentCommand;
         nested.anyCluster = anyCluster;
         return nested;
     }
@@ -230,6 +232,15 @@ public final class Invocation implements Closeable {
             client = null;
         }
         anyCluster = true;
+    }
+
+    /** Journals a command line with each subsequent operation. See {@link Operation#parentCommand}. */
+    public void parentCommand(String commandLine) {
+        parentCommand = commandLine;
+    }
+
+    Optional<String> parentCommand() {
+        return Optional.ofNullable(parentCommand);
     }
 
     /** Associates this command with a journaled operation, whose ID the agents and audit logs record. */

@@ -60,8 +60,13 @@ public final class OperationRunner {
         try (OperationLeaseGuard lease = lease(kind, id, procedure.title(), procedure.parameters())) {
             store.requireFree(procedure.subject());
             lease.require(1, procedure.steps().get(0));
-            try (LockedOperation open =
-                    store.begin(procedure, id, invocation.context().name(), operator, CtlVersion.text())) {
+            try (LockedOperation open = store.begin(
+                    procedure,
+                    id,
+                    invocation.context().name(),
+                    operator,
+                    CtlVersion.text(),
+                    invocation.parentCommand())) {
                 output.verbose("operation " + id + ": " + procedure.title());
                 return run(kind, procedure, open, lease);
             }

@@ -31,6 +31,8 @@ public sealed interface JournalRecord {
      *
      * @param steps the step names
      * @param descriptions the steps' display texts; empty in journals written before 1.3
+     * @param parentCommand the command line that continues the larger procedure that started this operation, or
+     *     {@code null}
      */
     record Begun(
             int formatVersion,
@@ -45,7 +47,8 @@ public sealed interface JournalRecord {
             long atMillis,
             JsonNode parameters,
             List<String> steps,
-            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> descriptions)
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> descriptions,
+            @JsonInclude(JsonInclude.Include.NON_NULL) String parentCommand)
             implements JournalRecord {
         public Begun {
             steps = List.copyOf(steps);

@@ -110,4 +110,9 @@ public record Operation(Begun begun, List<StepState> steps, boolean aborting, Op
                 .filter(step -> step.progress() == StepPhase.NOT_UNDONE)
                 .toList();
     }
+
+    /** Returns the command line that continues the larger procedure that this operation is part of. */
+    public Optional<String> parentCommand() {
+        return Optional.ofNullable(begun.parentCommand());
+    }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A type of journaled operation as the CLI sees it. It rebuilds the procedure from a journal, defines its lease and
@@ -14,6 +15,11 @@ public interface OperationKind extends ProcedureKind {
      * Builds the result from the journal alone, so that it is the same whether or not the operation was interrupted.
      */
     CommandReport report(Operation done);
+
+    /** Returns advice on how to continue, if the operation was only one phase of its command. */
+    default Optional<String> continuation(Operation done) {
+        return Optional.empty();
+    }
 
     /** Returns which steps need the operation lease. By default, all do. */
     default LeasePolicy lease(JsonNode parameters) {

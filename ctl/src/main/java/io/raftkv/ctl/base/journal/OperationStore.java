@@ -60,6 +60,18 @@ public final class OperationStore {
     public LockedOperation begin(
             Procedure procedure, String id, String context, OperatorIdentity operator, String program)
             throws IOException {
+        return begin(procedure, id, context, operator, program, Optional.empty());
+    }
+
+    /** Begins an operation that may be part of a larger procedure. See {@link Operation#parentCommand}. */
+    public LockedOperation begin(
+            Procedure procedure,
+            String id,
+            String context,
+            OperatorIdentity operator,
+            String program,
+            Optional<String> parentCommand)
+            throws IOException {
         try (OperationLock ignored = lockDirectory()) {
             List<StoredOperation> stored = list();
             stored.forEach(other -> requireNoConflict(other, procedure.subject()));
@@ -80,7 +92,8 @@ public final class OperationStore {
                         clock.millis(),
                         procedure.parameters(),
                         procedure.stepNames(),
-                        procedure.stepDescriptions());
+                        procedure.stepDescriptions(),
+                        parentCommand.orElse(null));
                 return new LockedOperation(
                         path, JournalFile.create(disk, path, FilePermissionPolicy.OWNER_ONLY, begun), lock);
             } catch (IOException | RuntimeException e) {

@@ -51,7 +51,7 @@ final class AccessOffboardCommand extends CtlCommand {
                     invocation.context().name() + " accepts requests without a token, so nobody can be locked out",
                     "raftkvctl access enable");
         }
-        Offboarding offboarding = new Offboarding(invocation, cluster, options);
+        Offboarding offboarding = new Offboarding(invocation, cluster, options, passphrase);
         WritableDirectoryCheck.requireWritable(options.kit().toAbsolutePath().getParent());
         if (offboarding.isFirstRun() && Files.exists(options.kit())) {
             throw new CtlException(
@@ -64,6 +64,6 @@ final class AccessOffboardCommand extends CtlCommand {
             return ExitCode.OK;
         }
         invocation.info("the recovery kit needs a passphrase that " + options.person() + " does not know");
-        return offboarding.execute(passphrase.readNew(invocation));
+        return offboarding.execute();
     }
 }

@@ -5,6 +5,7 @@ import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.PassphraseOption;
 import io.raftkv.ctl.service.kit.KitWriter;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,6 +29,7 @@ final class Offboarding {
     private final CaOffboarding ca;
     private final BackupOffboarding backups;
     private final OffboardingOptions options;
+    private final PassphraseOption passphraseOption;
     private final boolean firstRun;
     private final List<OffboardingTask> rotations = new ArrayList<>();
     private final List<String> consequences = new ArrayList<>();
@@ -51,9 +53,15 @@ final class Offboarding {
             List<String> manual) {}
 
     /** Plans the run without changing anything. */
-    Offboarding(Invocation invocation, ClusterSecurity cluster, OffboardingOptions options) throws IOException {
+    Offboarding(
+            Invocation invocation,
+            ClusterSecurity cluster,
+            OffboardingOptions options,
+            PassphraseOption passphraseOption)
+            throws IOException {
         this.invocation = invocation;
         this.options = options;
+        this.passphraseOption = passphraseOption;
         TokenOrigins origins = TokenOffboarding.fetch(cluster);
         JwtSecretOffboarding secret = new JwtSecretOffboarding(invocation, cluster);
         ca = new CaOffboarding(invocation, cluster);
@@ -112,7 +120,13 @@ final class Offboarding {
         return "write a new recovery kit to " + options.kit();
     }
 
-    ExitCode execute(char[] passphrase) throws IOException {
+    private String commandLine(boolean finish) {
+        return options.commandLine(invocation.context().name(), passphraseOption, finish);
+    }
+
+    ExitCode execute() throws IOException {
+        char[] passphrase = passphraseOption.readNew(invocation);
+        invocation.parentCommand(commandLine(options.finish()));
         directory.save(state);
         List<String> remaining = new ArrayList<>();
         run(rotations, remaining);
@@ -150,7 +164,8 @@ final class Offboarding {
             } catch (IOException | CtlException e) {
                 if (CtlException.exitCodeOf(e) != ExitCode.PARTIAL) {
                     invocation.output().failed(task.description());
-                    invocation.info("the offboarding is not finished; resolve the error, then repeat this command");
+                    invocation.info("the offboarding is not finished; after you resolve the error: "
+                            + commandLine(options.finish()));
                     throw e;
                 }
                 remaining.add(e.getMessage());
@@ -208,12 +223,6 @@ final class Offboarding {
         OUTSIDE_RAFTKV.forEach(report::item);
         return finished
                 ? report.line("after you have distributed the tokens, delete ", directory.path())
-                : report.line(
-                        "then: raftkvctl access offboard ",
-                        options.person(),
-                        " --kit ",
-                        options.kit(),
-                        " --finish --context ",
-                        cluster);
+                : report.line("then: ", commandLine(true));
     }
 }

@@ -2,14 +2,19 @@ package io.raftkv.ctl.feature.access;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.access.TokenApi;
+import io.raftkv.ctl.base.host.PosixQuoting;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.cli.OptionValueParser;
+import io.raftkv.ctl.cli.PassphraseOption;
 import io.raftkv.ctl.cli.RepositoryNameCompletions;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -17,6 +22,7 @@ import picocli.CommandLine.Parameters;
 /** The arguments of {@code access offboard}. */
 final class OffboardingOptions {
     private static final Duration OVERLAP_MAX = Duration.ofDays(365);
+    private static final String OVERLAP_DEFAULT = "7d";
 
     @Option(
             names = "--kit",
@@ -46,7 +52,7 @@ final class OffboardingOptions {
             names = "--overlap",
             paramLabel = "TIME",
             description = "How long a rotated token's previous secret stays valid without --finish (default: 7d).")
-    private String overlapText = "7d";
+    private String overlapText = OVERLAP_DEFAULT;
 
     @Option(
             names = "--repo",
@@ -108,6 +114,24 @@ final class OffboardingOptions {
         if (!state.decisions().containsKey(name)) {
             throw new CtlException(ExitCode.NOT_FOUND, "there is no token '" + name + "'", "raftkvctl token list");
         }
+    }
+
+    /** Returns the command line for the next run. It omits the choices that {@link OffboardingState} stores. */
+    String commandLine(String context, PassphraseOption passphrase, boolean finishing) {
+        List<String> words =
+                new ArrayList<>(List.of(person(), "--kit", kit.toAbsolutePath().toString()));
+        if (finishing) {
+            words.add("--finish");
+        } else if (!overlapText.equals(OVERLAP_DEFAULT)) {
+            words.addAll(List.of("--overlap", overlapText));
+        }
+        if (manualDone) {
+            words.add("--manual-done");
+        }
+        Optional.ofNullable(passphrase.file()).ifPresent(file -> words.addAll(List.of("--passphrase-file", file)));
+        words.addAll(List.of("--context", context));
+        return "raftkvctl access offboard "
+                + words.stream().map(PosixQuoting::argument).collect(Collectors.joining(" "));
     }
 
     /** Returns the name that identifies the offboarding across runs. */

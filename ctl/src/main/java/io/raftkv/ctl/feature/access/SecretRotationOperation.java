@@ -106,7 +106,7 @@ public final class SecretRotationOperation extends FileRolloutOperation<SecretRo
     @Override
     protected CommandReport result(Parameters parameters) {
         RollingUpdatePlan rolling = parameters.rolling();
-        CommandReport report = CommandReport.of(
+        return CommandReport.of(
                         "SecretRound",
                         new Done(rolling.cluster(), parameters.turn().description(), rolling.ids()))
                 .line(
@@ -115,10 +115,15 @@ public final class SecretRotationOperation extends FileRolloutOperation<SecretRo
                         " now ",
                         parameters.turn().description())
                 .names(rolling.ids());
-        return switch (parameters.turn()) {
-            case ACCEPT -> report.line("continue with: raftkvctl access rotate");
-            case USE -> report.line("when all JWTs are renewed: raftkvctl access rotate --finish");
-            case FORGET -> report;
+    }
+
+    @Override
+    public Optional<String> continuation(Operation done) {
+        String context = " --context " + done.begun().context();
+        return switch (done.parameters(Parameters.class).turn()) {
+            case ACCEPT -> Optional.of("continue with: raftkvctl access rotate" + context);
+            case USE -> Optional.of("when all JWTs are renewed: raftkvctl access rotate --finish" + context);
+            case FORGET -> Optional.empty();
         };
     }
 
@@ -178,7 +183,7 @@ public final class SecretRotationOperation extends FileRolloutOperation<SecretRo
                 throw new CtlException(
                         ExitCode.REFUSED,
                         "the new secret is no longer on any host: raftkv.env was modified outside this operation",
-                        "raftkvctl op abort ID, then raftkvctl access rotate");
+                        "roll back this operation, then repeat the command that started it");
             }
             return JwtSecretProvisioner.generate(parameters.number());
         }

@@ -4,6 +4,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.Timeouts;
 import io.raftkv.ctl.base.cluster.UnmetCondition;
 import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.journal.WaitStep;
@@ -27,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -138,18 +140,22 @@ public final class SecurityStageOperation extends FileRolloutOperation<SecurityS
     protected CommandReport result(Parameters parameters) {
         AccessMigrationPhase rolloutPhase = parameters.round();
         RollingUpdatePlan rolling = parameters.rolling();
-        CommandReport report = CommandReport.of(
+        return CommandReport.of(
                         "AccessRound",
                         new Done(rolling.cluster(), rolloutPhase.closing(), rolloutPhase.stage(), rolling.ids()))
                 .line("all nodes of ", rolling.cluster(), " now ", rolloutPhase.description())
                 .names(rolling.ids());
+    }
+
+    @Override
+    public Optional<String> continuation(Operation done) {
+        AccessMigrationPhase rolloutPhase = done.parameters(Parameters.class).round();
         if (rolloutPhase.stage() == SecurityStage.CLOSED || rolloutPhase.stage() == SecurityStage.OPEN) {
-            return report;
+            return Optional.empty();
         }
-        return report.line(
-                "continue with: raftkvctl access ",
-                rolloutPhase.closing() ? "enable" : "disable",
-                rolloutPhase.withTls() ? "" : " --plain");
+        return Optional.of("continue with: raftkvctl access " + (rolloutPhase.closing() ? "enable" : "disable")
+                + (rolloutPhase.withTls() ? "" : " --plain") + " --context "
+                + done.begun().context());
     }
 
     private final class ConfigFileEdits extends NodeFileEdit {

@@ -9,6 +9,7 @@ import io.raftkv.ctl.base.journal.Procedure;
 import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.journal.StepState;
 import io.raftkv.ctl.base.journal.StoredOperation;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
@@ -91,8 +92,10 @@ public final class OpCommand extends GroupCommand {
                 Operation ended = asItStands
                         ? operationRunner.abandon(open)
                         : operationRunner.abort(invocation.kindOf(open.operation()), open);
-                invocation.print(OperationFormatter.of(
-                        new StoredOperation(id, Optional.of(ended), Optional.empty(), Optional.empty())));
+                CommandReport report = OperationFormatter.of(
+                        new StoredOperation(id, Optional.of(ended), Optional.empty(), Optional.empty()));
+                OperationFormatter.parentAdvice(ended).ifPresent(report::line);
+                invocation.print(report);
                 return ended.notUndone().isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
             }
         }
@@ -176,7 +179,11 @@ public final class OpCommand extends GroupCommand {
                     return ExitCode.OK;
                 }
                 Operation done = operationRunner.resume(kind, open);
-                invocation.print(kind.report(done));
+                CommandReport report = kind.report(done);
+                OperationFormatter.parentAdvice(done)
+                        .or(() -> kind.continuation(done))
+                        .ifPresent(report::line);
+                invocation.print(report);
                 return ExitCode.OK;
             }
         }

@@ -51,7 +51,12 @@ final class OperationFormatter {
             String note) {}
 
     private record OperationDetails(
-            Item operation, String program, Object parameters, String remark, List<StepItem> steps) {}
+            Item operation,
+            String program,
+            Object parameters,
+            String remark,
+            List<StepItem> steps,
+            String parentCommand) {}
 
     /** @param emptyMessage the message to print if there are no operations */
     static CommandReport list(List<StoredOperation> stored, String emptyMessage) {
@@ -107,7 +112,9 @@ final class OperationFormatter {
                     step.note());
         }
         CommandReport report = CommandReport.of(
-                        "Operation", new OperationDetails(item, begun.program(), begun.parameters(), remark, steps))
+                        "Operation",
+                        new OperationDetails(
+                                item, begun.program(), begun.parameters(), remark, steps, begun.parentCommand()))
                 .line(Cell.of(item.id() + "  " + item.title(), TextStyle.STRONG))
                 .line("  state    ", Cell.of(item.state(), style(item.state())), remark == null ? "" : ", " + remark)
                 .line("  context  ", item.context(), item.clusterId() == null ? "" : "  cluster " + item.clusterId())
@@ -127,6 +134,13 @@ final class OperationFormatter {
             default -> {}
         }
         return report;
+    }
+
+    /** Returns advice on how to continue the larger procedure that the operation is part of. */
+    static Optional<String> parentAdvice(Operation operation) {
+        return operation
+                .parentCommand()
+                .map(command -> "this operation was only one part of a command; continue with: " + command);
     }
 
     /** Summarizes an operation. If its journal is corrupt, most fields other than the ID are {@code null}. */

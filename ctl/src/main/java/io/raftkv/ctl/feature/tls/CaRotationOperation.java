@@ -148,7 +148,8 @@ public final class CaRotationOperation implements OperationKind {
                     "the nodes of " + rolling.cluster()
                             + " trust the old and the new CA. Before the old CA is removed, "
                             + clientRequirements(change),
-                    "after you have updated all clients, including this context: " + CONTINUE_COMMAND);
+                    done.parentCommand()
+                            .orElse("after you have updated all clients, including this context: " + CONTINUE_COMMAND));
         }
         CommandReport report = CommandReport.of(
                         "AuthorityChanged",
@@ -159,8 +160,10 @@ public final class CaRotationOperation implements OperationKind {
         if (change.crossSigned()) {
             report.line("clients with the old file keep working until the old CA expires");
         }
-        return report.line("anyone with the old CA's key can impersonate a node to clients that still trust the old CA")
-                .line("store the new CA in a safe place: raftkvctl kit create FILE")
-                .name(caFile().toString());
+        report.line("anyone with the old CA's key can impersonate a node to clients that still trust the old CA");
+        if (done.parentCommand().isEmpty()) { // an offboarding writes its own kit
+            report.line("store the new CA in a safe place: raftkvctl kit create FILE");
+        }
+        return report.name(caFile().toString());
     }
 }

@@ -166,7 +166,8 @@ final class InterruptedOperationTest {
                     1,
                     null,
                     procedure.stepNames(),
-                    procedure.stepDescriptions());
+                    procedure.stepDescriptions(),
+                    null);
         }
 
         private static OperatorIdentity operator() {

@@ -248,7 +248,20 @@ final class OperationExecutorTest {
     private LockedOperation begin(Step... steps) throws IOException {
         last = procedure(steps);
         JournalRecord.Begun begun = new JournalRecord.Begun(
-                1, "9f2c", "test", "Test", "world", "prod", null, EVA, "test", 1, null, last.stepNames(), List.of());
+                1,
+                "9f2c",
+                "test",
+                "Test",
+                "world",
+                "prod",
+                null,
+                EVA,
+                "test",
+                1,
+                null,
+                last.stepNames(),
+                List.of(),
+                null);
         return new LockedOperation(JOURNAL, JournalFile.create(disk, JOURNAL, path -> {}, begun), () -> {});
     }
 

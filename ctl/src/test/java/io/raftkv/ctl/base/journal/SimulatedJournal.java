@@ -53,7 +53,8 @@ public final class SimulatedJournal {
                 1,
                 procedure.parameters(),
                 procedure.stepNames(),
-                procedure.stepDescriptions());
+                procedure.stepDescriptions(),
+                null);
     }
 
     public OperationExecutor run(Procedure procedure, LockedOperation open) {

@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -171,6 +172,27 @@ final class OpCommandTest {
         assertThat(json.at("/steps/1/description").asText()).isEqualTo("restart node2");
         assertThat(json.at("/steps/1/state").asText()).isEqualTo("intended");
         assertThat(json.at("/steps/1/may_have_acted").asBoolean()).isTrue();
+    }
+
+    @Test
+    void shouldAdviseTheParentCommandInsteadOfTheNextPhase() throws IOException {
+        String offboard = "raftkvctl access offboard bob --kit /new.kit";
+
+        assertThat(resumeSecretRotation("aaaa", Optional.empty())).contains("continue with: raftkvctl access rotate");
+        assertThat(resumeSecretRotation("bbbb", Optional.of(offboard)))
+                .contains("continue with: " + offboard)
+                .doesNotContain("access rotate");
+    }
+
+    private String resumeSecretRotation(String id, Optional<String> parentCommand) throws IOException {
+        Object parameters =
+                Map.of("turn", "ACCEPT", "files", List.of(), "rolling", Map.of("cluster", "prod", "nodes", List.of()));
+        Procedure round = Procedure.ofContext(
+                "secret", "Rotate", "prod", null, parameters, List.of(new NoOpStep("restart")), List.of());
+        try (LockedOperation open = store.begin(round, id, "prod", EVA, "raftkvctl 1.3.0", parentCommand)) {
+            open.append(new JournalRecord.Ended(OperationOutcome.DONE, null, System.currentTimeMillis()));
+        }
+        return run("op", "resume", id, "--timeout", "100ms").out();
     }
 
     @Test
