@@ -74,6 +74,7 @@ public final class Exchange implements Callback {
     private volatile RequestBodyDrainer drain;
     private volatile boolean parked;
     private volatile boolean readOnly;
+    private volatile boolean partlyApplied;
     private volatile RetryableConditionalWrite waiting;
     private volatile long attemptNanos = startNanos;
     /** The connection's idle timeout before a wait or large response changed it, or 0 if unchanged. */
@@ -305,6 +306,15 @@ public final class Exchange implements Callback {
         requestProgress.unmarkSubmitted();
     }
 
+    /**
+     * Records that one of a write's several log entries was applied. The rest can still be forwarded to the next
+     * leader, but any error is now reported as {@code OUTCOME_UNKNOWN}.
+     */
+    public void markPartlyApplied() {
+        partlyApplied = true;
+        beginAttempt();
+    }
+
     /** Reads the body, then calls {@code next}. */
     void readBody(BodySizeLimit limit, Runnable next) {
         bodyReader = new BodyReader(
@@ -389,6 +399,14 @@ public final class Exchange implements Callback {
     /** @param extraHeader an additional header, or {@code null} for none */
     public void respond(int status, HttpField contentType, byte[] content, HttpField extraHeader) {
         if (hasResponded()) {
+            return;
+        }
+        if (partlyApplied && status >= 400) {
+            if (requestProgress.claimResponse()) {
+                sendError(
+                        ErrorCode.OUTCOME_UNKNOWN,
+                        "the write was interrupted after part of it was applied; repeat the request");
+            }
             return;
         }
         int reservedBytes = isChargedToBudget(status) ? ResponseWriter.weight(content) : 0;
@@ -579,10 +597,15 @@ public final class Exchange implements Callback {
         if (isReadingBody()) {
             code = ErrorCode.BAD_REQUEST;
             message = "the body was not complete within " + limit.toMillis() + " ms";
-        } else if (stage == RequestStage.HANDED_OVER && route.effect() == RouteEffect.WRITES) {
+        } else if (partlyApplied || (stage == RequestStage.HANDED_OVER && route.effect() == RouteEffect.WRITES)) {
             code = ErrorCode.OUTCOME_UNKNOWN;
             message += "; the request may still take effect";
         }
+        sendError(code, message);
+    }
+
+    /** Sends an error after the response has been claimed. */
+    private void sendError(ErrorCode code, String message) {
         byte[] content = ErrorBodyEncoder.of(new ApiError(message, code.name(), requestId, null));
         send(code.httpStatus(), JSON, content, null, 0);
     }

@@ -140,6 +140,55 @@ final class ConsulFailuresTest {
         assertThat(response.headers()).containsKey("retry-after");
     }
 
+    @Test
+    void shouldReportUnknownOutcomeOfPartlyAppliedRecursiveDelete() throws IOException {
+        server.limits(1 << 20, 64, Duration.ofSeconds(2), 0);
+        start();
+        enable(leader);
+        leader.kv.beforeWrites = () -> failure(ErrorCode.OVERLOADED);
+
+        for (ApiException cause : List.of(
+                new NotLeaderException(Optional.empty()),
+                new NotLeaderException(Optional.of(leader.url())),
+                new ApiException(ErrorCode.DRAINING, "injected"))) {
+            failSecondPartOfDelete(server, cause);
+            assertError(client.request("DELETE", "/v1/kv/k?recurse", Exchange.EMPTY), 500, "OUTCOME_UNKNOWN");
+        }
+    }
+
+    @Test
+    void shouldRelayUnknownOutcomeOfForwardedRecursiveDelete() throws IOException {
+        start();
+        enable(leader);
+        server.kv.beforeWrites =
+                () -> CompletableFuture.failedFuture(new NotLeaderException(Optional.of(leader.url())));
+        failSecondPartOfDelete(leader, new NotLeaderException(Optional.empty()));
+
+        assertError(client.request("DELETE", "/v1/kv/k?recurse", Exchange.EMPTY), 500, "OUTCOME_UNKNOWN");
+    }
+
+    @Test
+    void shouldCompleteRecursiveDeleteOnNextLeader() throws IOException {
+        start();
+        enable(leader);
+        failSecondPartOfDelete(server, new NotLeaderException(Optional.of(leader.url())));
+
+        assertThat(client.request("DELETE", "/v1/kv/k?recurse", Exchange.EMPTY).text())
+                .isEqualTo("true");
+    }
+
+    /** Stores more keys than one log entry deletes, and fails every write after the first. */
+    private static void failSecondPartOfDelete(TestServer node, ApiException cause) {
+        for (int i = 0; i <= 10_000; i++) {
+            node.transactions.apply(new Command.Transaction(List.of(new TransactionStep(
+                    StepType.SET, Bytes.utf8("k" + i), Bytes.EMPTY, 0, 0, TransactionStep.NO_SESSION))));
+        }
+        AtomicInteger writes = new AtomicInteger();
+        node.kv.beforeWrites = () -> writes.incrementAndGet() == 1
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.failedFuture(cause);
+    }
+
     private static CompletableFuture<?> failure(ErrorCode code) {
         return CompletableFuture.failedFuture(new ApiException(code, "injected"));
     }

@@ -77,6 +77,7 @@ record ConsulKeyWriter(TransactionParser parser, TransactionSubmitter submitter,
             if (result instanceof CommandResult.Committed committed
                     && committed.keysLeft()
                     && !exchange.hasResponded()) {
+                exchange.markPartlyApplied();
                 submit(exchange, step);
             } else {
                 ConsulResponses.respondBoolean(exchange, result instanceof CommandResult.Committed);

@@ -153,8 +153,15 @@ public final class RaftSessionService implements SessionService {
     private CompletableFuture<Void> closeFully(long id) {
         return node.submit(new Command.EndSession(id, 0))
                 .thenCompose(result -> result instanceof CommandResult.SessionEnded ended && !ended.whole()
-                        ? closeFully(id)
+                        ? closeFully(id).exceptionallyCompose(failure -> partlyClosed(id))
                         : CompletableFuture.completedFuture(null));
+    }
+
+    /** Replaces a later log entry's error, which would claim that the request had no effect. */
+    private static CompletableFuture<Void> partlyClosed(long id) {
+        return CompletableFuture.failedFuture(new ApiException(
+                ErrorCode.OUTCOME_UNKNOWN,
+                "session " + id + " has ended, but some of its keys may remain until the leader removes them"));
     }
 
     @Override

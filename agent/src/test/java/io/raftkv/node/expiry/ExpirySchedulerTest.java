@@ -195,6 +195,27 @@ final class ExpirySchedulerTest {
                 .containsExactly(0L, 1L, 1L);
     }
 
+    @Test
+    void shouldReportUnknownOutcomeIfClosingALargeSessionStopsPartway() {
+        long id = open(60);
+        List<Mutation> many = IntStream.range(0, 2500)
+                .<Mutation>mapToObj(
+                        i -> new Mutation.Put(Bytes.utf8("k" + i), Bytes.EMPTY, new ExpiryPolicy.Session(id)))
+                .toList();
+        node.submit(new Command.Write(KeyNamespace.DATA, List.of(), many)).join();
+        node.logSizeMax = node.log.size() + 1;
+
+        assertThatThrownBy(node.service.close(ANYBODY, id)::join)
+                .cause()
+                .extracting("code")
+                .isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
+
+        node.logSizeMax = Integer.MAX_VALUE;
+        node.elect(ofSeconds(1));
+        node.pass(ofSeconds(2));
+        assertThat(node.state.header().keyCount()).isZero();
+    }
+
     /** Real time is the judge here, not the service clock. */
     @RepeatedTest(20)
     void shouldNeverExpireEarlyUnderLeaderFaults() {

@@ -32,6 +32,9 @@ public final class SteppedExpiry implements LeaderOperations {
     /** Whether proposals fail with an unknown outcome, and are never committed. */
     boolean losesProposals;
 
+    /** Proposals are rejected once the log has this many entries. */
+    int logSizeMax = Integer.MAX_VALUE;
+
     public SteppedExpiry() {
         expiryState.updateLeadership(() -> term);
     }
@@ -87,6 +90,9 @@ public final class SteppedExpiry implements LeaderOperations {
 
     @Override
     public synchronized CompletableFuture<CommandResult> submit(Command command) {
+        if (log.size() >= logSizeMax) {
+            return CompletableFuture.failedFuture(new ApiException(ErrorCode.NO_LEADER, "nothing was written"));
+        }
         if (losesProposals) {
             return CompletableFuture.failedFuture(new ApiException(ErrorCode.OUTCOME_UNKNOWN, "lost"));
         }
