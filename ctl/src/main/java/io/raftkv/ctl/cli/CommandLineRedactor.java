@@ -1,10 +1,12 @@
 package io.raftkv.ctl.cli;
 
 import io.raftkv.ctl.base.host.HostOutputRedactor;
+import io.raftkv.ctl.base.host.PosixQuoting;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -38,6 +40,19 @@ final class CommandLineRedactor {
             }
         }
         return arguments;
+    }
+
+    /** Returns the command as it was typed, quoted for a shell. Secrets are masked. */
+    static String forShell(CommandSpec command) {
+        List<String> masked = of(command);
+        List<String> words = masked.stream().anyMatch(word -> word.contains(MASK))
+                ? masked
+                : command.root().commandLine().getParseResult().originalArgs();
+        return "raftkvctl "
+                + words.stream()
+                        .map(HostOutputRedactor::of)
+                        .map(PosixQuoting::argument)
+                        .collect(Collectors.joining(" "));
     }
 
     /** Returns whether the command makes changes and is not a dry run. */

@@ -1,6 +1,7 @@
 package io.raftkv.ctl.cli;
 
 import io.raftkv.ctl.base.context.TildeExpander;
+import io.raftkv.ctl.base.output.CtlException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -20,6 +21,8 @@ public abstract class LeafCommand implements Callable<Integer> {
             }
             try {
                 return exitStatus(invocation);
+            } catch (CtlException e) {
+                throw new SudoAdvice(invocation, spec).applyTo(e);
             } finally {
                 TildeExpander.flushWarnings(invocation::warn);
             }
@@ -31,6 +34,11 @@ public abstract class LeafCommand implements Callable<Integer> {
         return CommandLineRedactor.isMutating(spec);
     }
 
+    /** Returns this command's line, for advice to repeat the command. */
+    protected final String commandLine() {
+        return CommandLineRedactor.forShell(spec);
+    }
+
     /** Returns whether the option appears on the command line, which its value cannot show if it has a default. */
     protected final boolean isGiven(String option) {
         return spec.commandLine().getParseResult().hasMatchedOption(option);
@@ -40,7 +48,7 @@ public abstract class LeafCommand implements Callable<Integer> {
      * Runs the command.
      *
      * @return the process's exit status, from 0 to 255
-     * @throws io.raftkv.ctl.base.output.CtlException if the command fails without a result
+     * @throws CtlException if the command fails without a result
      */
     protected abstract int exitStatus(Invocation invocation) throws IOException;
 }

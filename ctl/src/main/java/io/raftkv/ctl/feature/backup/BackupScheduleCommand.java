@@ -131,7 +131,7 @@ final class BackupScheduleCommand extends GroupCommand {
             if (!new ConfirmationPrompt(invocation, change).confirm(plan, null)) {
                 return ExitCode.OK;
             }
-            schedule.requireWritable();
+            schedule.requireWritable(commandLine());
             if (schedule.notifiesSystemd()) {
                 BackupScheduleInstallCommand.disable(invocation, installed);
             }

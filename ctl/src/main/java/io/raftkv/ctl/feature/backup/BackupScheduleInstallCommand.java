@@ -189,7 +189,7 @@ final class BackupScheduleInstallCommand extends CtlCommand {
             access.warning().ifPresent(invocation::warn);
             return ExitCode.OK;
         }
-        schedule.requireWritable();
+        schedule.requireWritable(commandLine());
         if (access.own().isPresent()) {
             ScheduleToken token = access.own().get();
             Optional<String> refusal = access.isNew() ? token.create(invocation.client()) : Optional.empty();

@@ -109,7 +109,7 @@ final class ScheduleOptions {
         return when;
     }
 
-    Path requireWritable() {
+    Path requireWritable(String commandLine) {
         Path path = directory();
         if (directory == null
                 && !Files.isWritable(path)
@@ -117,8 +117,7 @@ final class ScheduleOptions {
             throw new CtlException(
                     ExitCode.NOT_WRITABLE,
                     "only root can change schedules on this machine",
-                    "run the same command with sudo --preserve-env=HOME, which keeps your contexts,"
-                            + " keys and profiles");
+                    "sudo --preserve-env=HOME " + commandLine);
         }
         if (Files.isDirectory(path)) {
             WritableDirectoryCheck.requireWritable(path);
