@@ -24,7 +24,7 @@ public final class ArchivePermissionCheck {
         return (mode & OTHERS_READ) != 0 && (directoryMode & OTHERS_EXECUTE) != 0;
     }
 
-    private static int mode(Path path) throws IOException {
+    static int mode(Path path) throws IOException {
         return (Integer) Files.getAttribute(path, "unix:mode");
     }
 

@@ -8,6 +8,7 @@ import io.raftkv.disk.DiskFile;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -28,7 +29,8 @@ import java.util.function.Consumer;
 
 /**
  * Stores a repository in a local or mounted directory. Only the directory's owner can read it, because archives contain
- * every value. Files that root adds, manually or from a timer, are assigned to that owner.
+ * every value, unless it is {@linkplain DirectorySharing shared} with a group. Files that root adds, manually or from
+ * a timer, are assigned to that owner.
  */
 public final class DirectoryStorage implements RepositoryStorage {
     /** The staging directory for unverified archives and their writers' marker files. */
@@ -43,6 +45,7 @@ public final class DirectoryStorage implements RepositoryStorage {
 
     private final Disk disk;
     private final Path directory;
+    private final DirectorySharing sharing;
 
     private final PermissionSetter permissionSetter;
     private final Consumer<String> warnings;
@@ -61,6 +64,7 @@ public final class DirectoryStorage implements RepositoryStorage {
         this.warnings = warnings;
         this.disk = disk;
         this.directory = directory.toAbsolutePath().normalize();
+        this.sharing = new DirectorySharing(this.directory);
     }
 
     public static DirectoryStorage of(Path directory) {
@@ -129,6 +133,8 @@ public final class DirectoryStorage implements RepositoryStorage {
             return Optional.of(java.util.Arrays.copyOf(content.array(), content.position()));
         } catch (NoSuchFileException e) {
             return Optional.empty();
+        } catch (AccessDeniedException e) {
+            throw sharing.explain(e);
         }
     }
 
@@ -241,7 +247,9 @@ public final class DirectoryStorage implements RepositoryStorage {
         }
         Path staged = stage(archive);
         boolean refused = !restrict(staged);
-        boolean open = !BackupId.isEncrypted(archive) && ArchivePermissionCheck.isReadableByOthers(staged, directory);
+        boolean open = !BackupId.isEncrypted(archive)
+                && !sharing.isShared()
+                && ArchivePermissionCheck.isReadableByOthers(staged, directory);
         if (open && refused) {
             throw new RemoteStorageException(
                     ExitCode.REFUSED,
@@ -265,11 +273,20 @@ public final class DirectoryStorage implements RepositoryStorage {
             String name = leftover.getFileName().toString().replaceFirst("^\\.+", "");
             if (name.equals(archive) || name.startsWith(archive + ".")) {
                 if (Files.isDirectory(leftover, LinkOption.NOFOLLOW_LINKS)) {
-                    disk.deleteTree(leftover);
+                    deleteScratchDirectory(leftover);
                 } else {
                     disk.delete(leftover);
                 }
             }
+        }
+    }
+
+    /** Skips another administrator's private directory, which would otherwise fail every backup. */
+    private void deleteScratchDirectory(Path leftover) throws IOException {
+        if (Files.isWritable(leftover)) {
+            disk.deleteTree(leftover);
+        } else {
+            warnings.accept(leftover + " was left by another user's interrupted backup; delete it as root");
         }
     }
 
@@ -289,16 +306,21 @@ public final class DirectoryStorage implements RepositoryStorage {
     }
 
     /**
-     * Restricts access to the owner.
+     * Restricts access to the owner and, in a shared repository, the directory's group.
      *
      * @return false if the file system rejects the change; only archives contain values, and {@link #publish} checks
      *     each archive
      */
     private boolean restrict(Path path) throws IOException {
+        boolean shared = sharing.isShared();
+        String access = Files.isDirectory(path) ? "rwx" : "rw-";
         boolean set = true;
         try {
-            permissionSetter.set(
-                    path, Files.isDirectory(path) ? PRIVATE_DIRECTORY : PosixFilePermissions.fromString("rw-------"));
+            if (shared) { // subdirectories have no setgid bit, so their files do not inherit the group
+                Files.setAttribute(
+                        path, "unix:gid", Files.getAttribute(directory, "unix:gid"), LinkOption.NOFOLLOW_LINKS);
+            }
+            permissionSetter.set(path, PosixFilePermissions.fromString(access + (shared ? access : "---") + "---"));
         } catch (UnsupportedOperationException | FileSystemException unsupported) {
             set = false;
         }

@@ -49,6 +49,25 @@ final class DirectoryStorageTest extends RepositoryContract {
         }
     }
 
+    @Test
+    void shouldGrantGroupAccessOnlyAfterTheRepositoryWasShared() throws Exception {
+        init();
+        Path root = directory.resolve("repo");
+        List<String> warnings = new ArrayList<>();
+        DirectoryStorage storage = DirectoryStorage.of(root, warnings::add);
+        Files.setAttribute(root, "unix:mode", 02770);
+        publish(storage, "private.tar.gz");
+
+        Files.setAttribute(root.resolve(RepositoryMarker.FILE_NAME), "unix:mode", 0660);
+        publish(storage, "shared.tar.gz");
+        storage.put("new/entry.json", new byte[1]);
+
+        assertThat(List.of("private.tar.gz", "shared.tar.gz", "new", "new/entry.json"))
+                .extracting(name -> PosixFilePermissions.toString(Files.getPosixFilePermissions(root.resolve(name))))
+                .containsExactly("rw-------", "rw-rw----", "rwxrwx---", "rw-rw----");
+        assertThat(warnings).isEmpty();
+    }
+
     @Override
     protected void killWhileBringing(String archive) throws IOException {
         Files.writeString(user().stage(archive), "half");
