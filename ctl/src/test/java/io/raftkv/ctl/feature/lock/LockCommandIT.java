@@ -124,6 +124,9 @@ final class LockCommandIT {
         return Stream.of(Files.readString(output, StandardCharsets.ISO_8859_1).split("[\0\n]", -1))
                 .filter(line -> !line.matches("RAFTKV_LOCK_.*|RAFTKVCTL_REVISION=.*|(?!SigBlk|SigIgn)\\w+:\t.*"))
                 .map(line -> line.replace("0".repeat(99_999), "0"))
+                // Keeps signals 1 to 32. Signal 33 belongs to glibc, and its state depends on how a process was
+                // started.
+                .map(line -> line.replaceFirst("^SigIgn:\t\\p{XDigit}{8}", "SigIgn:\t"))
                 .sorted()
                 .toList();
     }
