@@ -2,36 +2,65 @@ package io.raftkv.ctl.base.client;
 
 import io.raftkv.api.RequestEffect;
 import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
+import java.util.Objects;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
 /** Signals that the agent was reachable but the TLS handshake failed, typically because a certificate was rejected. */
-final class TlsHandshakeException extends TransportException {
+public final class TlsHandshakeException extends TransportException {
     private static final long serialVersionUID = 1L;
 
-    private final boolean unknownAuthority;
+    private final String remedy;
 
     TlsHandshakeException(Endpoint endpoint, SSLException cause) {
-        super(RequestEffect.NONE, false, describe(endpoint, cause), cause);
-        this.unknownAuthority = isUnknownAuthority(cause);
+        this(diagnose(endpoint, cause), cause);
     }
 
-    private static String describe(Endpoint endpoint, SSLException cause) {
-        return isUnknownAuthority(cause)
-                ? endpoint + " has a certificate signed by an untrusted CA"
-                : "TLS with " + endpoint + " failed: " + cause.getMessage();
+    private TlsHandshakeException(Diagnosis diagnosis, SSLException cause) {
+        super(RequestEffect.NONE, false, diagnosis.message(), cause);
+        this.remedy = diagnosis.remedy();
     }
 
-    private static boolean isUnknownAuthority(Throwable problem) {
-        return problem != null
-                && (problem instanceof CertPathBuilderException || isUnknownAuthority(problem.getCause()));
+    private record Diagnosis(String message, String remedy) {}
+
+    private static Diagnosis diagnose(Endpoint endpoint, SSLException cause) {
+        if (isServerCertificateExpired(cause)) {
+            return new Diagnosis(
+                    endpoint + " has an expired certificate",
+                    "install renewed certificates; if you use the built-in CA: raftkvctl tls renew");
+        }
+        if (causes(cause).anyMatch(CertificateNotYetValidException.class::isInstance)) {
+            return new Diagnosis(
+                    endpoint + " has a certificate that is not valid yet",
+                    "check the clocks of this machine and of the machine that issued the certificate: timedatectl");
+        }
+        if (causes(cause).anyMatch(CertPathBuilderException.class::isInstance)) {
+            return new Diagnosis(
+                    endpoint + " has a certificate signed by an untrusted CA",
+                    "specify the cluster's CA certificate: --ca FILE; or, if the CA was rotated, update your"
+                            + " context: raftkvctl login --host NODE");
+        }
+        // The JDK includes the class names of nested exceptions in its messages.
+        String reason = String.valueOf(cause.getMessage()).replaceAll("(?:\\w+\\.)+\\w+Exception: ", "");
+        return new Diagnosis(
+                "TLS with " + endpoint + " failed: " + reason,
+                "check --ca, --cert and --key, that the certificate matches this address, and that"
+                        + " the agent has TLS enabled");
+    }
+
+    /** @param failure a request's failure, or {@code null} */
+    public static boolean isServerCertificateExpired(Throwable failure) {
+        return causes(failure).anyMatch(CertificateExpiredException.class::isInstance);
+    }
+
+    private static Stream<Throwable> causes(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause);
     }
 
     @Override
     String remedy() {
-        return unknownAuthority
-                ? "specify the cluster's CA certificate: --ca FILE; or, if the CA was rotated, update your"
-                        + " context: raftkvctl login --host NODE"
-                : "check --ca, --cert and --key, that the certificate matches this address, and that"
-                        + " the agent has TLS enabled";
+        return remedy;
     }
 }
