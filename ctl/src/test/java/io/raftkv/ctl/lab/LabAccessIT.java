@@ -106,7 +106,7 @@ final class LabAccessIT {
     }
 
     private static void shouldProvisionCredentialsOnJoiningHost(LabOperator operator) throws Exception {
-        operator.killBehind("node4: configure it", "join", "node4", "node4", "--install", "--yes");
+        operator.killBehind("node4: copy the configuration", "join", "node4", "node4", "--install", "--yes");
         operator.succeed("op", "abort", operator.unfinished(), "--yes");
         assertThat(operator.lab().require("exec", "node4", "ls " + TLS)).doesNotContain("node.pem");
 

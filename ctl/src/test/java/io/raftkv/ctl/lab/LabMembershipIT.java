@@ -72,7 +72,7 @@ final class LabMembershipIT {
         for (String node : LabOperator.NODES) {
             on(node, "echo RAFTKV_JWT_SECRET=" + SECRET + " >>/etc/raftkv/raftkv.env");
         }
-        operator.killBehind("node4: configure it", "join", "node4", "node4", "--install", "--yes");
+        operator.killBehind("node4: copy the configuration", "join", "node4", "node4", "--install", "--yes");
         String shown = operator.succeed("op", "resume", operator.unfinished(), "--yes");
 
         assertThat(operator.succeed("status")).contains("HEALTHY", "voters 4");
@@ -115,7 +115,7 @@ final class LabMembershipIT {
 
         String shown = operator.end(ExitCode.PARTIAL, "replace", "node2", "node4", "node4", "--wipe", "--yes");
 
-        assertThat(shown).contains("take node2 out of the cluster", "the host of node2 is unreachable");
+        assertThat(shown).contains("remove node2 from the cluster", "the host of node2 is unreachable");
         assertThat(operator.succeed("status")).contains("HEALTHY", "voters 3").doesNotContain("node2");
     }
 

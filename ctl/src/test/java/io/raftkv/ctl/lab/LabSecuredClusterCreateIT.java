@@ -98,7 +98,7 @@ final class LabSecuredClusterCreateIT {
         String files = "cd /etc/raftkv; ls -A tls; cat tls/*.pem config.yaml | sha256sum";
         String before = on("node1", files);
 
-        operator.killBehind("node1: configure it", create(agent, "node1 --name other --access closed"));
+        operator.killBehind("node1: write the configuration", create(agent, "node1 --name other --access closed"));
         assertThat(on("node1", "cat /etc/raftkv/tls/ca.pem"))
                 .isEqualTo(Files.readString(directory.resolve("ca/other/ca.pem")));
         operator.succeed("op", "abort", operator.unfinished(), "--yes");

@@ -101,7 +101,7 @@ final class LabTeamIT {
 
         assertThat(run(bob, "tls add node3")).contains("stale certificate is set aside");
         assertThat(run(bob, "replace node3 --yes"))
-                .contains("prepare its empty data directory")
+                .contains("prepare the empty data directory")
                 .doesNotContain("aside");
         run(alice, "tls renew");
     }

@@ -151,7 +151,7 @@ final class LabTotalLossIT {
                     "node4: install its files",
                     arguments(recoverWithKit("node4 node2 --keep-admin leaver,typo --backup " + firstBackup())));
             String resume = "op resume " + bob.unfinished();
-            bob.killBehind("node4: configure it", arguments(resume));
+            bob.killBehind("node4: write the configuration", arguments(resume));
             lab.require("crash", "node4");
             lab.require("boot", "node4");
             assertThat(on(lab, "node4", "systemctl show raftkv -p ActiveState")).contains("=inactive");

@@ -4,6 +4,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.raftkv.api.ApiError;
 import io.raftkv.api.ErrorCode;
+import io.raftkv.api.HealthProblem;
 import io.raftkv.api.Json;
 import io.raftkv.api.Quorum;
 import io.raftkv.api.access.AuditEntry;
@@ -63,6 +64,8 @@ public final class FakeAgent {
     private volatile String configFile;
     private volatile String advertised;
     private volatile List<String> reasons = List.of();
+    private volatile List<HealthProblem> problems;
+    private volatile NodesResponse frozenMembers;
     private volatile List<AuditEntry> audit = List.of();
     private volatile long applied = 1000;
     private volatile long logged;
@@ -118,6 +121,20 @@ public final class FakeAgent {
 
     public void degrade(String... because) {
         reasons = List.of(because);
+    }
+
+    /** Reports a {@link HealthProblem} and stops applying membership changes. */
+    public void stopReplicating(String code) {
+        reasons = List.of(code);
+        problems = List.of(new HealthProblem(code, code));
+        frozenMembers = nodes();
+        vote.refuse();
+    }
+
+    /** Behaves like a recently joined voter that restarted without a leader, and so lists no members. */
+    public void restartWithoutCommittedMembers() {
+        stopReplicating(HealthProblem.NO_LEADER);
+        frozenMembers = new NodesResponse(List.of(), 0);
     }
 
     public FakeVote vote() {
@@ -269,7 +286,8 @@ public final class FakeAgent {
         }
         return switch (path) {
             case "/health" ->
-                new HealthResponse(reasons.isEmpty() ? "healthy" : "degraded", id, reasons, vote.of(suffrage), null);
+                new HealthResponse(
+                        reasons.isEmpty() ? "healthy" : "degraded", id, reasons, vote.of(suffrage), problems);
             case "/stats" -> stats();
             case "/admin/consul" -> {
                 if (!cluster.knowsTtl) {
@@ -291,7 +309,7 @@ public final class FakeAgent {
                         null);
             case "/cluster/leader" ->
                 new LeaderResponse(cluster.leader, state(), cluster.leader + ":7000", null, cluster.term);
-            case "/cluster/nodes" -> nodes();
+            case "/cluster/nodes" -> frozenMembers == null ? nodes() : frozenMembers;
             case "/admin/config" -> configuration();
             case "/cluster/join" -> join(Json.mapper().readValue(body, JoinRequest.class));
             case "/cluster/transfer" -> transfer(Json.mapper().readValue(body, TransferRequest.class));

@@ -109,8 +109,12 @@ final class ClusterHealthEvaluator {
             return "raftkvctl wait --for=leader";
         }
         if (status.voters() == 0) {
-            return "start the nodes that are down; if they are permanently lost: raftkvctl recover quorum"
-                    + " --dry-run";
+            String starts = status.nodes().stream()
+                    .filter(node -> !node.isUp() && hasId(node))
+                    .map(node -> "raftkvctl node start " + node.id())
+                    .collect(Collectors.joining("; "));
+            return "start the nodes that are down" + (starts.isEmpty() ? "" : ": " + starts)
+                    + "; if they are permanently lost: raftkvctl recover quorum --dry-run";
         }
         int needed = new Quorum(status.voters()).majority();
         return "start the nodes that are down, and repair those that do not vote: quorum requires " + needed
@@ -142,6 +146,12 @@ final class ClusterHealthEvaluator {
                         reason.isEmpty() ? "is reachable, but is not a member of this cluster" : reason,
                         // After a full restart, agents do not know the membership until the leader has started working.
                         status.leader().isEmpty() || status.voters() == 0 ? null : joinRemedy(node));
+            case "waiting" ->
+                warn(
+                        "AWAITING_QUORUM",
+                        node.id(),
+                        "is waiting for a quorum; its membership cannot be confirmed until a leader is elected",
+                        null);
             case "drained" ->
                 warn(
                         "NODE_DRAINED",
@@ -153,13 +163,13 @@ final class ClusterHealthEvaluator {
             default -> {}
         }
         boolean inOtherCluster = isInOtherCluster(node) && !node.isOut(); // already reported as MIXED_CLUSTERS
-        if (node.isVoter()
-                && node.problems().stream().anyMatch(problem -> problem.code().equals(HealthProblem.DISK_STALLED))) {
+        if (node.isVoter() && node.reports(HealthProblem.DISK_STALLED)) {
             fail(
                     HealthProblem.DISK_STALLED,
                     node.id(),
                     "cannot write to its disk, so it does not count toward quorum",
-                    "on its host: dmesg; iostat -x 1 10");
+                    "on its host: dmesg; iostat -x 1 10; if the disk does not recover: raftkvctl replace " + node.id()
+                            + " NEW_ID HOST");
         } else if (!inOtherCluster && node.isVoter() && node.isUp() && !node.votes()) {
             fail(
                     "NO_VOTE",
@@ -173,7 +183,7 @@ final class ClusterHealthEvaluator {
         if (!isInOtherCluster(node) && node.isUp() && node.lag() != null && node.lag() > NodeStatus.LAG_WARNING) {
             warn("LAG", node.id(), node.lag() + " entries behind the leader", null);
         }
-        if (node.diskFreeBytes() != null && node.diskFreeBytes() < node.diskReserveBytes()) {
+        if (node.isBelowDiskReserve()) {
             boolean isLeader = node.id().equals(status.leader());
             fail(
                     "DISK_RESERVE",
@@ -187,6 +197,11 @@ final class ClusterHealthEvaluator {
         }
     }
 
+    /** Returns false for an agent that is known only by its URL. */
+    private static boolean hasId(NodeStatus node) {
+        return !node.id().equals(node.http());
+    }
+
     private static String joinRemedy(NodeStatus node) {
         return (node.isOut()
                         ? RejoinAdvice.of(node.id())
@@ -198,7 +213,7 @@ final class ClusterHealthEvaluator {
     private static String remedy(NodeStatus node, boolean anyResponded) {
         boolean running = node.refusal() != null && RequestSender.isCertificateRejected(node.refusal());
         if (anyResponded && !running) {
-            boolean named = node.suffrage() != null;
+            boolean named = hasId(node);
             if (node.hasTimedOut() && !node.isHung()) {
                 return node.answersLeader()
                         ? "other members still reach the node; check its host's load and the network path from this machine"

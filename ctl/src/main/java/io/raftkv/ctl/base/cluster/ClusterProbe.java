@@ -14,6 +14,7 @@ import java.math.BigDecimal;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,16 +29,18 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Queries all nodes of a cluster in parallel and collects the cluster's status. */
 public final class ClusterProbe {
     private static final int THREADS_MAX = 16;
+    private static final int REQUESTS_PER_PROBE = 3;
     /** A node that does not respond within this time counts as down. A health response is due within two seconds. */
     private static final Duration PER_NODE_TIMEOUT = Duration.ofMillis(2500);
 
-    /** An agent that does not respond within this time is considered hung. */
-    private static final Duration HANG_TIMEOUT = Duration.ofSeconds(10);
+    /** Limits the second probe of a single node, which procedures repeat while they poll. */
+    private static final Duration SLOW_LINK_TIMEOUT = Duration.ofSeconds(10);
 
     private final AgentClient client;
     private final Context context;
@@ -62,7 +65,7 @@ public final class ClusterProbe {
             Duration timeout,
             NodeAddressSelector addresses,
             Consumer<ClusterStatus> observer) {
-        this(client, context, atMost(timeout, PER_NODE_TIMEOUT), atMost(timeout, HANG_TIMEOUT), addresses, observer);
+        this(client, context, atMost(timeout, PER_NODE_TIMEOUT), timeout, addresses, observer);
     }
 
     private ClusterProbe(
@@ -94,14 +97,39 @@ public final class ClusterProbe {
      * response from a busy machine is not a failure.
      */
     public ClusterStatus collectWithRetry() {
-        ClusterStatus first = collect();
-        return first.nodes().stream().anyMatch(node -> node.isHung() || (node.hasTimedOut() && node.answersLeader()))
-                ? withTimeout(atMost).collect()
-                : first;
+        ClusterStatus first = probeCluster();
+        boolean late =
+                first.nodes().stream().anyMatch(node -> node.isHung() || (node.hasTimedOut() && node.answersLeader()));
+        return publish(late || hasOnlyTimeouts(first) ? retry(first, atMost) : first);
     }
 
     /** Collects the status. An unreachable node is reported in the status and never causes an exception. */
     public ClusterStatus collect() {
+        ClusterStatus first = probeCluster();
+        if (hasOnlyTimeouts(first)) {
+            return publish(retry(first, atMost));
+        }
+        boolean slowLink = client.withTimeout(perNode).timeout().compareTo(perNode) > 0;
+        boolean late = first.nodes().stream().anyMatch(node -> node.hasTimedOut() && node.answersLeader());
+        return publish(slowLink && late ? retry(first, atMost(atMost, SLOW_LINK_TIMEOUT)) : first);
+    }
+
+    /** Returns whether no node responded and a slow link may be the cause. */
+    private static boolean hasOnlyTimeouts(ClusterStatus status) {
+        return status.verdict() == ClusterVerdict.UNREACHABLE
+                && status.nodes().stream().anyMatch(NodeStatus::hasTimedOut);
+    }
+
+    private ClusterStatus retry(ClusterStatus first, Duration timeout) {
+        return timeout.compareTo(perNode) > 0 ? withTimeout(timeout).probeCluster() : first;
+    }
+
+    private ClusterStatus publish(ClusterStatus result) {
+        observer.accept(result);
+        return result;
+    }
+
+    private ClusterStatus probeCluster() {
         ExecutorService threads = Executors.newFixedThreadPool(THREADS_MAX, DaemonThreads.factory("survey"));
         try {
             Map<String, NodeProbeResult> probes = new LinkedHashMap<>();
@@ -110,11 +138,22 @@ public final class ClusterProbe {
             probes.forEach((endpoint, probe) -> probe.nodeId().ifPresent(id -> addresses.responded(id, endpoint)));
             ClusterStatus status = new ClusterStatusAssembler(context, List.copyOf(probes.values()))
                     .collect(client.withTimeout(perNode));
-            observer.accept(status);
+            client.deprioritize(unusableEndpoints(probes.values(), status));
             return status;
         } finally {
             threads.shutdownNow();
         }
+    }
+
+    /** Returns the endpoints at which a change might hang, leaving its outcome unknown, or reach a nonmember. */
+    private static Set<String> unusableEndpoints(Collection<NodeProbeResult> probes, ClusterStatus status) {
+        return probes.stream()
+                .filter(probe -> probe.nodeId()
+                        .flatMap(status::node)
+                        .filter(node -> !status.hasLeader() || node.replicates())
+                        .isEmpty())
+                .map(NodeProbeResult::endpoint)
+                .collect(Collectors.toSet());
     }
 
     private Set<String> knownEndpoints() {
@@ -158,7 +197,8 @@ public final class ClusterProbe {
 
     private NodeProbeResult await(String endpoint, Future<NodeProbeResult> response) {
         try {
-            return response.get(2 * perNode.toMillis(), TimeUnit.MILLISECONDS);
+            return response.get(
+                    REQUESTS_PER_PROBE * client.withTimeout(perNode).timeout().toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             return timedOut(endpoint, null);
         } catch (ExecutionException e) {

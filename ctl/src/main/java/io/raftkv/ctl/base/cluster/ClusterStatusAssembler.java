@@ -217,12 +217,12 @@ final class ClusterStatusAssembler {
                 .orElse(member.role() == null ? "-" : member.role());
     }
 
-    private static String state(NodeView member, Optional<HealthResponse> health, Optional<StatsResponse> stats) {
+    private String state(NodeView member, Optional<HealthResponse> health, Optional<StatsResponse> stats) {
         if (health.isEmpty()) {
             return "down";
         }
         if (member.suffrage() == null) {
-            return "no member";
+            return isAwaitingQuorum(health.get()) ? "waiting" : "no member";
         }
         if ("promoting".equals(member.status()) || "joining".equals(member.status())) {
             return member.status();
@@ -231,6 +231,16 @@ final class ClusterStatusAssembler {
             return "degraded";
         }
         return stats.map(each -> each.node().draining()).orElse(false) ? "drained" : "up";
+    }
+
+    /**
+     * Returns whether an unlisted node may be a member. Agents list only committed membership changes, and after a
+     * restart it takes a leader to establish which entries are committed.
+     */
+    private boolean isAwaitingQuorum(HealthResponse health) {
+        return authoritativeProbe.filter(ClusterStatusAssembler::isLeader).isEmpty()
+                && LegacyHealthParser.problems(health).stream()
+                        .anyMatch(problem -> problem.code().equals(HealthProblem.NO_LEADER));
     }
 
     private static Integer usedPercent(DiskStats disk) {

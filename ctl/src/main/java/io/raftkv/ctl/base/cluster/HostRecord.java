@@ -1,5 +1,6 @@
 package io.raftkv.ctl.base.cluster;
 
+import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.context.SshDestination;
 import java.util.Optional;
@@ -13,14 +14,34 @@ import java.util.regex.Pattern;
  * @param port the SSH port
  * @param removedBy the account that removed the node
  * @param lostInEpoch the epoch that a quorum recovery started without the node
+ * @param http a removed node's HTTP address
  */
 public record HostRecord(
-        String address, String host, Integer port, String service, String dataDir, String removedBy, Long lostInEpoch) {
+        String address,
+        String host,
+        Integer port,
+        String service,
+        String dataDir,
+        String removedBy,
+        Long lostInEpoch,
+        String http) {
     private static final Pattern HOST = Pattern.compile("\\w[\\w.-]{0,252}|[0-9A-Fa-f:][0-9A-Fa-f:.]{1,44}");
     private static final Pattern SERVICE = Pattern.compile(
             "(?!.*\\.(?:target|socket|timer|mount|automount|swap|path|slice|scope|device)$)\\w[\\w.@-]{0,254}");
     private static final Pattern DIRECTORY = Pattern.compile("(?:/(?!\\.\\.?(?:/|$))[\\p{L}\\w.@+:-]{1,255}){1,32}");
     private static final int PORT_MAX = 65_535;
+
+    /** Creates a record without an HTTP address. */
+    public HostRecord(
+            String address,
+            String host,
+            Integer port,
+            String service,
+            String dataDir,
+            String removedBy,
+            Long lostInEpoch) {
+        this(address, host, port, service, dataDir, removedBy, lostInEpoch, null);
+    }
 
     /** Returns the record for an inventory entry, or empty if the entry has no SSH destination. */
     public static Optional<HostRecord> of(NodeEntry entry, String address) {
@@ -36,8 +57,24 @@ public record HostRecord(
                         null));
     }
 
-    static HostRecord removal(String account, Long lostInEpoch) {
-        return new HostRecord(null, null, null, null, null, account, lostInEpoch);
+    /**
+     * Returns a removal record. It keeps the previous record's host, unless a restore brought that record from other hosts.
+     *
+     * @param http the node's HTTP address, if the context still lists the node
+     */
+    static HostRecord removal(Optional<HostRecord> previous, Optional<String> http, String account, Long lostInEpoch) {
+        String url = http.map(known -> Endpoint.parse(known).toString())
+                .or(() -> previous.map(HostRecord::http))
+                .orElse(null);
+        return previous.filter(
+                        old -> url != null && old.isOn(Endpoint.parse(url).host()))
+                .map(old -> new HostRecord(
+                        old.address, old.host, old.port, old.service, old.dataDir, account, lostInEpoch, url))
+                .orElseGet(() -> new HostRecord(null, null, null, null, null, account, lostInEpoch, url));
+    }
+
+    private boolean isOn(String name) {
+        return name.equals(host) || (address != null && address.startsWith(name + ":"));
     }
 
     /**

@@ -1,13 +1,17 @@
 package io.raftkv.ctl.base.cluster;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.cluster.ClusterRecord;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.journal.OperatorIdentity;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Output;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
@@ -44,9 +48,15 @@ public record HostRecorder(Cluster cluster, AgentClientProvider agents, Operator
     private void recordRemovals(List<String> ids, Function<ClusterStatus, Long> lostInEpoch) {
         String account = Objects.requireNonNullElse(operator.sudoUser(), operator.user()) + "@" + operator.host();
         update("the cluster did not record who removed " + String.join(", ", ids), (status, records) -> {
-            ids.stream()
-                    .filter(id -> status.member(id).isEmpty())
-                    .forEach(id -> records.put(id, HostRecord.removal(account, lostInEpoch.apply(status))));
+            Map<String, ClusterRecord<HostRecord>> stored = records.list().orElseGet(TreeMap::new);
+            for (String id : ids) {
+                if (status.member(id).isEmpty()) {
+                    Optional<HostRecord> previous =
+                            Optional.ofNullable(stored.get(id)).map(ClusterRecord::value);
+                    Optional<String> http = status.node(id).map(NodeStatus::http);
+                    records.put(id, HostRecord.removal(previous, http, account, lostInEpoch.apply(status)));
+                }
+            }
             records.pruneRemovals();
         });
     }
@@ -56,7 +66,7 @@ public record HostRecorder(Cluster cluster, AgentClientProvider agents, Operator
             ClusterStatus status = cluster.status();
             NodeStatus member = status.members().stream()
                     .filter(NodeStatus::isUp)
-                    .max(Comparator.comparing(NodeStatus::leads))
+                    .max(Comparator.comparing(NodeStatus::replicates).thenComparing(NodeStatus::leads))
                     .orElseThrow(() -> new CtlException(ExitCode.UNHEALTHY, "no member is reachable"));
             change.accept(status, new HostRecordClient(agents.agentOf(status, member)));
         } catch (CtlException e) {

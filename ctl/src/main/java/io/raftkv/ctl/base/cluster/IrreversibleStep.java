@@ -8,6 +8,11 @@ import java.io.IOException;
 /** Wraps a step that cannot be rolled back. */
 public record IrreversibleStep(Step step, String reason) implements Step {
     @Override
+    public String description() {
+        return step.description();
+    }
+
+    @Override
     public String name() {
         return step.name();
     }

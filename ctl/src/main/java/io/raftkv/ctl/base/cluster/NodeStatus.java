@@ -19,8 +19,8 @@ import java.util.List;
  * @param answersLeader whether the leader reports the node as reachable or, if no leader reports, whether the node
  *     responds at all
  * @param role {@code leader}, {@code follower}, {@code learner}, {@code candidate} or {@code -}
- * @param state {@code up}, {@code drained}, {@code degraded}, {@code down}, or a membership change in progress as
- *     reported by the leader
+ * @param state {@code up}, {@code drained}, {@code degraded}, {@code down}, {@code no member}, {@code waiting} (for a
+ *     quorum), or a membership change in progress as reported by the leader
  * @param lag the number of applied entries by which the node trails the leader
  * @param problems the reasons that the node is not healthy
  * @param refusal the reason that the node did not respond or denied access to its stats, or {@code null} if it returned
@@ -68,6 +68,21 @@ public record NodeStatus(
         return problems.stream().map(HealthProblem::text).toList();
     }
 
+    /** Returns whether the node reports a problem with this {@link HealthProblem} code. */
+    public boolean reports(String code) {
+        return problems.stream().anyMatch(problem -> problem.code().equals(code));
+    }
+
+    /** Returns whether the node is a reachable member that can receive, store and apply new log entries. */
+    public boolean replicates() {
+        return isMember()
+                && isUp()
+                && answersLeader
+                && !lacksLeader()
+                && !isOut()
+                && !reports(HealthProblem.DISK_STALLED);
+    }
+
     /** Returns whether the node reports that it no longer belongs to this cluster. */
     boolean isOut() {
         return problems.stream().anyMatch(RejoinAdvice::isNeeded);
@@ -89,6 +104,11 @@ public record NodeStatus(
                 .filter(message -> message.startsWith(TIMED_OUT))
                 .findFirst()
                 .orElse("is down");
+    }
+
+    @JsonIgnore
+    public boolean isBelowDiskReserve() {
+        return diskFreeBytes != null && diskFreeBytes < diskReserveBytes;
     }
 
     public boolean hasTimedOut() {
@@ -113,7 +133,7 @@ public record NodeStatus(
 
     /** Returns whether the node reports that it has no contact with a leader, even if one exists. */
     boolean lacksLeader() {
-        return problems.stream().anyMatch(problem -> problem.code().equals(HealthProblem.NO_LEADER));
+        return reports(HealthProblem.NO_LEADER);
     }
 
     /** Returns whether the node is configured as a voter, even if it is down or fenced. */
@@ -144,10 +164,10 @@ public record NodeStatus(
 
     /**
      * Returns whether the node counts toward quorum when another voter is removed. The new configuration needs a
-     * majority that responds to the leader.
+     * majority that responds to the leader and can write to disk.
      */
     @JsonIgnore
     public boolean isAnsweringVoter() {
-        return isVoter() && answersLeader;
+        return isVoter() && answersLeader && !reports(HealthProblem.DISK_STALLED);
     }
 }

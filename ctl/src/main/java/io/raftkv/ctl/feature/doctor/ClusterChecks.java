@@ -2,6 +2,7 @@ package io.raftkv.ctl.feature.doctor;
 
 import io.raftkv.api.Json;
 import io.raftkv.api.cluster.HistoryPoint;
+import io.raftkv.ctl.base.client.TlsHandshakeException;
 import io.raftkv.ctl.base.cluster.ClusterFinding;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ClusterVerdict;
@@ -10,6 +11,7 @@ import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.base.output.RemoteStorageException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.LiveHistory;
 import io.raftkv.ctl.cli.OperationRunner;
@@ -45,12 +47,11 @@ final class ClusterChecks {
     private static final int LEADER_CHANGES_MAX = 3;
     private static final String COMPACTION = "wal.compaction_enabled";
     private static final String DEFAULT_RUNBOOK = "health";
-    /** The TLS alert name (RFC 8446, section 6.2) as it appears in JDK messages. */
-    private static final String EXPIRED = "(certificate_expired)";
 
     /** Maps the finding codes of {@code raftkvctl status} to runbooks. */
     private static final Map<String, String> RUNBOOKS = Map.ofEntries(
             Map.entry("NO_LEADER", "RaftNoLeader"),
+            Map.entry("AWAITING_QUORUM", "RaftNoLeader"),
             Map.entry("NODE_DOWN", "ServiceDown"),
             Map.entry("NO_VOTE", "RaftQuorumAtRisk"),
             Map.entry("DISK_STALLED", "DiskStalled"),
@@ -87,6 +88,9 @@ final class ClusterChecks {
                 .forEach(findings::add);
         findings.addAll(checkElections(facts.nodes()));
         checkRedundancy(invocation, facts.status()).ifPresent(findings::add);
+        StandbyNonvoterCheck.of(facts.status())
+                .filter(finding -> isInScope(finding.node(), facts))
+                .ifPresent(findings::add);
         findings.addAll(settings(facts.nodes()));
         checkPartlySecured(facts.nodes()).ifPresent(findings::add);
         findings.addAll(HostChecks.checkClocks(facts.nodes()));
@@ -106,8 +110,11 @@ final class ClusterChecks {
 
     private static DoctorFinding doctorFinding(Invocation invocation, ClusterFinding finding, ClusterFacts facts) {
         boolean down = finding.code().equals("NODE_DOWN");
-        if (down && finding.evidence().contains(EXPIRED)) {
-            return expired(finding.node());
+        if (down
+                && TlsHandshakeException.isServerCertificateExpired(
+                        facts.status().require(finding.node()).refusal())) {
+            return expired(
+                    finding.node(), invocation.context().node(finding.node()).isPresent());
         }
         if (down && isHung(finding.node(), facts)) {
             return hung(finding);
@@ -139,13 +146,14 @@ final class ClusterChecks {
      * Reports an expired certificate. The agent is running, but neither members nor raftkvctl can connect to check
      * whether a restart is safe.
      */
-    private static DoctorFinding expired(String node) {
+    private static DoctorFinding expired(String node, boolean listed) {
         return DoctorFinding.failure(
                 "CERTIFICATE",
                 node,
                 "the certificate has expired",
                 "clients and members cannot connect to this node",
-                "install a renewed certificate; if you use the built-in CA: raftkvctl tls renew " + node,
+                "install a renewed certificate; if you use the built-in CA: raftkvctl tls renew"
+                        + (listed ? " " + node : ""),
                 "CertificateExpiresSoon");
     }
 
@@ -373,7 +381,8 @@ final class ClusterChecks {
                             null,
                             "operation " + stored.id() + " was interrupted and is not finished: "
                                     + stored.operation().orElseThrow().begun().title(),
-                            "other operations are rejected until this one is finished",
+                            "this machine rejects other multi-step operations on this context until you resume or abort it;"
+                                    + " single-step commands, such as remove, and other machines are not blocked",
                             "raftkvctl op resume " + stored.id(),
                             "interrupted"))
                     .toList();
@@ -470,11 +479,17 @@ final class ClusterChecks {
                     "the repository " + location.name() + " cannot be read: " + ErrorMessages.of(e),
                     "the backups in this repository cannot be checked",
                     // Prefer the exception's remedy, because a repository that cannot be opened cannot be checked.
-                    (e instanceof CtlException known ? known.remedy() : Optional.<String>empty())
-                            .orElse("raftkvctl repo check --repo " + location.name()),
+                    remedyOf(e).orElse("raftkvctl repo check --repo " + location.name()),
                     "repository"));
         }
         return true;
+    }
+
+    private static Optional<String> remedyOf(Exception failure) {
+        if (failure instanceof RemoteStorageException storage) {
+            return storage.remedy();
+        }
+        return failure instanceof CtlException known ? known.remedy() : Optional.empty();
     }
 
     private static void checkRepository(

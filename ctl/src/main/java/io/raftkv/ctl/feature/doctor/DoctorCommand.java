@@ -47,6 +47,8 @@ import picocli.CommandLine.Option;
 public final class DoctorCommand extends CtlCommand {
     private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(3);
     private static final int INDENT = 5;
+    private static final Comparator<DoctorFinding> FAILURES_FIRST =
+            Comparator.comparing(finding -> finding.severity() != FindingSeverity.FAILURE);
 
     /**
      * Findings that an election or a busy machine can cause briefly. They are reported only if a second check confirms
@@ -89,6 +91,13 @@ public final class DoctorCommand extends CtlCommand {
             List<String> notExamined,
             List<ClusterNote> notes) {}
 
+    /** Returns a command that queries only the agents. */
+    public static DoctorCommand withoutHosts() {
+        DoctorCommand command = new DoctorCommand();
+        command.noHosts = true;
+        return command;
+    }
+
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         ClusterFacts facts;
@@ -108,9 +117,12 @@ public final class DoctorCommand extends CtlCommand {
             findings = new ArrayList<>(history.findings());
             if (node == null && facts.status().hasLeader()) {
                 List<String> skipped = new ArrayList<>();
+                // These come first, because adding a former member back may also resolve the warnings about voters.
+                findings.addAll(0, FormerMemberCheck.of(invocation, facts.status()));
                 findings.addAll(SessionCheck.of(invocation.client(), skipped::add));
                 findings.addAll(BackupLagCheck.of(invocation.client()));
                 findings.addAll(LogClockCheck.of(invocation, facts.status().clusterId()));
+                findings.sort(FAILURES_FIRST);
                 facts = facts.withSilences(skipped);
             }
             remarks = Stream.concat(facts.remarks().stream(), history.remarks().stream())
@@ -152,7 +164,7 @@ public final class DoctorCommand extends CtlCommand {
         Set<String> findingKeys =
                 all.stream().map(finding -> finding.code() + finding.node()).collect(Collectors.toSet());
         all.removeIf(finding -> isExplained(finding, facts, findingKeys));
-        all.sort(Comparator.comparing(finding -> finding.severity() == FindingSeverity.FAILURE ? 0 : 1));
+        all.sort(FAILURES_FIRST);
         return all;
     }
 

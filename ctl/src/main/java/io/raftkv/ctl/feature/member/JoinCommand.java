@@ -83,7 +83,7 @@ public class JoinCommand extends CtlCommand {
     }
 
     private ExitCode join(Invocation invocation, String address) throws IOException {
-        ClusterStatus status = invocation.clusterProbe().collect();
+        ClusterStatus status = MemberChangePlanner.statusAfterElection(invocation);
         if (install) {
             return install(invocation, status, address);
         }
@@ -121,7 +121,8 @@ public class JoinCommand extends CtlCommand {
 
     private ExitCode install(Invocation invocation, ClusterStatus status, String address) throws IOException {
         JoiningNode joiningNode = new MemberChangePlanner(invocation, status)
-                .planJoin(machine.entry(id, address, http), address, nonvoter, machine.agentPackage());
+                .planJoin(
+                        machine.entry(id, address, http), address, nonvoter, machine.agentPackage(), Optional.empty());
         List<String> remarks = new ArrayList<>();
         remarks.add(describeResultingVoters(status));
         if (joiningNode.hasOldData()) {

@@ -20,6 +20,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -70,7 +71,7 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
                         .forEach(details -> consequences.add(joiningNode.id() + ": " + details));
             }
         }
-        return new Plan(procedure.title(), procedure.stepNames(), consequences);
+        return Plan.of(procedure).withConsequences(consequences);
     }
 
     private AgentInstaller software(JoiningNode joiningNode) {
@@ -84,7 +85,7 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
     /** Creates any prerequisites before the operation journal is started. */
     void prepare(MemberChangeParameters change) {}
 
-    /** @return {@link ExitCode#PARTIAL} if a host that should be wiped was unreachable */
+    /** @return {@link ExitCode#PARTIAL} if a host that should be wiped was skipped */
     ExitCode executeAndWipe(MemberChangeParameters change, ChangeOptions options) throws IOException {
         ExitCode code = execute(change, options);
         boolean left = change.departures().stream().anyMatch(leavingNode -> leavingNode.place() == null);
@@ -140,11 +141,16 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
         return details.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new UpdateInventoryStep(
-                        "context " + change.cluster() + " on this machine: " + String.join(", ", details),
-                        invocation,
-                        change.cluster(),
-                        joining,
-                        change.leavingIds()));
+                                "context " + change.cluster() + " on this machine: " + String.join(", ", details),
+                                invocation,
+                                change.cluster(),
+                                joining,
+                                change.leavingIds())
+                        .describedAs("update context " + change.cluster() + " on this machine: "
+                                + Stream.concat(
+                                                joining.stream().map(entry -> "add " + entry.id()),
+                                                change.leavingIds().stream().map(id -> "remove " + id))
+                                        .collect(Collectors.joining(", "))));
     }
 
     /** Rejects a rollback once a node has been removed, because the node cannot rejoin with its old data. */
@@ -157,7 +163,7 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
                     && isRemoved(removal)) {
                 throw new CtlException(
                         ExitCode.REFUSED,
-                        "cannot roll back after '" + removal.name() + "'; nothing was changed",
+                        "cannot roll back after '" + removal.description() + "'; nothing was changed",
                         "raftkvctl op resume " + operation.id()
                                 + "; to stop here and keep everything as it is: raftkvctl op abort --as-it-stands "
                                 + operation.id());

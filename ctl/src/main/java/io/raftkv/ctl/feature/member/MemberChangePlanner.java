@@ -1,14 +1,17 @@
 package io.raftkv.ctl.feature.member;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.HealthProblem;
 import io.raftkv.api.Quorum;
 import io.raftkv.config.ConfigFile;
 import io.raftkv.config.EffectiveSetting;
+import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ContextDrift;
 import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.cluster.RemovedHost;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.AgentBinaryReport;
@@ -19,6 +22,7 @@ import io.raftkv.ctl.base.host.HostException;
 import io.raftkv.ctl.base.host.HostProblem;
 import io.raftkv.ctl.base.host.RemoteFile;
 import io.raftkv.ctl.base.host.ServiceState;
+import io.raftkv.ctl.base.host.ServiceStatus;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.cli.Invocation;
@@ -40,6 +44,7 @@ import java.util.UUID;
 /** Plans a membership change by inspecting the cluster and the hosts that join or leave. */
 final class MemberChangePlanner {
     private static final Duration COPY_TIMEOUT = Duration.ofMinutes(10);
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(10);
 
     private final Invocation invocation;
     private final ClusterStatus status;
@@ -47,6 +52,19 @@ final class MemberChangePlanner {
     MemberChangePlanner(Invocation invocation, ClusterStatus status) {
         this.invocation = invocation;
         this.status = status;
+    }
+
+    /** Collects the status. Waits briefly for an election if the leader has failed and the other voters have quorum. */
+    static ClusterStatus statusAfterElection(Invocation invocation) {
+        Deadline deadline = Deadline.in(invocation.explicitTimeout().orElse(ELECTION_TIMEOUT));
+        while (true) {
+            ClusterStatus status = invocation.clusterProbe().collect();
+            boolean led = status.hasLeader() && status.require(status.leader()).replicates();
+            if (led || status.voters() == 0 || status.tolerates() < 0 || deadline.isExpired()) {
+                return status;
+            }
+            deadline.pause(invocation.cluster().timeouts().pollInterval());
+        }
     }
 
     /** @throws CtlException if there is no such member; the error lists the existing members */
@@ -120,27 +138,35 @@ final class MemberChangePlanner {
      * @param entry the future inventory entry, except for the data directory
      * @param address the node's Raft address
      * @param agent the package to install, or empty to copy the binary that the cluster runs
+     * @param replaced the ID of the member that the new node replaces
      */
-    JoiningNode planJoin(NodeEntry entry, String address, boolean nonvoter, Optional<AgentPackage> agent)
+    JoiningNode planJoin(
+            NodeEntry entry, String address, boolean nonvoter, Optional<AgentPackage> agent, Optional<String> replaced)
             throws IOException {
         rejectExistingMember(entry.id());
-        TemplateNode template = template();
+        List<NodeStatus> peers = peers(replaced);
+        TemplateNode template = template(peers);
         NodeEntry complete = complete(entry, template);
-        List<ConfigEdit> edits = edits(complete, address, template);
+        List<ConfigEdit> edits = edits(complete, address, template, replaced);
         ConfigEdit.apply("the configuration of " + complete.id(), template.text(), edits);
         Host host = invocation.hosts().host(complete);
         Host templateHost = invocation.hosts().host(template.entry());
         ManagedNode node = invocation.cluster().node(complete);
         HostPreflightChecks preflight = new HostPreflightChecks(host);
+        boolean oldAgentRuns = runsOldAgent(complete);
         long bytes;
         AgentInstallSpec installation;
         try (ProgressBar progress = invocation.output().waiting("checking " + complete.id())) {
             preflight.requireAccess();
-            preflight.requireIdle(node.service());
+            if (!oldAgentRuns) {
+                preflight.requireIdle(node.service());
+            }
             progress.note("checking connections to and from the other members");
-            preflight.requireConnectivityTo(
-                    addresses(status.members().stream().filter(NodeStatus::isUp).toList()));
-            requireConnectivityFromMembers(List.of(address, authority(complete.http())));
+            preflight.requireConnectivityTo(addresses(peers));
+            // A former member's agent keeps its ports open until its data is set aside.
+            if (!oldAgentRuns) {
+                requireConnectivityFromMembers(peers, List.of(address, authority(complete.http())));
+            }
             preflight.requireClockInSync(templateHost);
             if (JoiningNodeCertificateIssuer.of(
                             invocation.certificates(), template.entry(), template.configuration(), complete)
@@ -158,12 +184,15 @@ final class MemberChangePlanner {
             installation = installation(node.service().software(), template, agent, edits);
         }
         String aside = setAsidePath(node).orElse(null);
+        if (oldAgentRuns && aside == null) {
+            preflight.requireIdle(node.service()); // no step would stop the agent
+        }
         return new JoiningNode(
                 MemberLocation.of(complete),
                 address,
                 UUID.randomUUID().toString(),
                 aside,
-                false,
+                oldAgentRuns,
                 nonvoter,
                 false,
                 bytes,
@@ -171,10 +200,43 @@ final class MemberChangePlanner {
                 aside != null && !hasData(node));
     }
 
-    /** Checks connectivity from every member whose host is currently accessible. */
-    private void requireConnectivityFromMembers(List<String> addresses) {
+    /** Returns the recorded host of a node that has left the cluster. */
+    Optional<RemovedHost> removedHost(String id) {
+        if (!status.hasLeader()) {
+            return Optional.empty();
+        }
+        return RemovedHost.list(invocation.agentOf(status.require(status.leader())), status).stream()
+                .filter(host -> host.id().equals(id))
+                .findFirst();
+    }
+
+    /** Returns whether the host still runs this node's agent from before its removal, which is safe to stop. */
+    private boolean runsOldAgent(NodeEntry entry) {
+        return removedHost(entry.id())
+                .filter(host -> authority(host.record().http()).equals(authority(entry.http())))
+                .flatMap(host -> host.probe(invocation.context(), status, invocation.timeout()))
+                .isPresent();
+    }
+
+    /** Returns the working members that a join may depend on. The replaced node is used only if there is no other. */
+    private List<NodeStatus> peers(Optional<String> replaced) {
+        List<NodeStatus> working = status.members().stream()
+                .filter(node -> status.hasLeader() ? node.replicates() : node.isUp())
+                .toList();
+        return preferRemaining(working, replaced);
+    }
+
+    private static List<NodeStatus> preferRemaining(List<NodeStatus> members, Optional<String> replaced) {
+        List<NodeStatus> remaining = members.stream()
+                .filter(node -> !replaced.equals(Optional.of(node.id())))
+                .toList();
+        return remaining.isEmpty() ? members : remaining;
+    }
+
+    /** Checks connectivity from every peer whose host is currently accessible. */
+    private void requireConnectivityFromMembers(List<NodeStatus> peers, List<String> addresses) {
         for (NodeEntry entry : invocation.context().nodes()) {
-            if (status.member(entry.id()).filter(NodeStatus::isUp).isEmpty()) {
+            if (peers.stream().noneMatch(peer -> peer.id().equals(entry.id()))) {
                 continue;
             }
             Host member = invocation.hosts().host(entry);
@@ -197,16 +259,18 @@ final class MemberChangePlanner {
         });
     }
 
-    private TemplateNode template() throws IOException {
+    private TemplateNode template(List<NodeStatus> peers) throws IOException {
         Context context = invocation.context();
         if (status.nodes().stream().noneMatch(NodeStatus::isUp)) {
             throw new CtlException(ExitCode.UNHEALTHY, "no node is reachable", "raftkvctl status");
         }
-        List<NodeStatus> candidates = status.members().stream()
-                .filter(node -> node.isUp() && !node.isChanging())
+        List<NodeStatus> candidates = peers.stream()
+                .filter(node -> !node.isChanging())
                 .filter(node ->
                         context.node(node.id()).isPresent() && !status.drift().hasMoved(node.id()))
-                .sorted(Comparator.comparing(node -> node.id().equals(status.leader())))
+                .sorted(Comparator.comparing(
+                                (NodeStatus node) -> !node.problems().isEmpty())
+                        .thenComparing(node -> node.id().equals(status.leader())))
                 .toList();
         if (candidates.isEmpty()) {
             throw new CtlException(
@@ -262,9 +326,13 @@ final class MemberChangePlanner {
     }
 
     /** Returns the node-specific configuration edits. */
-    private List<ConfigEdit> edits(NodeEntry entry, String address, TemplateNode template) {
-        String members =
-                String.join(",", status.members().stream().map(NodeStatus::http).toList());
+    private List<ConfigEdit> edits(NodeEntry entry, String address, TemplateNode template, Optional<String> replaced) {
+        String members = String.join(
+                ",",
+                preferRemaining(status.members(), replaced).stream()
+                        .sorted(Comparator.comparing(node -> !node.replicates()))
+                        .map(NodeStatus::http)
+                        .toList());
         return List.of(
                 new ConfigEdit("raft.node_id", entry.id()),
                 new ConfigEdit("raft.raft_addr", listenAddress(template.value("raft.raft_addr"), address)),
@@ -370,11 +438,11 @@ final class MemberChangePlanner {
         NodeEntry entry = NodeArgument.entry(invocation.context(), id);
         Optional<NodeStatus> member = status.member(id);
         member.ifPresent(each -> requireQuorum(status, each));
+        ManagedNode node = invocation.cluster().node(entry);
+        boolean ran = requireUsableHost(entry, node).state() == ServiceState.RUNNING;
         NodeStartupConfig next =
                 NodeStartupConfig.of(invocation.client(), invocation.hosts(), invocation.output(), entry);
         requireJoinAddress(next, id);
-        ManagedNode node = invocation.cluster().node(entry);
-        boolean ran = node.service().status().state() == ServiceState.RUNNING;
         long bytes = usedBytes(node);
         String aside = setAsidePath(node).orElse(null);
         return new JoiningNode(
@@ -388,6 +456,49 @@ final class MemberChangePlanner {
                 bytes,
                 null,
                 aside != null && !hasData(node));
+    }
+
+    /**
+     * Rejects a rebuild that would remove the node and then fail because of its host.
+     *
+     * @return the status of the node's service
+     */
+    private ServiceStatus requireUsableHost(NodeEntry entry, ManagedNode node) {
+        String id = entry.id();
+        String newHost = "; or, to use a new host: raftkvctl "
+                + (status.member(id).isPresent() ? "replace " + id + " NEW_ID HOST" : "join NEW_ID HOST --install");
+        if (reports(id, HealthProblem.DISK_STALLED)) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    id + " cannot be rebuilt on its host, because its disk is stalled",
+                    "repair the disk" + newHost);
+        }
+        if (status.node(id).filter(NodeStatus::isBelowDiskReserve).isPresent()) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    id + " cannot be rebuilt on its host, because its disk is full and a rebuild keeps the old data",
+                    "free disk space" + newHost);
+        }
+        try {
+            ServiceStatus service = node.service().status();
+            if (reports(id, HealthProblem.NO_LEADER) && status.hasLeader()) {
+                new HostPreflightChecks(invocation.hosts().host(entry))
+                        .requireConnectivityTo(addresses(peers(Optional.of(id))));
+            }
+            return service;
+        } catch (HostException e) {
+            throw isUnresponsive(e)
+                    ? new HostException(e.problem(), e.getMessage(), e.remedy().orElse("check the host") + newHost)
+                    : e;
+        }
+    }
+
+    private boolean reports(String id, String code) {
+        return status.node(id).filter(node -> node.reports(code)).isPresent();
+    }
+
+    private static boolean isUnresponsive(HostException e) {
+        return e.problem() == HostProblem.HOST_UNREACHABLE || e.problem() == HostProblem.HOST_TIMEOUT;
     }
 
     /** Checks that the node has a join address, which a bootstrap node's configuration may lack. */
@@ -424,7 +535,8 @@ final class MemberChangePlanner {
     }
 
     /**
-     * Plans the removal of a node and the cleanup of its host. If the host is unreachable, the result has no location.
+     * Plans the removal of a node and the cleanup of its host. If the host is unreachable or its disk is stalled, the
+     * result has no location.
      *
      * @param remarks receives a note about the host
      */
@@ -436,6 +548,9 @@ final class MemberChangePlanner {
         status.requireCurrentHost(id);
         NodeEntry entry = NodeArgument.entry(invocation.context(), id);
         ManagedNode node = invocation.cluster().node(entry);
+        if (reports(id, HealthProblem.DISK_STALLED)) {
+            return skipWipe(entry, "has a stalled disk", remarks);
+        }
         try {
             node.service().status();
             Optional<String> setAsidePath = setAsidePath(node);
@@ -446,15 +561,20 @@ final class MemberChangePlanner {
                     .orElse("there is no data on the host of " + id));
             return new LeavingNode(id, MemberLocation.of(entry), setAsidePath.orElse(null), false, deletes);
         } catch (HostException e) {
-            if (e.problem() != HostProblem.HOST_UNREACHABLE && e.problem() != HostProblem.HOST_TIMEOUT) {
+            if (!isUnresponsive(e)) {
                 throw e;
             }
-            // Print a warning, because a plan that was confirmed in advance is not shown.
-            invocation.warn("the host of " + id
-                    + " is unreachable, so it is not wiped. If the host comes back, its agent is fenced; stop"
-                    + " the agent with: systemctl disable --now raftkv");
-            remarks.add("the host of " + id + " is not changed");
-            return new LeavingNode(id, null, null, false, false);
+            return skipWipe(entry, "is unreachable", remarks);
         }
+    }
+
+    private LeavingNode skipWipe(NodeEntry entry, String reason, List<String> remarks) {
+        String stop = "systemctl disable --now " + entry.serviceName();
+        // Print a warning, because a plan that was confirmed in advance is not shown.
+        invocation.warn("the host of " + entry.id() + " " + reason
+                + ", so it is not wiped. If the host comes back, its agent is fenced; stop the agent with: "
+                + (entry.ssh().isPresent() ? invocation.hosts().manualCommand(entry, stop) : stop));
+        remarks.add("the host of " + entry.id() + " is not changed");
+        return new LeavingNode(entry.id(), null, null, false, false);
     }
 }

@@ -71,11 +71,17 @@ record MemberChangeSteps(
             steps.add(install(node, joiningNode.outfit()));
             (credentials.isEmpty() ? steps : later).add(configure(joiningNode));
             starts.add(new StartStep(
-                    "start " + id + (bootstrap ? ": it founds the cluster" : ": it joins"), cluster, node, location));
+                            "start " + id + (bootstrap ? ": it founds the cluster" : ": it joins"),
+                            cluster,
+                            node,
+                            location)
+                    .describedAs("start " + id
+                            + (bootstrap ? " and bootstrap the cluster" : " and join it to the cluster")));
         }
         steps.addAll(later);
         steps.addAll(starts);
-        steps.add(new AwaitVotersStep("wait until every node has a vote", cluster, change.joiningIds()));
+        steps.add(new AwaitVotersStep("wait until every node has a vote", cluster, change.joiningIds())
+                .describedAs("wait until all nodes are voters"));
         return steps;
     }
 
@@ -83,11 +89,12 @@ record MemberChangeSteps(
     Step configure(JoiningNode joiningNode) {
         ManagedNode node = cluster.node(joiningNode.place().entry());
         return new ConfigureStep(
-                node.id() + ": configure it",
-                node,
-                location(node, joiningNode.aside()),
-                setups.apply(joiningNode),
-                joiningNode.instance() != null);
+                        node.id() + ": configure it",
+                        node,
+                        location(node, joiningNode.aside()),
+                        setups.apply(joiningNode),
+                        joiningNode.instance() != null)
+                .describedAs(node.id() + ": write the configuration");
     }
 
     /** Returns an installation step that also disables the service of a preinstalled package. */
@@ -101,6 +108,11 @@ record MemberChangeSteps(
         @Override
         public String name() {
             return install.name();
+        }
+
+        @Override
+        public String description() {
+            return install.description();
         }
 
         @Override
@@ -138,18 +150,23 @@ record MemberChangeSteps(
         }
         if (joiningNode.aside() != null) {
             steps.add(new SetAsideStep(
-                    id
+                            id
+                                    + (joiningNode.hasOldData()
+                                            ? ": set its old data aside as " + joiningNode.aside()
+                                            : ": prepare its empty data directory"),
+                            cluster,
+                            node,
+                            location,
+                            joiningNode.ran())
+                    .describedAs(id
                             + (joiningNode.hasOldData()
-                                    ? ": set its old data aside as " + joiningNode.aside()
-                                    : ": prepare its empty data directory"),
-                    cluster,
-                    node,
-                    location,
-                    joiningNode.ran()));
+                                    ? ": stop the service and move the old data to " + joiningNode.aside()
+                                    : ": prepare the empty data directory")));
         }
         if (installation != null) {
-            steps.add(new ConfigureStep(
-                    id + ": configure it like " + installation.source(), node, location, setup, true));
+            steps.add(
+                    new ConfigureStep(id + ": configure it like " + installation.source(), node, location, setup, true)
+                            .describedAs(id + ": copy the configuration from " + installation.source()));
         }
         if (joiningNode.comesBack()) {
             steps.add(new RemoveForRejoinStep(
@@ -170,21 +187,28 @@ record MemberChangeSteps(
                 joiningNode.nonvoter() ? Boolean.TRUE : null,
                 null);
         String stepName = "let " + id + " (" + joiningNode.address() + ") in without a vote, and start it";
-        steps.add(new AddNonvoterStep(stepName, cluster, request, new StartStep(stepName, cluster, node, location)));
+        steps.add(new AddNonvoterStep(stepName, cluster, request, new StartStep(stepName, cluster, node, location))
+                .describedAs("add " + id + " (" + joiningNode.address() + ") as a nonvoter and start it"));
         steps.add(new CatchUpStep(
-                "let " + id + " receive the data" + (joiningNode.nonvoter() ? "" : ", and give it a vote"),
-                cluster,
-                node,
-                joiningNode.nonvoter(),
-                joiningNode.bytes()));
+                        "let " + id + " receive the data" + (joiningNode.nonvoter() ? "" : ", and give it a vote"),
+                        cluster,
+                        node,
+                        joiningNode.nonvoter(),
+                        joiningNode.bytes())
+                .describedAs("wait until " + id + " has caught up"
+                        + (joiningNode.nonvoter() ? "" : " and is promoted to voter")));
         steps.add(new AwaitMemberListStep(
-                "check that every member lists " + id, cluster, id, joiningNode.nonvoter() ? NONVOTER : VOTER));
+                "check that every member lists " + id,
+                cluster,
+                id,
+                joiningNode.nonvoter() ? NONVOTER : VOTER,
+                change.leavingIds()));
     }
 
     private void addRemovalSteps(LeavingNode leavingNode, List<Step> steps) {
         String id = leavingNode.id();
         steps.add(new LeaveStep("take " + id + " out of the cluster", cluster, id));
-        steps.add(new AwaitMemberListStep("check that no member lists " + id, cluster, id, null));
+        steps.add(new AwaitMemberListStep("check that no member lists " + id, cluster, id, null, change.leavingIds()));
         if (leavingNode.place() != null) {
             steps.add(disableService(leavingNode));
             wipe(leavingNode).ifPresent(steps::add);
@@ -210,7 +234,8 @@ record MemberChangeSteps(
                 .map(aside -> leavingNode.deletes()
                         ? new DeleteStep(node.id() + ": delete its data", cluster, node, location)
                         : new SetAsideStep(
-                                node.id() + ": set its data aside as " + aside, cluster, node, location, false));
+                                        node.id() + ": set its data aside as " + aside, cluster, node, location, false)
+                                .describedAs(node.id() + ": move the data to " + aside));
     }
 
     private DataLocation location(ManagedNode node, String aside) {
@@ -303,6 +328,11 @@ record MemberChangeSteps(
     /** Removes a node permanently. */
     record LeaveStep(String name, Cluster cluster, String id) implements MemberRemovalStep {
         @Override
+        public String description() {
+            return "remove " + id + " from the cluster";
+        }
+
+        @Override
         public boolean isComplete() {
             return !isMember(cluster, id);
         }
@@ -335,6 +365,11 @@ record MemberChangeSteps(
     record RemoveForRejoinStep(
             String name, Cluster cluster, ManagedNode node, DataLocation location, NodeProvisioner setup)
             implements MemberRemovalStep {
+        @Override
+        public String description() {
+            return "remove " + node.id() + " from the cluster, which permanently fences its old data";
+        }
+
         @Override
         public boolean isComplete() throws IOException {
             return isReadyToJoin(node, setup);
@@ -535,19 +570,34 @@ record MemberChangeSteps(
     }
 
     /**
-     * Waits until every running member reports the change, because a partitioned member may still have the old member
-     * list.
+     * Waits until the remaining members report the change. The change is already committed, so members that cannot apply it
+     * now are not awaited: they receive it from the log when they recover.
      *
      * @param suffrage the expected suffrage, or {@code null} if the node must not be listed
+     * @param leaving the IDs of the nodes that this operation removes
      */
-    record AwaitMemberListStep(String name, Cluster cluster, String id, String suffrage) implements WaitStep {
+    record AwaitMemberListStep(String name, Cluster cluster, String id, String suffrage, List<String> leaving)
+            implements WaitStep {
+        @Override
+        public String description() {
+            return "wait until the working members have applied the " + (suffrage == null ? "removal" : "addition")
+                    + " of " + id;
+        }
+
         @Override
         public boolean isComplete() {
             return outdatedMembers().isEmpty();
         }
 
         private List<String> outdatedMembers() {
-            return cluster.disagreeingMembers(id, Optional.ofNullable(suffrage));
+            List<String> outdated = new ArrayList<>(cluster.disagreeingMembers(id, Optional.ofNullable(suffrage)));
+            outdated.removeAll(leaving);
+            if (!outdated.isEmpty()) {
+                ClusterStatus status = cluster.status();
+                outdated.removeIf(member -> status.hasLeader()
+                        && status.member(member).filter(NodeStatus::replicates).isEmpty());
+            }
+            return outdated;
         }
 
         @Override
@@ -572,6 +622,11 @@ record MemberChangeSteps(
      * @param starts whether a rollback restarts the service
      */
     record DisableServiceStep(String name, Cluster cluster, ManagedNode node, boolean starts) implements Step {
+        @Override
+        public String description() {
+            return node.id() + ": stop and disable the service";
+        }
+
         @Override
         public boolean isComplete() {
             return node.service().status().isDown() && !node.service().startsAtBoot();

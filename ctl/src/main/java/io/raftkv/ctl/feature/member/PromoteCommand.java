@@ -29,7 +29,7 @@ public final class PromoteCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
-        ClusterStatus status = invocation.clusterProbe().collect();
+        ClusterStatus status = MemberChangePlanner.statusAfterElection(invocation);
         Plan plan = new Plan(
                 "Promote " + id + " in " + invocation.context().name(),
                 List.of("make " + id + " a voter, if it is at most 100 entries behind"),

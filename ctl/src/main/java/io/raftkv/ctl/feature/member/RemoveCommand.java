@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
                     + " would lose quorum.",
             "With --wipe, the node's host is cleaned up over SSH after all members have applied the removal. If the"
                     + " cleanup is interrupted, continue with 'raftkvctl op resume'. Exits with code 3 if the node"
-                    + " was removed but its host is unreachable."
+                    + " was removed but its host is unreachable or has a stalled disk."
         },
         footer = {"raftkvctl remove node3", "raftkvctl remove node3 --wipe"})
 public class RemoveCommand extends CtlCommand {
@@ -58,7 +58,7 @@ public class RemoveCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         validateOptions();
-        ClusterStatus status = invocation.clusterProbe().collect();
+        ClusterStatus status = MemberChangePlanner.statusAfterElection(invocation);
         if (wipe) {
             return wipe(invocation, status);
         }

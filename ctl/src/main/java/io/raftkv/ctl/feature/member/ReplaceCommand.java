@@ -2,8 +2,11 @@ package io.raftkv.ctl.feature.member;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Quorum;
+import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.cluster.RemovedHost;
+import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.ChangeOptions;
@@ -12,6 +15,8 @@ import io.raftkv.ctl.cli.Invocation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,7 +28,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Rebuild a node from the other members, or replace it with a new host.",
             "With only ID, the node's old data is set aside and the node receives a fresh copy from"
-                    + " the cluster. Use this form if the disk was lost or the agent rejects its data directory.",
+                    + " the cluster. Use this form if the disk was lost or the agent rejects its data directory,"
+                    + " or to add a former member back.",
             "With NEW_ID and HOST, the new node is installed and added first. The old node is then"
                     + " removed, whether it is running or not.",
             "If the command is interrupted, continue with 'raftkvctl op resume'. Exits with code 6 if the cluster"
@@ -69,11 +75,12 @@ public final class ReplaceCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         validateOptions();
-        ClusterStatus status = invocation.clusterProbe().collect();
+        ClusterStatus status = MemberChangePlanner.statusAfterElection(invocation);
         MemberChangePlanner planner = new MemberChangePlanner(invocation, status);
         List<String> remarks = new ArrayList<>();
-        MemberChangeParameters requested =
-                newId == null ? planRebuild(status, planner, remarks) : planReplacement(status, planner, remarks);
+        MemberChangeParameters requested = newId == null
+                ? planRebuild(invocation.context(), status, planner, remarks)
+                : planReplacement(status, planner, remarks);
         MemberChangeOperation kind = new MemberChangeOperation(invocation);
         return wipe ? kind.executeAndWipe(requested, change) : kind.execute(requested, change);
     }
@@ -100,8 +107,14 @@ public final class ReplaceCommand extends CtlCommand {
         }
     }
 
-    private MemberChangeParameters planRebuild(ClusterStatus status, MemberChangePlanner planner, List<String> remarks)
+    private MemberChangeParameters planRebuild(
+            Context context, ClusterStatus status, MemberChangePlanner planner, List<String> remarks)
             throws IOException {
+        if (status.hasLeader()
+                && status.member(id).isEmpty()
+                && context.node(id).isEmpty()) {
+            return planReturn(context, status, planner, remarks);
+        }
         JoiningNode joiningNode = planner.planRejoin(id);
         boolean voter = status.node(id).filter(NodeStatus::isVoter).isPresent();
         remarks.add(
@@ -117,13 +130,34 @@ public final class ReplaceCommand extends CtlCommand {
         return new MemberChangeParameters(status.name(), status.clusterId(), List.of(joiningNode), List.of(), remarks);
     }
 
+    /** Sets a former member up like a new host, because the version, secrets and members may have changed since it left. */
+    private MemberChangeParameters planReturn(
+            Context context, ClusterStatus status, MemberChangePlanner planner, List<String> remarks)
+            throws IOException {
+        RemovedHost removed = planner.removedHost(id)
+                .orElseThrow(() -> new CtlException(
+                        ExitCode.NOT_FOUND,
+                        "there is no node '" + id + "' in the inventory of context " + context.name()
+                                + ", and no former host of that node was found",
+                        "raftkvctl node list; if " + id + " was a member, stop its agent, then: raftkvctl join " + id
+                                + " HOST --install"));
+        NodeEntry entry = removed.entry(context);
+        String address = NewHostOptions.raftAddress(Objects.requireNonNullElse(
+                removed.record().address(), Endpoint.parse(entry.http()).host()));
+        JoiningNode joiningNode = planner.planJoin(entry, address, false, Optional.empty(), Optional.empty());
+        remarks.add(id + " is a former member; the cluster recorded its host as "
+                + entry.ssh().orElseThrow());
+        remarks.add(MemberChangePlanner.describeQuorumChange(status, 1));
+        return new MemberChangeParameters(status.name(), status.clusterId(), List.of(joiningNode), List.of(), remarks);
+    }
+
     private MemberChangeParameters planReplacement(
             ClusterStatus status, MemberChangePlanner planner, List<String> remarks) throws IOException {
         NodeStatus old = MemberChangePlanner.member(status, id);
         boolean nonvoter = !old.isVoter() && !old.isChanging();
         String address = NewHostOptions.raftAddress(host);
         NodeEntry entry = machine.entry(newId, address, http);
-        JoiningNode joiningNode = planner.planJoin(entry, address, nonvoter, machine.agentPackage());
+        JoiningNode joiningNode = planner.planJoin(entry, address, nonvoter, machine.agentPackage(), Optional.of(id));
         remarks.add(newId + " joins before " + id
                 + " leaves, so the cluster never tolerates fewer failures than it does now");
         LeavingNode leavingNode = planner.planRemoval(id, wipe, false, remarks);

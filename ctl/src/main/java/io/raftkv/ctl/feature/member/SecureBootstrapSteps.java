@@ -37,7 +37,8 @@ final class SecureBootstrapSteps {
     }
 
     Step caStep() {
-        return new CreateCaStep("make the CA of " + change.cluster() + ", unless there is one", certificates);
+        return new CreateCaStep("make the CA of " + change.cluster() + ", unless there is one", certificates)
+                .describedAs("create the CA of " + change.cluster() + " if it does not exist");
     }
 
     /**
@@ -54,9 +55,10 @@ final class SecureBootstrapSteps {
     /** Returns the login step, which must run after the cluster is serving. */
     Step loginStep() {
         return new LoginStep(
-                "store an administrator's token for you in the context",
-                invocation,
-                change.joiningIds().get(0));
+                        "store an administrator's token for you in the context",
+                        invocation,
+                        change.joiningIds().get(0))
+                .describedAs("create an admin token and store it in the context");
     }
 
     /** Removes the directories that were needed only to verify the steps. */
@@ -136,6 +138,11 @@ final class SecureBootstrapSteps {
         @Override
         public String name() {
             return node.id() + ": give it a certificate";
+        }
+
+        @Override
+        public String description() {
+            return node.id() + ": issue a certificate";
         }
 
         @Override

@@ -154,8 +154,12 @@ final class PlaygroundStartCommand extends CtlCommand {
         List<PlaygroundNode> selected = only.isEmpty()
                 ? playground.nodes()
                 : only.stream().map(playground::node).toList();
-        startAndAwait(playground, selected, invocation);
-        PlaygroundContextUpdater.add(playground, invocation);
+        try {
+            startAndAwait(playground, selected, invocation);
+        } finally {
+            // A fenced node never becomes ready, and replacing the node requires its inventory entry.
+            PlaygroundContextUpdater.add(playground, invocation);
+        }
     }
 
     private static ReadinessWaiter startAndAwait(

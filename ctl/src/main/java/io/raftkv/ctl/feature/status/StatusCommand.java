@@ -29,7 +29,7 @@ import picocli.CommandLine.Mixin;
         })
 public final class StatusCommand extends CtlCommand {
     @Mixin
-    private RefreshOptions watching;
+    private RefreshOptions watching = new RefreshOptions();
 
     @Override
     protected ExitCode run(Invocation invocation) {

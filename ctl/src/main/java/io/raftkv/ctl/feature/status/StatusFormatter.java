@@ -36,7 +36,7 @@ final class StatusFormatter {
                         status.clusterId() == null ? "" : " (" + shortId(status.clusterId()) + ")",
                         "  ",
                         Cell.of(status.verdict(), style(status.verdict())),
-                        "  voters " + status.voters(),
+                        "  voters " + (status.voters() == 0 ? "unknown" : status.voters()),
                         "  " + tolerance(status),
                         status.term() == null ? "" : "  term " + status.term())
                 .table(nodes(status));

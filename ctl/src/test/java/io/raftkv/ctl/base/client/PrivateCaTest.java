@@ -49,8 +49,12 @@ final class PrivateCaTest {
 
     @BeforeEach
     void serve() throws Exception {
+        serve("node.p12");
+    }
+
+    private void serve(String keyStore) throws Exception {
         server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 10);
-        server.setHttpsConfigurator(new HttpsConfigurator(context()));
+        server.setHttpsConfigurator(new HttpsConfigurator(context(keyStore)));
         server.createContext("/keys/k", exchange -> {
             byte[] value = "over TLS".getBytes(StandardCharsets.UTF_8);
             exchange.getResponseHeaders().set("ETag", "\"1\"");
@@ -154,6 +158,25 @@ final class PrivateCaTest {
     }
 
     @Test
+    void shouldAdviseRenewalOfExpiredCertificate() throws Exception {
+        Files.copy(keyFiles.resolve("node.p12"), keyFiles.resolve("expired.p12"));
+        keytool("-genkeypair -keyalg EC -alias expired -signer node -dname CN=expired -ext SAN=ip:127.0.0.1"
+                + " -startdate -9d -validity 1 -keystore expired.p12");
+        keytool("-delete -alias node -keystore expired.p12");
+        server.stop(0);
+        serve("expired.p12");
+
+        for (String command : List.of("status", "doctor")) {
+            assertThat(CtlRun.with(home)
+                            .endpoints(url())
+                            .run(command, "--ca", file("ca.pem"))
+                            .out())
+                    .contains("expired", "raftkvctl tls renew\n")
+                    .doesNotContain("Exception", "--ca");
+        }
+    }
+
+    @Test
     void shouldReportMissingCaFile() {
         CtlRun run = CtlRun.with(home).endpoints(url()).run("kv", "get", "k", "--ca", file("missing.pem"));
 
@@ -161,9 +184,9 @@ final class PrivateCaTest {
         assertThat(run.err()).contains(file("missing.pem")).contains("--ca");
     }
 
-    private SSLContext context() throws Exception {
+    private SSLContext context(String keyStore) throws Exception {
         KeyStore store = KeyStore.getInstance("PKCS12");
-        try (InputStream in = Files.newInputStream(keyFiles.resolve("node.p12"))) {
+        try (InputStream in = Files.newInputStream(keyFiles.resolve(keyStore))) {
             store.load(in, PASSWORD.toCharArray());
         }
         KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());

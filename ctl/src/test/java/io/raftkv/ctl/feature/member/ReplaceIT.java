@@ -3,10 +3,12 @@ package io.raftkv.ctl.feature.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.Json;
 import io.raftkv.campaign.Campaign;
 import io.raftkv.ctl.testing.KillableCtl;
 import io.raftkv.ctl.testing.UnresponsiveAgentDiagnostics;
 import io.raftkv.disk.LocalDisk;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
@@ -53,5 +55,27 @@ final class ReplaceIT {
         assertThat(program.ctl("replace", "node9", "--yes", "--context", "playground")
                         .code())
                 .isEqualTo(ExitCode.NOT_FOUND);
+    }
+
+    @Test
+    void shouldAddLostNodeBackAsAdvised() throws Exception {
+        program = new KillableCtl(home, new Random(0));
+        program.succeed("playground", "start", "--nodes", "2");
+        program.succeed("context", "use", "playground");
+        String clusterId = Json.mapper()
+                .readTree(program.succeed("status", "-o", "json").out())
+                .findPath("cluster_id")
+                .asText();
+        program.succeed("playground", "kill", "node1");
+        Path data = home.resolve(".local/state/raftkvctl/playgrounds/playground/node1/data");
+        Path detached = Files.move(data, home.resolve("detached"));
+        program.succeed("recover", "quorum", "--lost", "node1", "--accept-data-loss", clusterId, "--yes");
+        Files.move(detached, data);
+
+        assertThat(program.ctl("playground", "start", "node1").err()).contains("raftkvctl replace node1");
+        assertThat(program.ctl("doctor").out()).contains("FORMER_MEMBER node1", "raftkvctl replace node1");
+
+        program.succeed("replace", "node1", "--yes");
+        program.succeed("wait", "--for=healthy");
     }
 }

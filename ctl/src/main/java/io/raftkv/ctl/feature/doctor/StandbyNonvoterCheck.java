@@ -1,0 +1,36 @@
+package io.raftkv.ctl.feature.doctor;
+
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import java.util.Optional;
+
+/** Reports a caught-up nonvoter that could replace a failed voter. */
+final class StandbyNonvoterCheck {
+    private StandbyNonvoterCheck() {}
+
+    /** Requires a leader, because a cluster without quorum cannot change its membership. */
+    static Optional<DoctorFinding> of(ClusterStatus status) {
+        if (!status.hasLeader()) {
+            return Optional.empty();
+        }
+        Optional<NodeStatus> standby = status.members().stream()
+                .filter(node -> !node.isVoter() && node.state().equals("up") && node.replicates() && node.isCaughtUp())
+                .findFirst();
+        return status.members().stream()
+                .filter(node -> node.isVoter() && !node.isAnsweringVoter())
+                .findFirst()
+                .flatMap(failed -> standby.map(nonvoter -> finding(failed.id(), nonvoter.id())));
+    }
+
+    /** The removal comes first, because an additional voter would raise the quorum while the failed voter still counts. */
+    private static DoctorFinding finding(String failed, String nonvoter) {
+        return DoctorFinding.warning(
+                "NONVOTER_AVAILABLE",
+                failed,
+                "this voter is unavailable, and the nonvoter " + nonvoter + " is caught up",
+                nonvoter + " is not promoted automatically, and cannot be promoted after quorum is lost",
+                "if " + failed + " is permanently lost: raftkvctl remove " + failed + "; then: raftkvctl promote "
+                        + nonvoter,
+                "replace");
+    }
+}

@@ -1,0 +1,171 @@
+package io.raftkv.ctl.feature.member;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.HealthProblem;
+import io.raftkv.api.Role;
+import io.raftkv.ctl.base.cluster.HostRecord;
+import io.raftkv.ctl.testing.CtlRun;
+import io.raftkv.ctl.testing.FakeCluster;
+import io.raftkv.ctl.testing.FakeHosts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests membership commands and their advice on a cluster that already has a fault. */
+final class DegradedMembershipTest {
+    @TempDir
+    private Path home;
+
+    private FakeCluster cluster;
+    private FakeHosts hosts;
+
+    @BeforeEach
+    void createCluster() throws IOException {
+        cluster = FakeCluster.of(4);
+        cluster.leader("node2");
+        cluster.records().caller("alice", Role.ADMIN);
+        hosts = FakeHosts.in(home);
+        // A join stops at its connectivity check, before anything is installed.
+        hosts.program("bin/timeout", "#!/bin/sh\necho \"$HOST $*\" >>%1$s/calls; exit 124\n");
+        Path config = Files.writeString(home.resolve("agent.yaml"), "raft:\n  node_id: template\n");
+        StringBuilder add = new StringBuilder("context add prod");
+        for (int n = 1; n <= 4; n++) {
+            hosts.start(n, "active");
+            cluster.node(n).configFile(config.toString());
+            add.append(" --node id=node" + n + ",http=" + cluster.node(n).url() + ",ssh=host" + n + ",data_dir="
+                    + hosts.data(n));
+        }
+        run(ExitCode.OK, add.toString());
+    }
+
+    @AfterEach
+    void stopCluster() {
+        cluster.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {HealthProblem.DISK_STALLED, HealthProblem.NO_LEADER, HealthProblem.OLD_COPY})
+    void shouldNeitherUseNorAwaitMemberThatCannotReplicate(String problem) throws IOException {
+        cluster.node(1).stopReplicating(problem);
+        hosts.program("bin/systemctl", "#!/bin/sh\necho ActiveState=inactive; [ $1 != is-enabled ]\n");
+
+        run(ExitCode.OK, "remove node4 --wipe --yes --timeout 5s");
+
+        assertThat(cluster.node(1).requests()).noneMatch(request -> request.startsWith("POST"));
+    }
+
+    @Test
+    void shouldRemoveStalledNodeWithoutTouchingItsHost() throws IOException {
+        cluster.node(1).stopReplicating(HealthProblem.DISK_STALLED);
+
+        assertThat(run(ExitCode.REFUSED, "replace node1 --yes")).contains("raftkvctl replace node1 NEW_ID HOST");
+        assertThat(run(ExitCode.PARTIAL, "remove node1 --wipe --yes"))
+                .contains("node1 was removed", "ssh host1 systemctl disable --now raftkv");
+        assertThat(hosts.calls()).isEmpty();
+    }
+
+    @Test
+    void shouldPlanReplacementWithoutTheOldNode() throws IOException {
+        hosts.start(5, "inactive");
+        hosts.program("bin/sudo", "#!/bin/sh\nwhile [ \"${1#-}\" != \"$1\" ]; do shift; done; exec \"$@\"\n");
+
+        run(ExitCode.REFUSED, "replace node1 node5 host5 --dry-run");
+
+        assertThat(hosts.calls()).contains("node2 7000").doesNotContain("node1");
+        assertThat(cluster.node(1).requests()).doesNotContain("GET /admin/config");
+    }
+
+    @Test
+    void shouldSuggestCaughtUpNonvoterForFailedVoter() {
+        cluster.node(4).nonvoter();
+        run(ExitCode.OK, "doctor --no-hosts");
+        cluster.node(1).stop();
+        cluster.node(4).applied(1);
+        assertThat(run(ExitCode.UNHEALTHY, "doctor --no-hosts")).doesNotContain("promote");
+        cluster.node(4).applied(1000);
+
+        assertThat(run(ExitCode.UNHEALTHY, "doctor --no-hosts"))
+                .contains("raftkvctl remove node1; then: raftkvctl promote node4");
+
+        run(ExitCode.OK, "remove node1 --yes");
+        run(ExitCode.OK, "promote node4 --yes");
+        run(ExitCode.OK, "doctor --no-hosts");
+    }
+
+    @Test
+    void shouldFindLostNodeThatTheInventoryNoLongerLists() throws IOException {
+        loseNode4("host4");
+        run(ExitCode.OK, "context set --token-file " + Files.writeString(home.resolve("token"), "secret"));
+        assertThat(run(ExitCode.UNHEALTHY, "doctor --no-hosts")).contains("FAIL FORMER_MEMBER node4");
+        cluster.node(4).stopReplicating(HealthProblem.SUPERSEDED);
+
+        assertThat(run(ExitCode.UNHEALTHY, "doctor --no-hosts"))
+                .contains("WARN FORMER_MEMBER node4", "raftkvctl replace node4");
+        assertThat(run(ExitCode.REFUSED, "replace node4 --dry-run")).contains("firewall");
+        assertThat(cluster.node(4).lastAuthorization()).isNull();
+
+        cluster.node(4).stop();
+        run(ExitCode.OK, "doctor --no-hosts");
+    }
+
+    /** A rehearsal copy has the production cluster's records, in which a node may since have rejoined. */
+    @Test
+    void shouldNotStopAgentWhoseDataIsNotObsolete() {
+        loseNode4("host4");
+        cluster.node(4).epoch(2);
+
+        run(ExitCode.OK, "doctor --no-hosts");
+        assertThat(run(ExitCode.REFUSED, "replace node4 --yes")).contains("an agent is already running");
+    }
+
+    @Test
+    void shouldIgnoreInvalidHostRecord() {
+        loseNode4("not a host");
+
+        run(ExitCode.NOT_FOUND, "replace node4 --yes");
+    }
+
+    @Test
+    void shouldReportThatRestartedVoterAwaitsQuorum() {
+        cluster.leader("");
+        IntStream.rangeClosed(1, 3).forEach(n -> cluster.node(n).stop());
+        cluster.node(4).restartWithoutCommittedMembers();
+
+        assertThat(run(ExitCode.OK, "status"))
+                .contains("node4: is waiting for a quorum", "raftkvctl node start node1")
+                .doesNotContain("voters 0", "no member");
+    }
+
+    private void loseNode4(String host) {
+        run(ExitCode.OK, "remove node4 --yes");
+        run(ExitCode.OK, "context sync --yes");
+        IntStream.rangeClosed(1, 3).forEach(n -> cluster.node(n).epoch(2));
+        cluster.records()
+                .put(
+                        "host/node4",
+                        new HostRecord(
+                                "node4:7000",
+                                host,
+                                null,
+                                "raftkv",
+                                "/srv/kv",
+                                "alice",
+                                2L,
+                                cluster.node(4).url()));
+    }
+
+    private String run(ExitCode expected, String line) {
+        CtlRun run = CtlRun.with(home).environment("RAFTKVCTL_SSH", hosts.ssh()).run(line.split(" "));
+        assertThat(run.code()).as("%s: %s%s", line, run.out(), run.err()).isEqualTo(expected);
+        return run.out() + run.err();
+    }
+}
