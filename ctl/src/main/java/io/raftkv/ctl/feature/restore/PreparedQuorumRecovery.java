@@ -67,10 +67,9 @@ final class PreparedQuorumRecovery {
                 .store()
                 .requireFree("context " + invocation.context().name());
         SurvivorProbeResult observed = new SurvivorProbe(invocation).probe();
-        QuorumLossCheck loss = observed.loss();
-        loss.require();
-        loss.requireLost(consent.lost());
         RecoveryPlanner planner = new RecoveryPlanner(invocation, use, repository);
+        planner.requireQuorumLost(observed);
+        observed.loss().requireLost(consent.lost());
         return new PreparedQuorumRecovery(
                 invocation, planner, consent, observed, planner.parameters(observed, List.of()));
     }
@@ -85,7 +84,7 @@ final class PreparedQuorumRecovery {
             remarks.add(member + " is treated as lost: "
                     + (reason.startsWith(named) ? reason.substring(named.length()) : reason));
         }
-        return new Plan(plan.title(), plan.steps(), remarks);
+        return plan.withConsequences(remarks);
     }
 
     /** Returns the plan for a dry run, including the command that executes it. */
@@ -93,7 +92,7 @@ final class PreparedQuorumRecovery {
         Plan plan = plan();
         List<String> remarks = new ArrayList<>(plan.consequences());
         remarks.add("to do this, run: " + confirmationCommand());
-        return new Plan(plan.title(), plan.steps(), remarks);
+        return plan.withConsequences(remarks);
     }
 
     /** Returns the command line that confirms the entire data loss. */
@@ -196,7 +195,7 @@ final class PreparedQuorumRecovery {
             stopped.addAll(read.running());
             read = stopAndProbe(read.running());
         }
-        read.loss().require();
+        planner.requireQuorumLost(read);
         PreparedQuorumRecovery exact = new PreparedQuorumRecovery(
                 invocation, planner, consent, read, planner.parameters(read, List.copyOf(stopped)));
         exact.requireConsent();

@@ -2,6 +2,7 @@ package io.raftkv.ctl.feature.restore;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.HistoryPoint;
+import io.raftkv.api.node.ConfigResponse;
 import io.raftkv.backup.BackupKey;
 import io.raftkv.backup.RestorePointSearch;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
@@ -74,7 +75,7 @@ record PreparedRestore(
         Closeable lock = lock(invocation, selection);
         try {
             RestorePreview subject = subject(invocation, selection, verify);
-            return prepare(invocation, options, nodes, selector.unsecured, status, selection, subject, lock);
+            return prepare(invocation, options, nodes, selector, status, selection, subject, lock);
         } catch (IOException | RuntimeException e) {
             lock.close();
             throw e;
@@ -85,7 +86,7 @@ record PreparedRestore(
             Invocation invocation,
             RestoreOptions options,
             NodeGroup nodes,
-            boolean unsecured,
+            RestoreNodeSelector selector,
             ClusterStatus status,
             RestoreSelection selection,
             RestorePreview subject,
@@ -103,7 +104,8 @@ record PreparedRestore(
                         ? List.of(destination(null, NodeFileAccess.LOCAL, options.dataDirectory(), false))
                         : destinations(nodes),
                 overwritten.filter(
-                        point -> point.clusterId().equals(subject.point().clusterId())));
+                        point -> point.clusterId().equals(subject.point().clusterId())),
+                selector.bootstrapConfig);
         OperationRunner operationRunner = new OperationRunner(invocation);
         String id = operationRunner.store().newId();
         RestoreOperation kind = new RestoreOperation(invocation);
@@ -118,7 +120,7 @@ record PreparedRestore(
         String source = subject.point().clusterId();
         if (nodes != null) {
             notes.add(
-                    unsecured
+                    selector.unsecured
                             ? TokenPreserver.UNSECURED
                             : new TokenPreserver(invocation, nodes)
                                     .consequence(source, parameters.newCluster().isPresent()));
@@ -249,6 +251,9 @@ record PreparedRestore(
         /** Whether a selected node is configured to serve clients without a token. */
         private boolean unsecured;
 
+        /** See {@link RestoreParameters#bootstrapConfig}. */
+        private Optional<String> bootstrapConfig = Optional.empty();
+
         RestoreNodeSelector(Invocation invocation, ContextDrift drift) {
             this.drift = drift;
             this.invocation = invocation;
@@ -291,8 +296,7 @@ record PreparedRestore(
                     .filter(node -> !chosen.contains(node))
                     .map(NodeStartupConfig::url)
                     .collect(Collectors.toSet());
-            List<String> order = BootstrapNodeSelector.order(
-                    chosen.stream().map(this::candidate).toList(), excluded);
+            List<String> order = BootstrapNodeSelector.order(candidates(chosen), excluded);
             return NodeGroup.of(invocation, order);
         }
 
@@ -366,6 +370,38 @@ record PreparedRestore(
                                         + node.id() + " is lost, the other nodes still have it: raftkvctl replace "
                                         + node.id());
                     });
+        }
+
+        /** Returns the nodes' settings. If no node would bootstrap, the restore reconfigures the first node. */
+        private List<BootstrapCandidate> candidates(List<NodeEntry> chosen) {
+            List<BootstrapCandidate> candidates =
+                    new ArrayList<>(chosen.stream().map(this::candidate).toList());
+            if (candidates.stream()
+                            .noneMatch(node ->
+                                    node.bootstraps() || node.bootstrap().isEmpty())
+                    && readsBootstrapFromFile(chosen.get(0))) {
+                BootstrapCandidate first = candidates.get(0);
+                bootstrapConfig = Optional.of(first.joiner().file());
+                candidates.set(0, new BootstrapCandidate(first.joiner(), first.raftEnabled(), Optional.of(true)));
+            }
+            return candidates;
+        }
+
+        private boolean readsBootstrapFromFile(NodeEntry node) {
+            try {
+                ConfigResponse running = invocation
+                        .client()
+                        .at(node.http())
+                        .withTimeout(RESPONSE_TIMEOUT)
+                        .config();
+                return running.file() != null
+                        && running.settings().stream()
+                                .filter(setting -> setting.key().equals(EnableBootstrapStep.KEY))
+                                .noneMatch(
+                                        setting -> Set.of("environment", "flag").contains(setting.source()));
+            } catch (CtlException down) {
+                return true; // only the file is known for a stopped node
+            }
         }
 
         private BootstrapCandidate candidate(NodeEntry node) {

@@ -30,17 +30,16 @@ record QuorumLossCheck(List<Survivor> survivors, Set<String> down, List<KnownMem
     /**
      * Checks that recovery is necessary and possible.
      *
+     * @param restore the commands that restore the latest backup
      * @throws CtlException suggesting the better option, if there is one
      */
-    public void require() {
+    public void require(String restore) {
         if (survivors.isEmpty()) {
             throw new CtlException(
-                    ExitCode.REFUSED,
-                    "no surviving member has data to recover from",
-                    "restore a backup: raftkvctl backup list, raftkvctl restore plan");
+                    ExitCode.REFUSED, "no surviving member has data to recover from", "restore a backup: " + restore);
         }
         requireOneCluster();
-        requireNoNewerEpoch();
+        requireNoNewerEpoch(restore);
         requireNoMajority();
     }
 
@@ -68,7 +67,7 @@ record QuorumLossCheck(List<Survivor> survivors, Set<String> down, List<KnownMem
      * Rejects recovery if a survivor has seen a higher epoch than any survivor's own, because another node then has
      * newer data.
      */
-    private void requireNoNewerEpoch() {
+    private void requireNoNewerEpoch(String restore) {
         long highest = highestEpoch();
         for (Survivor each : survivors) {
             if (each.supersededBy() > highest) {
@@ -76,8 +75,7 @@ record QuorumLossCheck(List<Survivor> survivors, Set<String> down, List<KnownMem
                         ExitCode.REFUSED,
                         each.node() + " is outdated: " + each.problem()
                                 + ". The nodes in that epoch have newer data than any survivor",
-                        "start a node from that epoch; if those nodes are also lost, restore a backup:"
-                                + " raftkvctl restore plan");
+                        "start a node from that epoch; if those nodes are also lost, restore a backup: " + restore);
             }
         }
     }

@@ -274,6 +274,7 @@ final class RecoverClusterCommand extends CtlCommand {
                             Optional.empty(),
                             target.name(),
                             destinations(invocation, target),
+                            Optional.empty(),
                             Optional.empty()),
                     provisioning,
                     kitReference(target).orElse(null),

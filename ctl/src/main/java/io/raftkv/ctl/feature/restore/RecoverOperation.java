@@ -16,6 +16,7 @@ import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cli.UpdateInventoryStep;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** Defines the {@code recover quorum} operation, which rebuilds a cluster from one member. */
 public final class RecoverOperation implements OperationKind {
@@ -162,8 +163,11 @@ public final class RecoverOperation implements OperationKind {
         int voters = parameters.nodes().size();
         int tolerated = new Quorum(voters).faultTolerance();
         return report.line("  the old data of " + String.join(", ", parameters.lost())
-                        + " is fenced: a node that returns with it rejects client requests (SUPERSEDED); to rejoin the"
-                        + " node, move its data directory aside and start it (see the quorum-loss runbook)")
+                        + " is fenced: a node that returns with it rejects client requests (SUPERSEDED); to add such"
+                        + " a node back: "
+                        + parameters.lost().stream()
+                                .map(id -> "raftkvctl replace " + id)
+                                .collect(Collectors.joining("; ")))
                 .line("  next: raftkvctl backup create; then add nodes (see the join runbook): " + voters
                         + (voters == 1 ? " voter tolerates " : " voters tolerate ") + tolerated
                         + (tolerated == 1 ? " failure" : " failures"));

@@ -37,10 +37,11 @@ record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOp
      * @param previouslyRunning the nodes that were running until they were stopped to read their files
      */
     RecoveryParameters parameters(SurvivorProbeResult observed, List<String> previouslyRunning) throws IOException {
-        SurvivorSelection choice = SurvivorSelection.select(observed.survivors(), use);
+        SurvivorSelection choice =
+                SurvivorSelection.select(observed.survivors(), use, restoreCommands(observed, Repository.LATEST));
         Survivor chosen = choice.chosen();
         List<String> remarks = new ArrayList<>(choice.remarks());
-        newerBackupHint(chosen).ifPresent(remarks::add);
+        newerBackupHint(observed, chosen).ifPresent(remarks::add);
         List<RestoreDestination> places = new ArrayList<>();
         places.add(destination(chosen.node(), false, observed, previouslyRunning));
         for (String joiner : joiners(observed, chosen)) {
@@ -62,6 +63,15 @@ record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOp
                 observed.loss().missing(),
                 remarks,
                 repository.isGiven() ? repository.location(invocation).address().text() : null);
+    }
+
+    /** @throws CtlException if recovery is unnecessary or impossible */
+    void requireQuorumLost(SurvivorProbeResult observed) {
+        observed.loss().require(restoreCommands(observed, Repository.LATEST));
+    }
+
+    private String restoreCommands(SurvivorProbeResult observed, String backup) {
+        return RestoreAdvice.of(invocation, observed.unreachable(), repository).commands(backup);
     }
 
     /** Returns the cluster ID, or {@code null} if no survivor has reported it. */
@@ -105,7 +115,7 @@ record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOp
     }
 
     /** Suggests a restore instead if a backup has newer data than the selected survivor. */
-    private Optional<String> newerBackupHint(Survivor chosen) throws IOException {
+    private Optional<String> newerBackupHint(SurvivorProbeResult observed, Survivor chosen) throws IOException {
         Repository opened;
         try {
             opened = repository.open(invocation);
@@ -137,7 +147,6 @@ record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOp
                 .map(entry -> "ALTERNATIVE: backup " + entry.id() + " has newer data: index "
                         + entry.last().index()
                         + " of term " + entry.last().term() + ", " + Instant.ofEpochMilli(entry.lastStampMillis())
-                        + ". To restore it instead: raftkvctl restore plan " + entry.id() + " --repo "
-                        + opened.location());
+                        + ". To restore it instead: " + restoreCommands(observed, entry.id()));
     }
 }

@@ -9,6 +9,7 @@ import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.AgentBinaryLocator;
 import io.raftkv.ctl.base.host.NodeFileAccess;
 import io.raftkv.ctl.base.host.OfflineAgentRunner;
+import io.raftkv.ctl.base.host.RemoteFile;
 import io.raftkv.ctl.base.journal.LeasePolicy;
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.OperationKind;
@@ -29,6 +30,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Defines the {@code restore} operation, for one data directory or a whole cluster. */
 public final class RestoreOperation implements OperationKind {
@@ -99,7 +101,12 @@ public final class RestoreOperation implements OperationKind {
 
     private List<Step> ofCluster(RestoreSteps restore, RestoreParameters parameters) {
         NodeGroup nodes = NodeGroup.of(invocation, parameters.places());
-        return restore.ofCluster(nodes, new TokenPreserver(invocation, nodes)::writeTo);
+        NodeEntry first =
+                NodeArgument.entry(invocation.context(), nodes.bootstrapNode().id());
+        Optional<Step> configure = Optional.ofNullable(parameters.bootstrapConfig())
+                .map(file -> new EnableBootstrapStep(
+                        new RemoteFile(invocation.hosts().host(first), file)));
+        return restore.ofCluster(nodes, new TokenPreserver(invocation, nodes)::writeTo, configure);
     }
 
     /** Downloads remote archives again on resume, because local copies are deleted when their process exits. */
@@ -272,7 +279,7 @@ public final class RestoreOperation implements OperationKind {
                 ? Optional.empty()
                 : Optional.of("NOT RESTORED: " + String.join(", ", others)
                         + ". A node that returns with its old data rejects client requests (SUPERSEDED); "
-                        + RejoinAdvice.of("ID"));
+                        + others.stream().map(RejoinAdvice::of).collect(Collectors.joining("; ")));
     }
 
     @Override

@@ -25,6 +25,7 @@ import java.util.stream.Stream;
  * @param contentBytes the maximum size of the restored data; 0 in journals from older versions
  * @param repository the remote source repository as a {@code --repo} argument, or {@code null} for local archives
  * @param origin unknown in journals from versions before 1.3.0
+ * @param bootstrapConfig the file in which the bootstrap node needs {@code raft.bootstrap} enabled, or {@code null}
  */
 record RestoreParameters(
         String archive,
@@ -36,7 +37,8 @@ record RestoreParameters(
         List<RestoreDestination> places,
         long contentBytes,
         String repository,
-        RestoreOrigin origin) {
+        RestoreOrigin origin,
+        String bootstrapConfig) {
     /** The number of the step that stops the cluster. */
     static final int STOP_STEP = 2;
 
@@ -52,7 +54,8 @@ record RestoreParameters(
             Optional<UUID> newClusterId,
             String cluster,
             List<RestoreDestination> places,
-            Optional<HistoryPoint> replaced) {
+            Optional<HistoryPoint> replaced,
+            Optional<String> bootstrapConfig) {
         List<String> archives = preview.archives().stream().map(Path::toString).toList();
         return new RestoreParameters(
                 archives.get(archives.size() - 1),
@@ -68,7 +71,8 @@ record RestoreParameters(
                         .filter(remote -> selection.isRemote())
                         .map(Repository::location)
                         .orElse(null),
-                new RestoreOrigin(selection.address().orElse(null), replaced.orElse(null)));
+                new RestoreOrigin(selection.address().orElse(null), replaced.orElse(null)),
+                bootstrapConfig.orElse(null));
     }
 
     /** Returns the archives in read order. */
@@ -92,7 +96,8 @@ record RestoreParameters(
                 places,
                 contentBytes,
                 repository,
-                origin);
+                origin,
+                bootstrapConfig);
     }
 
     /** Returns the last archive's location for display. */
@@ -117,7 +122,7 @@ record RestoreParameters(
                 .skip(1)
                 .filter(restoreDestination -> restoreDestination.aside() != null)
                 .count();
-        return STOP_STEP + 1 + (int) setAside + 1;
+        return STOP_STEP + 1 + (int) setAside + (bootstrapConfig == null ? 0 : 1) + 1;
     }
 
     /** Returns the node IDs, with the bootstrap node first. */

@@ -58,8 +58,9 @@ record RestoreSteps(
      * Returns the steps for a whole cluster.
      *
      * @param beforeStop called with the unpacked directory while the cluster is still running
+     * @param configure the step that enables bootstrapping, if one is needed
      */
-    public List<Step> ofCluster(NodeGroup nodes, Consumer<Path> beforeStop) {
+    public List<Step> ofCluster(NodeGroup nodes, Consumer<Path> beforeStop, Optional<Step> configure) {
         Cluster cluster = nodes.cluster();
         List<RestoreDestination> places = parameters.places();
         List<String> all = parameters.nodes();
@@ -89,6 +90,7 @@ record RestoreSteps(
                         false));
             }
         }
+        configure.ifPresent(steps::add);
         String aside =
                 destination(0).aside().isPresent() ? ": set its data aside, put the archive" : ": put the archive";
         steps.add(swapStep(bootstrapNode + aside + " in its place", epoch));

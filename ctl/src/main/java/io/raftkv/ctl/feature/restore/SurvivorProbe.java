@@ -46,9 +46,17 @@ final class SurvivorProbe {
         this.context = invocation.context();
     }
 
-    private record ProbeResult(Optional<Survivor> survivor, boolean runs, String gone) {
+    private record ProbeResult(Optional<Survivor> survivor, boolean runs, String gone, boolean reachable) {
+        static ProbeResult of(Survivor survivor, boolean runs) {
+            return new ProbeResult(Optional.of(survivor), runs, null, true);
+        }
+
         static ProbeResult gone(String reason) {
-            return new ProbeResult(Optional.empty(), false, reason);
+            return new ProbeResult(Optional.empty(), false, reason, true);
+        }
+
+        static ProbeResult unreachable(String reason) {
+            return new ProbeResult(Optional.empty(), false, reason, false);
         }
     }
 
@@ -126,6 +134,7 @@ final class SurvivorProbe {
         List<ProbeResult> results = Parallel.map(context.nodes(), node -> nodeResult(node, clusterStatus, canRetry));
         List<Survivor> survivors = new ArrayList<>();
         List<String> running = new ArrayList<>();
+        List<String> unreachable = new ArrayList<>();
         Map<String, String> gone = new LinkedHashMap<>();
         for (int i = 0; i < results.size(); i++) {
             String id = context.nodes().get(i).id();
@@ -133,6 +142,9 @@ final class SurvivorProbe {
             nodeResult.survivor().ifPresent(survivors::add);
             if (nodeResult.runs()) {
                 running.add(id);
+            }
+            if (!nodeResult.reachable()) {
+                unreachable.add(id);
             }
             if (nodeResult.gone() != null) {
                 gone.put(id, nodeResult.gone());
@@ -142,7 +154,7 @@ final class SurvivorProbe {
             // Agents do not report their last entry's term, so terms that were read from files cannot be compared.
             survivors.replaceAll(SurvivorProbe::withoutTerm);
         }
-        return new SurvivorProbeResult(survivors, running, gone, members(survivors, clusterStatus));
+        return new SurvivorProbeResult(survivors, running, gone, unreachable, members(survivors, clusterStatus));
     }
 
     /** Returns the membership known to the survivor with the newest data, or else to the responding agents. */
@@ -192,14 +204,14 @@ final class SurvivorProbe {
             if (status.isDown() || status.isAwaitingRestart()) {
                 return new OfflineRecoveryRunner(invocation, node)
                         .read()
-                        .map(survivor -> new ProbeResult(Optional.of(survivor), !status.isDown(), null))
+                        .map(survivor -> ProbeResult.of(survivor, !status.isDown()))
                         .orElseGet(() -> ProbeResult.gone("there is no data in " + node.dataDirectory()));
             }
         } catch (CtlException e) {
             // An agent that rejects its data is restarted repeatedly, and locks the directory each time.
             boolean startedMeanwhile = starting && e.exitCode() == ExitCode.LOCKED;
             if (responding.isEmpty() && isUnreachable(e)) {
-                return ProbeResult.gone(e.getMessage());
+                return ProbeResult.unreachable(e.getMessage());
             }
             if (!startedMeanwhile) {
                 throw e;
@@ -212,7 +224,7 @@ final class SurvivorProbe {
         if (responding.isPresent() && responding.get().cluster() == null) {
             return ProbeResult.gone("its agent is running, but belongs to no cluster");
         }
-        return new ProbeResult(Optional.of(reported(node, clusterStatus)), true, null);
+        return ProbeResult.of(reported(node, clusterStatus), true);
     }
 
     /**

@@ -9,9 +9,14 @@ import java.util.Set;
  *
  * @param running the survivors whose service is running; if there are any, log positions are estimates from the agents
  * @param gone the reason why each other inventory node is not a survivor, by ID
+ * @param unreachable the nodes in {@code gone} whose hosts are unreachable
  */
 record SurvivorProbeResult(
-        List<Survivor> survivors, List<String> running, Map<String, String> gone, List<KnownMember> members) {
+        List<Survivor> survivors,
+        List<String> running,
+        Map<String, String> gone,
+        List<String> unreachable,
+        List<KnownMember> members) {
     boolean isExact() {
         return running.isEmpty();
     }

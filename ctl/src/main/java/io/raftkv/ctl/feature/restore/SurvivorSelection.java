@@ -26,15 +26,16 @@ record SurvivorSelection(Survivor chosen, List<String> remarks) {
      * Selects the usable survivor with the newest data.
      *
      * @param requested the operator's choice, which overrides the comparison
+     * @param restore the commands that restore the latest backup
      * @throws CtlException if no survivor is usable, or the requested one is not
      */
-    public static SurvivorSelection select(List<Survivor> survivors, Optional<String> requested) {
+    public static SurvivorSelection select(List<Survivor> survivors, Optional<String> requested, String restore) {
         List<Survivor> usable =
                 survivors.stream().filter(Survivor::isUsable).sorted(ORDER).toList();
         Survivor chosen = requested
                 .map(node -> named(node, survivors))
                 .or(() -> usable.stream().findFirst())
-                .orElseThrow(() -> noneUsable(survivors));
+                .orElseThrow(() -> noneUsable(survivors, restore));
         List<String> remarks = new ArrayList<>();
         if (chosen.health() == SurvivorHealth.DEGRADED) {
             remarks.add(chosen.node() + " has corrupt data, but the recovery does not need the affected part: "
@@ -65,14 +66,14 @@ record SurvivorSelection(Survivor chosen, List<String> remarks) {
         return named;
     }
 
-    private static CtlException noneUsable(List<Survivor> survivors) {
+    private static CtlException noneUsable(List<Survivor> survivors, String restore) {
         return new CtlException(
                 ExitCode.DAMAGED,
                 "the cluster cannot be recovered from any survivor: "
                         + survivors.stream()
                                 .map(each -> each.node() + ": " + each.problem())
                                 .collect(Collectors.joining("; ")),
-                "restore a backup: raftkvctl backup list, raftkvctl restore plan");
+                "restore a backup: " + restore);
     }
 
     private static Optional<String> remark(Survivor chosen, Survivor other) {

@@ -57,6 +57,7 @@ final class HostUnpackerTest {
                 List.of(),
                 0,
                 null,
+                null,
                 null);
         Path program = Files.writeString(home.resolve("agent"), AGENT.formatted(home));
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));

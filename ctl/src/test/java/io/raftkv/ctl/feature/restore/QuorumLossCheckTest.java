@@ -25,7 +25,7 @@ final class QuorumLossCheckTest {
                         .filter(each -> each.health() == SurvivorHealth.WHOLE)
                         .count();
                 if (!loss.survivors().isEmpty() && 2 * whole <= voters) {
-                    assertThatCode(loss::require)
+                    assertThatCode(() -> loss.require("restore"))
                             .as("%s whole of %s", whole, voters)
                             .doesNotThrowAnyException();
                 } else {
@@ -53,7 +53,7 @@ final class QuorumLossCheckTest {
 
     private static CtlException refusal(QuorumLossCheck loss) {
         try {
-            loss.require();
+            loss.require("restore");
         } catch (CtlException e) {
             return e;
         }
@@ -67,7 +67,7 @@ final class QuorumLossCheckTest {
         Survivor voter = SurvivorSelectionTest.survivor("node1", 1, 1, SurvivorHealth.WHOLE);
         Survivor learner = SurvivorSelectionTest.survivor("node3", 1, 1, SurvivorHealth.WHOLE);
 
-        assertThatCode(new QuorumLossCheck(List.of(voter, learner), Set.of(), members)::require)
+        assertThatCode(() -> new QuorumLossCheck(List.of(voter, learner), Set.of(), members).require("restore"))
                 .doesNotThrowAnyException();
     }
 
@@ -90,7 +90,7 @@ final class QuorumLossCheckTest {
         Survivor other = new Survivor(
                 "node2", "d", 1, SurvivorLogExtent.reported(1, 1), SurvivorHealth.WHOLE, 0, null, List.of());
 
-        assertThatThrownBy(new QuorumLossCheck(List.of(one, other), Set.of(), List.of())::require)
+        assertThatThrownBy(() -> new QuorumLossCheck(List.of(one, other), Set.of(), List.of()).require("restore"))
                 .hasMessageContaining("node1 belongs to cluster c, node2 belongs to cluster d");
     }
 
@@ -104,7 +104,7 @@ final class QuorumLossCheckTest {
         Survivor old =
                 new Survivor("node3", "c", 1, SurvivorLogExtent.reported(9, 9), SurvivorHealth.WHOLE, 0, null, members);
 
-        assertThatCode(new QuorumLossCheck(List.of(member, old), Set.of(), members)::require)
+        assertThatCode(() -> new QuorumLossCheck(List.of(member, old), Set.of(), members).require("restore"))
                 .doesNotThrowAnyException();
     }
 
@@ -116,9 +116,9 @@ final class QuorumLossCheckTest {
         Survivor ahead = new Survivor(
                 "node1", "c", 7, SurvivorLogExtent.reported(1, 1), SurvivorHealth.WHOLE, 0, null, List.of());
 
-        assertThatThrownBy(new QuorumLossCheck(List.of(old, fenced), Set.of(), List.of())::require)
+        assertThatThrownBy(() -> new QuorumLossCheck(List.of(old, fenced), Set.of(), List.of()).require("restore"))
                 .hasMessageContaining("node2 is outdated");
-        assertThatCode(new QuorumLossCheck(List.of(ahead, fenced), Set.of(), List.of())::require)
+        assertThatCode(() -> new QuorumLossCheck(List.of(ahead, fenced), Set.of(), List.of()).require("restore"))
                 .as("the one that is ahead survives")
                 .doesNotThrowAnyException();
     }

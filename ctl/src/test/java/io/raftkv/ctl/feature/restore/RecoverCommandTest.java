@@ -7,6 +7,7 @@ import io.raftkv.api.cluster.RemoveRequest;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.testing.CtlRun;
+import io.raftkv.ctl.testing.DataDirectoryFixture;
 import io.raftkv.ctl.testing.FakeCluster;
 import io.raftkv.ctl.testing.FakeHosts;
 import java.io.IOException;
@@ -156,6 +157,31 @@ final class RecoverCommandTest {
         }
 
         assertThat(run("recover", "quorum", "--dry-run").out()).contains("UNKNOWN: whether a backup has newer data");
+    }
+
+    @Test
+    void shouldOfferARestoreThatWorksWithoutTheLostHosts() throws Exception {
+        Path source = home.resolve("source");
+        DataDirectoryFixture.create(source, DataDirectoryFixture.CLUSTER, 60, 60);
+        for (int node = 1; node <= 3; node++) {
+            cluster.node(node).applied(60);
+            cluster.node(node).backupOf(source, 60);
+        }
+        cluster.leader("node1");
+        run("repo", "init", home.resolve("repo").toString(), "--name", "main");
+        assertThat(run("backup", "create").code()).isEqualTo(ExitCode.OK);
+        survives(1, 0, 10, "");
+        Path inspection = data(1).resolve("inspect");
+        Files.writeString(inspection, Files.readString(inspection).replace("\"chosen\":true", "\"chosen\":false"));
+        isGone(2);
+        isGone(3);
+
+        String advice = run("recover", "quorum", "--dry-run").out();
+        CtlRun plan = run(advice.replaceFirst("(?s).*To restore it instead: raftkvctl ([^;\n]+).*", "$1")
+                .split(" ", -1));
+
+        assertThat(plan.code()).as(advice + plan.err()).isEqualTo(ExitCode.OK);
+        assertThat(plan.out()).contains("NOT RESTORED: node2, node3");
     }
 
     @Test
@@ -336,7 +362,12 @@ final class RecoverCommandTest {
         CtlRun run = run("recover", "quorum", "--dry-run");
 
         assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
-        assertThat(run.err()).contains("no surviving member has data", "raftkvctl restore plan");
+        assertThat(run.err()).contains("no surviving member has data", "raftkvctl runbook show total-loss");
+
+        hosts.start(2, "inactive");
+        run("repo", "init", home.resolve("repo").toString(), "--name", "main");
+        assertThat(run("recover", "quorum", "--dry-run").err())
+                .contains("raftkvctl restore plan latest --context prod --repo main --without node1,node3;");
     }
 
     @Test

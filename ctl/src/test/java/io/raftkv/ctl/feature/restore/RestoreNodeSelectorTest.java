@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupProgressListener;
 import io.raftkv.backup.BackupWriter;
+import io.raftkv.ctl.base.host.Host;
+import io.raftkv.ctl.base.host.RemoteFile;
+import io.raftkv.ctl.base.journal.ProgressListener;
+import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.DataDirectoryFixture;
 import io.raftkv.ctl.testing.FakeCluster;
@@ -130,8 +134,36 @@ final class RestoreNodeSelectorTest {
     }
 
     @Test
+    void shouldPlanToEnableBootstrapIfTheBootstrapNodeIsLost() throws Exception {
+        isTold(3, false, 1);
+        cluster.node(2).stop();
+
+        CtlRun plan =
+                run("restore", "plan", archiveOf(DataDirectoryFixture.CLUSTER).toString(), "--without", "node2");
+
+        assertThat(plan.out())
+                .as(plan.err())
+                .containsSubsequence("stop node1, node3", "node1: set raft.bootstrap to true", "start node1");
+        assertThat(home.resolve("host1/config.yaml")).content().contains("bootstrap: false");
+    }
+
+    @Test
+    void shouldEnableBootstrapReversibly() throws Exception {
+        Path file = home.resolve("host1/config.yaml");
+        String before = Files.readString(file);
+        Step step = new EnableBootstrapStep(new RemoteFile(Host.local("node1"), file.toString()));
+
+        step.execute(ProgressListener.NONE);
+        assertThat(step.isComplete()).isTrue();
+
+        step.undo(ProgressListener.NONE);
+        assertThat(file).hasContent(before);
+    }
+
+    @Test
     void shouldReportMissingBootstrapOrJoinSettings() throws Exception {
         isTold(2, false, 1);
+        cluster.node(1).configure("raft.bootstrap", "false", "environment", true);
         assertRefused(ExitCode.REFUSED, "no node is configured to bootstrap", "raft.bootstrap: true");
         isTold(2, true);
         isTold(1, false);

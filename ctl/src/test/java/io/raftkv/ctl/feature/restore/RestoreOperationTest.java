@@ -47,6 +47,7 @@ final class RestoreOperationTest {
                         new RestoreDestination("node2", "/data", null, true)),
                 0,
                 null,
+                null,
                 null);
         assertThat(parameters.bootstrapStep()).isEqualTo(FOUNDS);
         List<Step> steps = Stream.of("unpack", "stop", "put in place", "start node1", "start node2")

@@ -42,6 +42,7 @@ final class RestoreParametersTest {
                 List.of(new RestoreDestination("node1", "/d", "/e", true)),
                 4096,
                 "sftp://host/srv",
+                null,
                 null);
 
         RestoreParameters read =

@@ -26,13 +26,13 @@ final class SurvivorSelectionTest {
                     .filter(each -> each.health() != SurvivorHealth.UNUSABLE)
                     .toList();
             if (usable.isEmpty()) {
-                assertThatThrownBy(() -> SurvivorSelection.select(survivors, Optional.empty()))
+                assertThatThrownBy(() -> SurvivorSelection.select(survivors, Optional.empty(), "restore"))
                         .isInstanceOfSatisfying(
                                 CtlException.class,
                                 e -> assertThat(e.exitCode()).isEqualTo(ExitCode.DAMAGED));
                 continue;
             }
-            SurvivorSelection choice = SurvivorSelection.select(survivors, Optional.empty());
+            SurvivorSelection choice = SurvivorSelection.select(survivors, Optional.empty(), "restore");
             Survivor chosen = choice.chosen();
             assertThat(usable).contains(chosen);
             for (Survivor other : usable) {
@@ -44,7 +44,8 @@ final class SurvivorSelectionTest {
             requireWordsForWhatIsGivenUp(survivors, choice);
             List<Survivor> mirrored = new ArrayList<>(survivors);
             Collections.reverse(mirrored);
-            assertThat(SurvivorSelection.select(mirrored, Optional.empty()).chosen())
+            assertThat(SurvivorSelection.select(mirrored, Optional.empty(), "restore")
+                            .chosen())
                     .as("whoever is asked first")
                     .isEqualTo(chosen);
         }
@@ -101,14 +102,14 @@ final class SurvivorSelectionTest {
                 survivor("node2", 1, 9, SurvivorHealth.WHOLE),
                 survivor("node3", 3, 1, SurvivorHealth.UNUSABLE));
 
-        SurvivorSelection choice = SurvivorSelection.select(survivors, Optional.of("node2"));
+        SurvivorSelection choice = SurvivorSelection.select(survivors, Optional.of("node2"), "restore");
 
         assertThat(choice.chosen().node()).isEqualTo("node2");
         assertThat(choice.remarks())
                 .anyMatch(words -> words.startsWith("node1 has newer data, up to index 3 of term 2"));
-        assertThatThrownBy(() -> SurvivorSelection.select(survivors, Optional.of("node3")))
+        assertThatThrownBy(() -> SurvivorSelection.select(survivors, Optional.of("node3"), "restore"))
                 .hasMessageContaining("node3: broken");
-        assertThatThrownBy(() -> SurvivorSelection.select(survivors, Optional.of("node4")))
+        assertThatThrownBy(() -> SurvivorSelection.select(survivors, Optional.of("node4"), "restore"))
                 .hasMessageContaining("node4 is not a survivor");
     }
 
