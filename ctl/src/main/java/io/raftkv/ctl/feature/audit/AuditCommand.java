@@ -130,7 +130,7 @@ public final class AuditCommand extends GroupCommand {
         }
 
         private List<AuditEntry> agents(Invocation invocation, TimeRange timeRange, List<String> missing) {
-            ClusterStatus status = invocation.clusterProbe().collect();
+            ClusterStatus status = invocation.clusterProbe().collectWithRetry();
             if (nodes != null) {
                 nodes.forEach(status::require);
             }
@@ -141,8 +141,8 @@ public final class AuditCommand extends GroupCommand {
                     continue;
                 }
                 try {
-                    entries.addAll(NodeAuditLogReader.read(
-                            invocation::agentOf, invocation.timeout(), status, node, timeRange.since(), end, limit));
+                    entries.addAll(
+                            NodeAuditLogReader.read(invocation::agentOf, status, node, timeRange.since(), end, limit));
                 } catch (CtlException e) {
                     if (e.exitCode() == ExitCode.ACCESS_DENIED) {
                         throw e;

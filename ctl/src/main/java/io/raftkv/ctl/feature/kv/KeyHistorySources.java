@@ -63,7 +63,7 @@ record KeyHistorySources(
     /** Returns the cluster's status, if any. A machine that only stores backups need not have a context selected. */
     private static Optional<ClusterStatus> status(Invocation invocation) {
         try {
-            return Optional.of(invocation.clusterProbe().collect());
+            return Optional.of(invocation.clusterProbe().collectWithRetry());
         } catch (NoContextSelectedException backupsOnly) {
             return Optional.empty();
         }

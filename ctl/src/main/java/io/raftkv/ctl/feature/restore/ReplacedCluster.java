@@ -75,10 +75,10 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
                     .filter(NodeStatus::isUp)
                     .findFirst()
                     .map(node -> invocation.client().at(node.http()).version())
-                    .filter(LegacyHealthParser::hasUsedTtl)
-                    .isPresent();
+                    .map(LegacyHealthParser::hasUsedTtl)
+                    .orElse(true);
         } catch (CtlException unreachable) {
-            return false; // a failed advisory check must not prevent the restore
+            return true; // locks cannot be ruled out
         }
     }
 

@@ -127,8 +127,7 @@ final class RestoreKeysCommand extends CtlCommand {
         keys.forEach(key -> KeyPrefixResolver.warnIfPrefix(invocation, key));
         point.withBackups(backups);
         Path directory = workDirectory.choose(invocation);
-        Optional<String> liveClusterId =
-                Optional.ofNullable(invocation.clusterProbe().collect().clusterId());
+        Optional<String> liveClusterId = liveClusterId(invocation);
         try (PointInTimeView restored =
                 PointInTimeView.open(invocation, selection(invocation, liveClusterId), directory)) {
             KeyRestoreDiff changes = KeyRestoreDiff.compare(
@@ -155,6 +154,12 @@ final class RestoreKeysCommand extends CtlCommand {
                     ? ExitCode.OK
                     : ExitCode.PARTIAL;
         }
+    }
+
+    /** Fails if no agent responds within the command's timeout, before any backup is selected or unpacked. */
+    private static Optional<String> liveClusterId(Invocation invocation) {
+        return Optional.ofNullable(invocation.clusterProbe().collect().clusterId())
+                .or(() -> Optional.ofNullable(invocation.client().version().clusterId()));
     }
 
     private static void requireFlagsSupport(Invocation invocation) {
@@ -241,7 +246,9 @@ final class RestoreKeysCommand extends CtlCommand {
         }
         remarks.addAll(timed.consequences());
         String origin = restored.clusterId().toString();
-        if (liveClusterId.filter(origin::equals).isEmpty()) {
+        if (liveClusterId.isEmpty()) {
+            remarks.add("UNKNOWN: whether the backup is from this cluster, because no node reported its cluster ID");
+        } else if (!liveClusterId.get().equals(origin)) {
             remarks.add("the backup is from ANOTHER CLUSTER, " + origin);
         }
         return new Plan("Restore keys in " + cluster + " as they were at " + describe(restored), steps, remarks);

@@ -111,7 +111,7 @@ final class TimelineBuilder {
         Set<TimelineEntry> deletions = new LinkedHashSet<>();
         for (TrafficAnalyzer traffic : traffic(sources, timeRange)) {
             entries.addAll(traffic.failures(grouped));
-            deletions.addAll(traffic.deletions(audited, grouped));
+            deletions.addAll(traffic.deletions(audited, sources.unreadAuditLogs(), grouped));
         }
         entries.addAll(deletions);
         sources.alerts().forEach(alert -> entries.add(entry(alert, timeRange, sources.now())));

@@ -114,10 +114,15 @@ final class TimelineCollector {
                 nodeData.stream().map(NodeData::hours).toList(),
                 nodeData.stream().map(NodeData::minutes).toList(),
                 status.nodes().stream()
-                        .filter(node -> !node.isUp() || !node.answersLeader())
+                        .filter(this::isKnownDown)
                         .map(NodeStatus::id)
                         .collect(Collectors.toSet()),
                 requests(nodeData),
+                nodeData.stream()
+                        .filter(node ->
+                                node.failure() != null || node.auditEntries().size() == REQUESTS_MAX)
+                        .map(node -> node.hours().id())
+                        .toList(),
                 commands,
                 commands.stream()
                         .filter(TimelineCollector::isRunning)
@@ -125,6 +130,11 @@ final class TimelineCollector {
                         .collect(Collectors.toSet()),
                 operations,
                 prometheus.map(this::alerts).orElse(List.of()));
+    }
+
+    /** A timeout counts only if the leader confirms it, because this machine's link may be the cause. */
+    private boolean isKnownDown(NodeStatus node) {
+        return node.hasTimedOut() ? status.hasLeader() && !node.answersLeader() : !node.isUp() || !node.answersLeader();
     }
 
     /** Checks the start time as well as the PID, because PIDs are reused. */
@@ -154,13 +164,7 @@ final class TimelineCollector {
                     timeRange.since().minus(ACTION_MARGIN).plus(hours.clockAhead()),
                     timeRange.until().plus(ACTION_MARGIN).plus(hours.clockAhead()));
             List<AuditEntry> trail = NodeAuditLogReader.read(
-                    invocation::agentOf,
-                    invocation.timeout(),
-                    status,
-                    node,
-                    nodeRange.since(),
-                    nodeRange.until(),
-                    REQUESTS_MAX);
+                    invocation::agentOf, status, node, nodeRange.since(), nodeRange.until(), REQUESTS_MAX);
             return new NodeData(hours, minutes, trail, null);
         } catch (CtlException e) {
             return new NodeData(hours, minutes, List.of(), e);

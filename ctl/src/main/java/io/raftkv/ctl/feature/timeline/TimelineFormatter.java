@@ -85,7 +85,11 @@ record TimelineFormatter(
                         1,
                         "Timeline of " + cluster + ", " + minute(timeRange.since()) + " to " + minute(timeRange.until())
                                 + " " + format("zzz", timeRange.until()))
-                .table(table(entries), "No events were recorded in this period.");
+                .table(
+                        table(entries),
+                        gaps.isEmpty()
+                                ? "No events were recorded in this period."
+                                : "No events were found, but some sources could not be read.");
         if (!notes.isEmpty()) {
             report.line();
             notes.forEach(report::item);

@@ -16,8 +16,9 @@ import java.util.Set;
  *
  * @param hours each node's hourly history, including its events
  * @param minutes each node's per-minute history, as far as it is retained
- * @param down the IDs of the nodes that are currently unreachable or not responding to the leader
+ * @param down the IDs of the nodes that are known to be down or not responding to the leader
  * @param requests the deduplicated requests, oldest first
+ * @param unreadAuditLogs the IDs of the nodes whose audit logs were not read completely
  * @param commands this user's deduplicated commands for this cluster
  * @param running the IDs of the commands whose processes are still running
  * @param operations this user's operations that no finished command refers to
@@ -28,6 +29,7 @@ record TimelineSources(
         List<NodeHistory> minutes,
         Set<String> down,
         List<TimelineAuditEntry> requests,
+        List<String> unreadAuditLogs,
         List<CommandAuditEntry> commands,
         Set<String> running,
         List<StoredOperation> operations,

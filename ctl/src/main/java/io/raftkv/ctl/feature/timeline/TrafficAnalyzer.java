@@ -156,9 +156,10 @@ final class TrafficAnalyzer {
     /**
      * Returns entries for mass deletions. The counters are used only for deletions that the audit logs do not explain.
      *
+     * @param unread the nodes whose audit logs were not read completely
      * @param grouped whether to omit audited deletions that are within the cluster's usual rate
      */
-    Set<TimelineEntry> deletions(List<MassDeletion> audited, boolean grouped) {
+    Set<TimelineEntry> deletions(List<MassDeletion> audited, List<String> unread, boolean grouped) {
         long baselineDeletes = baseline(slot -> slot.deletes);
         long baselineDrop = baseline(Slot::keyDrop);
         Set<TimelineEntry> entries = new LinkedHashSet<>();
@@ -197,13 +198,7 @@ final class TrafficAnalyzer {
                             TimelineSeverity.WARNING,
                             "many keys were removed",
                             Math.max(deletes, keyDrop))
-                    .withText(text
-                            + (2 * deletes < keyDrop
-                                    ? ""
-                                    : explained == 0
-                                            ? "; the audit logs do not identify the client"
-                                            : "; the audit logs identify the client for " + number(explained)
-                                                    + " of them"))
+                    .withText(text + (2 * deletes < keyDrop ? "" : describeAttribution(explained, unread)))
                     .append(
                             before < 0 || after < 0
                                     ? ""
@@ -291,5 +286,16 @@ final class TrafficAnalyzer {
 
     private static String number(long number) {
         return String.format(Locale.ROOT, "%,d", number);
+    }
+
+    private static String describeAttribution(long explained, List<String> unread) {
+        String gap = "the audit log of " + String.join(", ", unread) + " could not be read in full";
+        if (explained > 0) {
+            return "; the audit logs identify the client for " + number(explained) + " of them"
+                    + (unread.isEmpty() ? "" : ", but " + gap);
+        }
+        return unread.isEmpty()
+                ? "; the audit logs do not identify the client"
+                : "; the client is unknown, because " + gap;
     }
 }

@@ -8,7 +8,6 @@ import io.raftkv.ctl.base.cluster.AgentClientProvider;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.output.CtlException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -19,8 +18,6 @@ import java.util.Set;
 public final class NodeAuditLogReader {
     private static final int PAGE_SIZE = 500;
 
-    private static final Duration NODE_TIMEOUT = Duration.ofSeconds(10);
-
     private NodeAuditLogReader() {}
 
     /**
@@ -29,7 +26,6 @@ public final class NodeAuditLogReader {
      */
     public static List<AuditEntry> read(
             AgentClientProvider agents,
-            Duration timeout,
             ClusterStatus status,
             NodeStatus node,
             Instant since,
@@ -38,8 +34,7 @@ public final class NodeAuditLogReader {
         if (!node.isUp() || node.http() == null) {
             throw new CtlException(ExitCode.FAILURE, "it " + node.describeOutage());
         }
-        Duration patience = timeout.compareTo(NODE_TIMEOUT) < 0 ? timeout : NODE_TIMEOUT;
-        return read(agents.agentOf(status, node).withTimeout(patience), since, until, limit);
+        return read(agents.agentOf(status, node), since, until, limit);
     }
 
     /**

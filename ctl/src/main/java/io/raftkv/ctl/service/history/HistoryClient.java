@@ -23,8 +23,6 @@ import java.util.Optional;
 
 /** Fetches node histories: from the agent if a node is running, and otherwise from the files on its host. */
 public final class HistoryClient {
-    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
-
     private final ClusterStatus status;
     private final AgentClientProvider agents;
     private final Context context;
@@ -66,7 +64,7 @@ public final class HistoryClient {
     }
 
     private NodeHistory fetchFromAgent(NodeStatus node, NodeHistoryQuery nodeHistoryQuery) {
-        AgentClient agent = agents.agentOf(status, node).withTimeout(RESPONSE_TIMEOUT);
+        AgentClient agent = agents.agentOf(status, node);
         // An empty query returns immediately, which gives an accurate clock offset.
         long before = System.currentTimeMillis();
         long nodeMillis = agent.history(nodeHistoryQuery.step(), Instant.EPOCH, Instant.EPOCH)

@@ -253,11 +253,26 @@ final class TimelineBuilderTest {
                 Set.of(),
                 List.of(),
                 List.of(),
+                List.of(),
                 Set.of(),
                 List.of(),
                 List.of());
 
         assertThat(TimelineFixture.lines(TimelineBuilder.grouped(later, TimelineFixture.TIME_RANGE)))
                 .containsExactly("02:00-03:00 clients: 16,000 requests rejected (4% of all requests)");
+    }
+
+    @Test
+    void shouldNotDescribeTheContentsOfAnUnreadAuditLog() {
+        timelineFixture
+                .ordinaryLoad()
+                .count("06:30", "06:31", "node1", HistoryMetric.DELETES, 2000)
+                .count("06:30", "12:00", "node1", HistoryMetric.KEYS, 3000);
+        timelineFixture.unreadAuditLogs.add("node1");
+
+        assertThat(timelineFixture.reported())
+                .singleElement()
+                .asString()
+                .contains("the client is unknown, because the audit log of node1 could not be read");
     }
 }

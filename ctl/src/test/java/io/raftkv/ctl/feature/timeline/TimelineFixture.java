@@ -32,6 +32,7 @@ final class TimelineFixture {
 
     final List<FiredAlert> alerts = new ArrayList<>();
     final Set<String> down = new HashSet<>();
+    final List<String> unreadAuditLogs = new ArrayList<>();
     final Map<String, Duration> clockAhead = new HashMap<>();
 
     private final Map<String, List<HistoryEvent>> events = new TreeMap<>();
@@ -185,7 +186,8 @@ final class TimelineFixture {
                     Optional.empty()));
         });
         requests.sort(Comparator.comparing(TimelineAuditEntry::time));
-        return new TimelineSources(at("12:00"), hours, byMinute, down, requests, commands, Set.of(), List.of(), alerts);
+        return new TimelineSources(
+                at("12:00"), hours, byMinute, down, requests, unreadAuditLogs, commands, Set.of(), List.of(), alerts);
     }
 
     List<String> reported() {
