@@ -256,6 +256,11 @@ public final class RebuildOperation implements OperationKind {
             return start.name();
         }
 
+        @Override
+        public String description() {
+            return start.description();
+        }
+
         private HostService service() {
             return start.epoch().node(start.node()).service();
         }

@@ -54,8 +54,9 @@ public final class RecoverOperation implements OperationKind {
         if (!parameters.lost().isEmpty()) {
             String stepName =
                     "take " + String.join(", ", parameters.lost()) + " out of context " + parameters.cluster();
-            steps.add(
-                    new UpdateInventoryStep(stepName, invocation, parameters.cluster(), List.of(), parameters.lost()));
+            steps.add(new UpdateInventoryStep(stepName, invocation, parameters.cluster(), List.of(), parameters.lost())
+                    .describedAs("remove " + String.join(", ", parameters.lost()) + " from context "
+                            + parameters.cluster()));
         }
         return Procedure.ofContext(
                 name(),

@@ -60,11 +60,12 @@ final class RecoverySteps {
                 true,
                 open::isComplete,
                 () -> {}));
-        steps.add(open);
+        steps.add(open.describedAs(first.id() + ": create a new epoch with this node as the only voter"));
         steps.add(startStep(
-                "start " + first.id() + ": it serves alone; from here on there is no way back",
-                epoch,
-                NewEpochStarter.BOOTSTRAP_INDEX));
+                        "start " + first.id() + ": it serves alone; from here on there is no way back",
+                        epoch,
+                        NewEpochStarter.BOOTSTRAP_INDEX)
+                .describedAs("start " + first.id() + " as a single-node cluster; this step cannot be rolled back"));
         for (int i = 1; i < places.size(); i++) {
             ManagedNode joiner = nodes.all().get(i);
             steps.add(new IrreversibleStep(

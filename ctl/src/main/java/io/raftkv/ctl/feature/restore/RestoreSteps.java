@@ -50,8 +50,16 @@ record RestoreSteps(
                 .orElse("put the archive's snapshot and log into "
                         + destination(0).data());
         return List.of(
-                new UnpackStep("unpack the archive beside " + destination(0).data(), this, data, unused),
-                new SwapDataStep(swap, data, unused, () -> {}));
+                new UnpackStep("unpack the archive beside " + destination(0).data(), this, data, unused)
+                        .describedAs("unpack and verify the backup next to "
+                                + destination(0).data()),
+                new SwapDataStep(swap, data, unused, () -> {})
+                        .describedAs(destination(0)
+                                        .aside()
+                                        .map(aside -> "move the current data to " + aside + ", and ")
+                                        .orElse("")
+                                + "move the restored data into "
+                                + destination(0).data()));
     }
 
     /**
@@ -93,7 +101,9 @@ record RestoreSteps(
         configure.ifPresent(steps::add);
         String aside =
                 destination(0).aside().isPresent() ? ": set its data aside, put the archive" : ": put the archive";
-        steps.add(swapStep(bootstrapNode + aside + " in its place", epoch));
+        steps.add(swapStep(bootstrapNode + aside + " in its place", epoch)
+                .describedAs(bootstrapNode + (destination(0).aside().isPresent() ? ": set its data aside, and " : ": ")
+                        + "move the restored data into place"));
         String startStepName = "start " + bootstrapNode + ": it founds a new epoch from the archive";
         steps.add(new StartInNewEpochStep(startStepName, epoch, NewEpochStarter.BOOTSTRAP_INDEX));
         for (int i = 1; i < places.size(); i++) {
@@ -115,10 +125,11 @@ record RestoreSteps(
 
     Step unpackStep(NewEpochStarter epoch) {
         return new UnpackStep(
-                parameters.nodes().get(0) + ": unpack the archive beside its data",
-                this,
-                epoch.data(NewEpochStarter.BOOTSTRAP_INDEX),
-                () -> requireSpaceOnJoiners(epoch.nodes()));
+                        parameters.nodes().get(0) + ": unpack the archive beside its data",
+                        this,
+                        epoch.data(NewEpochStarter.BOOTSTRAP_INDEX),
+                        () -> requireSpaceOnJoiners(epoch.nodes()))
+                .describedAs(parameters.nodes().get(0) + ": unpack and verify the backup next to its data directory");
     }
 
     static Step swapStep(String name, NewEpochStarter epoch) {
@@ -140,7 +151,8 @@ record RestoreSteps(
     /** Returns the final step of a restore or recovery, which waits until all nodes are voters and have caught up. */
     static Step awaitVotersStep(Cluster cluster, List<String> ids) {
         return new AwaitVotersStep(
-                "wait until all " + ids.size() + " nodes have a vote and have caught up", cluster, ids);
+                        "wait until all " + ids.size() + " nodes have a vote and have caught up", cluster, ids)
+                .describedAs("wait until all " + ids.size() + " nodes are voters and have caught up");
     }
 
     /**

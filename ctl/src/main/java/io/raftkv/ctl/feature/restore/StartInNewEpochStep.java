@@ -15,6 +15,14 @@ import java.io.IOException;
  */
 record StartInNewEpochStep(String name, NewEpochStarter epoch, int node) implements Step {
     @Override
+    public String description() {
+        return "start " + epoch.node(node).id()
+                + (node == NewEpochStarter.BOOTSTRAP_INDEX
+                        ? " and bootstrap a new epoch from the restored data"
+                        : " and join it to the cluster as a new member");
+    }
+
+    @Override
     public boolean isComplete() {
         ManagedNode started = epoch.node(node);
         return !started.service().status().isDown() && started.isReady();

@@ -129,7 +129,7 @@ final class RestoreNodeSelectorTest {
         assertThat(plan.code()).as(plan.err()).isEqualTo(ExitCode.OK);
         assertThat(plan.out())
                 .contains("stop node2, node3, node1")
-                .containsSubsequence("start node2: it founds", "start node3: it joins", "start node1: it joins");
+                .containsSubsequence("start node2 and bootstrap", "start node3 and join", "start node1 and join");
         assertThat(hosts.calls()).doesNotContain(" stop ", " start ");
     }
 
