@@ -176,9 +176,10 @@ public final class RecoverOperation implements OperationKind {
 
     @Override
     public void cleanUp(Operation done) {
-        new SuccessionRecorder(invocation, done).afterRecovery(done.parameters(RecoveryParameters.class));
+        // This must precede the reload of the context, which drops the lost nodes' addresses.
         invocation
                 .hostRecords()
                 .recordLost(done.parameters(RecoveryParameters.class).lost());
+        new SuccessionRecorder(invocation, done).afterRecovery(done.parameters(RecoveryParameters.class));
     }
 }
