@@ -145,7 +145,7 @@ final class LabRestoreIT {
     }
 
     private void killBehindTheSwap() throws Exception {
-        operator.killBehind("set its data aside, put the archive in its place", restore());
+        operator.killBehind("set its data aside, and move the restored data into place", restore());
     }
 
     private static String besideTheData(String node) throws Exception {
