@@ -27,3 +27,28 @@ make_root_file_system() { # make_root_file_system DIRECTORY SUITE
     chmod 440 "$new/etc/sudoers.d/deploy"
     mv "$new" "$1"
 }
+
+# Prints the overlay layers of a host: LAB_PREINSTALL on top of the root file system. Only the latest such layer is kept.
+with_preinstalled_packages() { # with_preinstalled_packages ROOT-FILE-SYSTEM
+    local files layer new=$1.install status=0
+    [[ $LAB_PREINSTALL ]] || { echo "$1" && return; }
+    IFS=, read -ra files <<<"$LAB_PREINSTALL"
+    layer=$1+$(cat "${files[@]}" | sha256sum | cut -c1-12)
+    if [[ ! -d $layer ]]; then
+        umount "$new/root" 2>/dev/null || true # after an interrupted run
+        rm -rf --one-file-system "$1"+* "$new"
+        mkdir -p "$new"/{upper,work,root,packages}
+        cp "${files[@]}" "$new/packages" || die "cannot read LAB_PREINSTALL"
+        mount -t overlay "$LAB_NAME-install" -o "lowerdir=$1,upperdir=$new/upper,workdir=$new/work" "$new/root"
+        unshare --mount --net --pid --fork --mount-proc="$new/root/proc" sh -c \
+            'ip link set lo up && mount --rbind /dev "$0/root/dev" && mount --bind "$0/packages" "$0/root/mnt" &&
+                exec chroot "$0/root" env -i PATH=/usr/sbin:/usr/bin "$@"' "$new" \
+            sh -c 'dpkg -i /mnt/*.deb && rm -f /etc/systemd/system/*.wants/raftkv.service' >"$new/log" 2>&1 </dev/null ||
+            status=$?
+        umount "$new/root"
+        ((status == 0)) || die "the packages cannot be installed, see $new/log"
+        mv "$new/upper" "$layer"
+        rm -rf --one-file-system "$new"
+    fi
+    echo "$layer:$1"
+}

@@ -7,6 +7,7 @@ LAB_NAME=${LAB_NAME:-rkvlab}                 # namespaces and control groups are
 LAB_NET=${LAB_NET:-198.18.77}                # first three octets, RFC 2544; seen inside the namespaces only
 LAB_SUITE=${LAB_SUITE:-bookworm,trixie}      # Debian releases, comma separated; they are assigned to the hosts in turn
 LAB_PACKAGES=${LAB_PACKAGES:-}               # more Debian packages, comma separated
+LAB_PREINSTALL=${LAB_PREINSTALL:-}           # .deb files that every host has, comma separated; raftkv.service is disabled
 LAB_OPS=${LAB_OPS:-0}                        # 1: boot 'ops' too, a workstation that raftkvctl can be tried on
 LAB_DISK_MB=${LAB_DISK_MB:-0}                # above 0: /var/lib/raftkv is an ext4 file system of that size
 LAB_MEMORY_MB=${LAB_MEMORY_MB:-0}            # above 0: what a whole host may use
