@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Three hosts of a lab that belongs to this test; the root file system is kept for the next run. */
-final class Lab implements AutoCloseable {
+/** The systemd hosts of one test. Their root file systems are cached for the next run. */
+public final class Lab implements AutoCloseable {
     static final Path PROJECT = Path.of("..").toAbsolutePath().normalize();
 
     private static final Path STATE = Path.of("/tmp/raftkv-lab-it");
@@ -27,7 +27,7 @@ final class Lab implements AutoCloseable {
             Map.of("LAB_STATE", STATE.toString(), "LAB_NAME", "rkvit", "LAB_NET", "198.18.79");
 
     /** How a command ended. */
-    record Ended(int status, String output) {}
+    public record Ended(int status, String output) {}
 
     private final Map<String, String> settings;
 
@@ -59,6 +59,12 @@ final class Lab implements AutoCloseable {
         return upBare(machines, Map.of("LAB_SUITE", "trixie"));
     }
 
+    /** Starts unconfigured hosts with both packages and separate data disks, and the workstation {@code ops}. */
+    public static Lab upPreinstalled(int machines) throws Exception {
+        String packages = built("raftkv-agent_*_amd64.deb") + "," + built("raftkvctl_*_all.deb");
+        return upBare(machines, Map.of("LAB_OPS", "1", "LAB_DISK_MB", "2048", "LAB_PREINSTALL", packages));
+    }
+
     private static Lab upBare(int machines, Map<String, String> more) throws Exception {
         Lab lab = down(more);
         lab.require("up", Integer.toString(machines));
@@ -84,9 +90,9 @@ final class Lab implements AutoCloseable {
         return lab;
     }
 
-    /** A package of this build. */
-    static Path built(String pattern) throws IOException {
-        Path packages = PROJECT.resolve("packaging/target");
+    /** Returns a package of this build, or from the directory in the property {@code raftkv.packages}. */
+    public static Path built(String pattern) throws IOException {
+        Path packages = PROJECT.resolve(System.getProperty("raftkv.packages", "packaging/target"));
         if (Files.isDirectory(packages)) {
             try (DirectoryStream<Path> found = Files.newDirectoryStream(packages, pattern)) {
                 for (Path file : found) {
@@ -98,7 +104,7 @@ final class Lab implements AutoCloseable {
     }
 
     /** The package of this build as a later one would be: with another version and another unit, but the same code. */
-    static Path nextAgentPackage(Path directory) throws Exception {
+    public static Path nextAgentPackage(Path directory) throws Exception {
         Path next = directory.resolve("next.deb");
         Process build = new ProcessBuilder(
                         "bash",
@@ -121,7 +127,7 @@ final class Lab implements AutoCloseable {
     }
 
     /** A command of the lab that must succeed. */
-    String require(String... command) throws Exception {
+    public String require(String... command) throws Exception {
         Ended ended = run(command);
         if (ended.status() != 0) {
             throw new AssertionError(List.of(command) + " ended with " + ended.status() + ": " + ended.output());
@@ -130,7 +136,7 @@ final class Lab implements AutoCloseable {
     }
 
     /** A command of the lab, however it ends. */
-    Ended run(String... command) throws IOException, InterruptedException {
+    public Ended run(String... command) throws IOException, InterruptedException {
         Path output = Files.createTempFile("lab", ".out");
         try {
             // A file: what "up" leaves running would hold a pipe open.
@@ -147,7 +153,7 @@ final class Lab implements AutoCloseable {
     }
 
     /** @param output file for what it prints */
-    Process start(Path output, String... command) throws IOException {
+    public Process start(Path output, String... command) throws IOException {
         List<String> line = new ArrayList<>();
         line.add(PROJECT.resolve("packaging/lab").resolve(command[0]).toString());
         line.addAll(List.of(command).subList(1, command.length));
@@ -158,10 +164,15 @@ final class Lab implements AutoCloseable {
     }
 
     /** With all that it has started. */
-    static void kill(Process command) {
+    public static void kill(Process command) {
         Stream.concat(command.descendants(), Stream.of(command.toHandle()))
                 .toList()
                 .forEach(ProcessHandle::destroyForcibly);
+    }
+
+    /** Returns the local path of a file on a host's root file system, which is readable even if the host is down. */
+    public Path file(String host, String absolutePath) {
+        return STATE.resolve("hosts.d/" + host + "/root" + absolutePath);
     }
 
     /** For the user {@code deploy}. */

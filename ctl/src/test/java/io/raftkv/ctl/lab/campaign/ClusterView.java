@@ -1,0 +1,28 @@
+package io.raftkv.ctl.lab.campaign;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+
+/** The cluster as {@code status} reports it. */
+record ClusterView(String clusterId, long epoch, String leader, List<String> members) {
+    static ClusterView of(JsonNode status) {
+        return new ClusterView(
+                status.path("cluster_id").asText(),
+                status.path("epoch").asLong(),
+                status.path("leader").asText(),
+                status.path("nodes")
+                        .valueStream()
+                        .filter(node -> node.hasNonNull("suffrage"))
+                        .map(node -> node.path("id").asText())
+                        .sorted()
+                        .toList());
+    }
+
+    List<String> membersExcept(String node) {
+        return members.stream().filter(member -> !member.equals(node)).toList();
+    }
+
+    List<String> spareHosts() {
+        return Deployment.HOSTS.stream().filter(host -> !members.contains(host)).toList();
+    }
+}

@@ -1,0 +1,30 @@
+package io.raftkv.ctl.lab.campaign;
+
+import io.raftkv.api.ExitCode;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** The exit code and the combined stdout and stderr of a command on the workstation. */
+record CommandResult(String command, int exitCode, String output) {
+    boolean succeeded() {
+        return is(ExitCode.OK);
+    }
+
+    boolean is(ExitCode code) {
+        return exitCode == code.value();
+    }
+
+    /** Returns the first group of the pattern's last match in the output. */
+    Optional<String> find(String regex) {
+        return Pattern.compile(regex, Pattern.MULTILINE)
+                .matcher(output)
+                .results()
+                .map(match -> match.group(1))
+                .reduce((first, second) -> second);
+    }
+
+    @Override
+    public String toString() {
+        return "'" + command + "' exited with " + exitCode + ":\n" + output;
+    }
+}

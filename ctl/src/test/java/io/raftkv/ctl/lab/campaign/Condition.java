@@ -1,0 +1,154 @@
+package io.raftkv.ctl.lab.campaign;
+
+import java.util.regex.Pattern;
+
+/** A fault that is present while a procedure runs. */
+enum Condition {
+    NONE(null, null) {
+        @Override
+        void inject(Scene scene) {}
+
+        @Override
+        void repair(Scene scene) {}
+    },
+
+    /** The agent is stopped. Only a printed command repairs this condition. */
+    DOWN("NODE_DOWN|SERVICE_DOWN", null) {
+        @Override
+        void inject(Scene scene) throws Exception {
+            scene.lab("exec", scene.target(), "systemctl kill --signal KILL raftkv; systemctl stop raftkv");
+        }
+
+        @Override
+        void repair(Scene scene) {}
+    },
+
+    /** The host is paused. It accepts TCP connections, but neither the agent nor sshd responds. */
+    FROZEN("NODE_DOWN|HUNG", "check .*host|host is (up|running)") {
+        @Override
+        void inject(Scene scene) throws Exception {
+            scene.lab("freeze", scene.target());
+        }
+
+        @Override
+        void repair(Scene scene) throws Exception {
+            scene.lab("freeze", scene.target(), "off");
+        }
+    },
+
+    STALLED("DISK_STALLED", "dmesg") {
+        @Override
+        void inject(Scene scene) throws Exception {
+            scene.lab("disk", scene.target(), "stall");
+        }
+
+        @Override
+        void repair(Scene scene) throws Exception {
+            scene.lab("disk", scene.target(), "resume");
+        }
+    },
+
+    FULL("DISK_RESERVE", "free .*space|du -axh|df -h") {
+        @Override
+        void inject(Scene scene) throws Exception {
+            scene.lab("disk", scene.target(), "fill");
+        }
+
+        @Override
+        void repair(Scene scene) throws Exception {
+            scene.lab("disk", scene.target(), "free");
+        }
+    },
+
+    /** The node is isolated from all other hosts except the workstation. */
+    PARTITIONED("NO_VOTE", "check .*(reach|network)|/dev/tcp/") {
+        @Override
+        void inject(Scene scene) throws Exception {
+            scene.lab("partition", scene.target());
+        }
+
+        @Override
+        void repair(Scene scene) throws Exception {
+            scene.lab("heal");
+        }
+    },
+
+    /** The repository's file system is full. */
+    REPOSITORY("BACKUP_LAGGING|BACKUP_FAILING", "free .*space|raftkv-follow") {
+        @Override
+        void inject(Scene scene) throws Exception {
+            scene.lab("exec", Workstation.HOST, "! cat /dev/zero >/srv/filler");
+        }
+
+        @Override
+        void repair(Scene scene) throws Exception {
+            scene.lab("exec", Workstation.HOST, "rm /srv/filler");
+        }
+
+        @Override
+        boolean affectsTarget() {
+            return false;
+        }
+    },
+
+    /** A round trip between the workstation and any host takes 500 ms. */
+    SLOW(null, null) {
+        @Override
+        void inject(Scene scene) throws Exception {
+            scene.lab("slow", Workstation.HOST, "250");
+        }
+
+        @Override
+        void repair(Scene scene) throws Exception {
+            scene.lab("heal");
+        }
+    },
+
+    /** The host is off during the procedure. It then boots with its old data, as do all other lost hosts. */
+    RETURNING("NODE_DOWN", "check .*host|host is (up|running)") {
+        @Override
+        void inject(Scene scene) throws Exception {
+            scene.deployment().powerOff(scene.target());
+        }
+
+        @Override
+        void repair(Scene scene) throws Exception {
+            scene.deployment().powerOnAll();
+        }
+    };
+
+    private final String findingCodes;
+    private final String repairInstruction;
+
+    /**
+     * @param findingCodes a pattern for the codes that report the fault, or null if the cluster must remain healthy
+     * @param repairInstruction a pattern for advice that asks for {@link #repair}, or null if there is no such advice
+     */
+    Condition(String findingCodes, String repairInstruction) {
+        this.findingCodes = findingCodes;
+        this.repairInstruction = repairInstruction;
+    }
+
+    abstract void inject(Scene scene) throws Exception;
+
+    /** Makes the repair that no {@code raftkvctl} command can make. */
+    abstract void repair(Scene scene) throws Exception;
+
+    boolean isProblem() {
+        return findingCodes != null;
+    }
+
+    boolean affectsTarget() {
+        return isProblem();
+    }
+
+    boolean isReportedBy(Finding finding, String target) {
+        return finding.code().matches(findingCodes)
+                && (!affectsTarget() || finding.node().equals(target));
+    }
+
+    boolean isRepairedBy(String instruction) {
+        return repairInstruction != null
+                && Pattern.compile(repairInstruction).matcher(instruction).find();
+    }
+}

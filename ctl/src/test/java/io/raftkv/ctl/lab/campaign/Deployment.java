@@ -1,0 +1,138 @@
+package io.raftkv.ctl.lab.campaign;
+
+import io.raftkv.ctl.lab.Lab;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** A secured three-node cluster with spare hosts, clients and continuous backup. */
+final class Deployment {
+    static final int SIZE = 3;
+    static final List<String> HOSTS = List.of("node1", "node2", "node3", "node4", "node5", "node6");
+
+    private static final List<String> SCRIPTS = List.of("writer", "lock-job", "restored-keys");
+
+    private final Lab lab;
+    private final Workstation workstation;
+    private final Set<String> poweredOff = new TreeSet<>();
+
+    Deployment(Lab lab, Workstation workstation) {
+        this.lab = lab;
+        this.workstation = workstation;
+    }
+
+    void create() throws Exception {
+        for (String host :
+                Stream.concat(HOSTS.stream(), Stream.of(Workstation.HOST)).toList()) {
+            // This service runs at idle priority, but only relative to its own host.
+            lab.require("exec", host, "systemctl mask raftkv-prepare.service");
+        }
+        Files.copy(Lab.built("raftkv-agent_*_amd64.deb"), workstation.file("/root/agent.deb"));
+
+        Files.writeString(workstation.file("/root/passphrase"), "the passphrase of the kit");
+        for (String script : SCRIPTS) {
+            Files.copy(Path.of(Deployment.class.getResource(script).toURI()), workstation.file("/root/" + script));
+        }
+        workstation.require("mount -t tmpfs -o size=256m repository /srv");
+        workstation.require(
+                "raftkvctl cluster create node1 node2 node3 --name lab --access secured --package agent.deb --yes");
+        workstation.require("raftkvctl token create app --write app/ --write locks/ --out app.token");
+        workstation.require("raftkvctl repo init /srv/repo --name main --encrypt --key-file /etc/raftkvctl/backup.key");
+        installContinuousBackup();
+        startClient("writer", "bash writer");
+        startClient("watcher", "raftkvctl kv watch app/ --initial --token-file app.token");
+        for (String name : List.of("lock1", "lock2")) {
+            startClient(name, "raftkvctl lock job --ttl 15s --token-file app.token -- bash lock-job");
+        }
+    }
+
+    void installContinuousBackup() throws Exception {
+        workstation.require(
+                "raftkvctl backup schedule install --repo main --continuous --interval 3s --full-every 5m --keep-last 3 --yes");
+    }
+
+    private void startClient(String name, String command) throws Exception {
+        workstation.require(
+                "systemd-run --unit client-" + name + " --uid root --same-dir -p Restart=always -p RestartSec=3"
+                        + " -p StartLimitIntervalSec=0 -p StandardOutput=append:/root/" + name + ".log " + command);
+    }
+
+    Lab lab() {
+        return lab;
+    }
+
+    Workstation workstation() {
+        return workstation;
+    }
+
+    ClusterView view() throws Exception {
+        return ClusterView.of(workstation.queryJson("raftkvctl status"));
+    }
+
+    void powerOff(String host) throws Exception {
+        if (poweredOff.add(host)) {
+            workstation.note(lab.require("crash", host));
+        }
+    }
+
+    void powerOnAll() throws Exception {
+        for (String host : poweredOff) {
+            workstation.note(lab.require("boot", host));
+        }
+        poweredOff.clear();
+    }
+
+    boolean isPoweredOff(String host) {
+        return poweredOff.contains(host);
+    }
+
+    /** Returns the hosts' configuration files and certificates as hashes, by path. */
+    Map<String, Integer> configurationOf(List<String> hosts) throws IOException {
+        Map<String, Integer> hashes = new TreeMap<>();
+        for (String host : hosts) {
+            for (String name : List.of("config.yaml", "raftkv.env", "tls/node.pem")) {
+                Path file = lab.file(host, "/etc/raftkv/" + name);
+                hashes.put(
+                        host + ":" + name,
+                        Files.exists(file) ? Files.readString(file).hashCode() : 0);
+            }
+        }
+        return hashes;
+    }
+
+    /** Deletes a former member's data and configuration. The package stays, because installing it takes long. */
+    void erase(String host) throws Exception {
+        if (!Files.exists(lab.file(host, "/etc/raftkv/tls"))) {
+            return;
+        }
+        Files.deleteIfExists(lab.file(host, "/etc/systemd/system/multi-user.target.wants/raftkv.service"));
+        if (poweredOff.remove(host)) {
+            lab.require("boot", host);
+        }
+        lab.require("exec", host, """
+                systemctl stop raftkv
+                find /var/lib/raftkv /etc/raftkv -mindepth 1 -delete
+                for file in /usr/lib/raftkv-agent/etc/{config.yaml,raftkv.env}; do
+                    [ ! -e $file ] || install -m 640 -g raftkv $file /etc/raftkv
+                done""");
+    }
+
+    /** Saves the logs of all hosts and clients. Journals are read as files, because a host may be frozen or down. */
+    void saveLogs(Path directory) throws Exception {
+        for (String host :
+                Stream.concat(HOSTS.stream(), Stream.of(Workstation.HOST)).toList()) {
+            String journal = lab.file(host, "/var/log/journal").toString();
+            Files.writeString(
+                    directory.resolve(host + ".log"),
+                    lab.run("exec", "lan", "journalctl", "-D", journal, "-u", "raftkv*")
+                            .output());
+        }
+        lab.run("exec", "lan", "cp " + workstation.file("/root") + "/*.log " + directory);
+    }
+}

@@ -1,0 +1,55 @@
+package io.raftkv.ctl.lab.campaign;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** A problem that {@code status} or {@code doctor} reports. Absent fields are empty. */
+record Finding(String code, boolean failure, String node, String evidence, String remedy) {
+    static final String DOCTOR = "raftkvctl doctor";
+
+    /** Warnings that are true on a repaired cluster: they describe its past, its size or the lab's shared CPUs. */
+    private static final Set<String> EXPECTED_WARNINGS = Set.of(
+            "RESTARTS",
+            "ELECTIONS",
+            "HUNG",
+            "OLD_DATA",
+            "WRITES_FAIL",
+            "DRILL_AGE",
+            "EVEN_VOTERS",
+            "NO_REDUNDANCY",
+            "WRITE_LATENCY",
+            "SLOW_DISK",
+            "SLOW_NETWORK",
+            "CACHE_HIT_RATE");
+
+    /** Runs a command and returns its findings in the printed order, without the expected warnings. */
+    static List<Finding> of(Workstation workstation, String command) throws Exception {
+        JsonNode report = workstation.queryJson(command);
+        if (!report.has("findings")) {
+            throw new AssertionError("there is no report: " + workstation.run(command));
+        }
+        List<Finding> findings = Stream.of("findings", "reminders")
+                .flatMap(field -> report.path(field).valueStream())
+                .map(item -> new Finding(
+                        item.path("code").asText(),
+                        item.path("severity").asText().equalsIgnoreCase("failure"),
+                        item.path("node").asText(""),
+                        item.path("evidence").asText(),
+                        item.path("remedy").asText("")))
+                .filter(finding -> finding.failure() || !EXPECTED_WARNINGS.contains(finding.code()))
+                .toList();
+        workstation.note(command + ": "
+                + (findings.isEmpty()
+                        ? "no problems"
+                        : findings.stream().map(finding -> "\n  " + finding).collect(Collectors.joining())));
+        return findings;
+    }
+
+    @Override
+    public String toString() {
+        return (failure ? "FAIL " : "WARN ") + code + " " + node + ": " + evidence + " | try: " + remedy;
+    }
+}

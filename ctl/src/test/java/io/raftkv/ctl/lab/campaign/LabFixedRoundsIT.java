@@ -1,0 +1,18 @@
+package io.raftkv.ctl.lab.campaign;
+
+import java.time.Instant;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The campaign rounds that run on every change. */
+final class LabFixedRoundsIT {
+    @Test
+    @Timeout(value = 25, unit = TimeUnit.MINUTES)
+    void shouldCompleteTheProceduresForABadDay() throws Exception {
+        String rounds =
+                "restore:none:abort,replace:stalled:none,quorum:returning:none,offboard:none:resume,total-loss:none:none";
+
+        new OperationsCampaign(1, RoundSpec.parseAll(rounds), Instant.MAX).run();
+    }
+}

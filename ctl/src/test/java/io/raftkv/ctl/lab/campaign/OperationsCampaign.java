@@ -1,0 +1,85 @@
+package io.raftkv.ctl.lab.campaign;
+
+import io.raftkv.ctl.lab.Lab;
+import io.raftkv.ctl.testing.Await;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Runs a sequence of rounds on one cluster. After a failed round, the remaining rounds run on a new cluster. */
+final class OperationsCampaign {
+    private final long seed;
+    private final List<RoundSpec> rounds;
+    private final Instant lastStart;
+    private final List<String> failures = new ArrayList<>();
+    private int next;
+
+    /**
+     * @param seed the first round's seed; each further round uses the next number
+     * @param lastStart the time after which no further round starts
+     */
+    OperationsCampaign(long seed, List<RoundSpec> rounds, Instant lastStart) {
+        this.seed = seed;
+        this.rounds = rounds;
+        this.lastStart = lastStart;
+    }
+
+    void run() throws Exception {
+        while (hasNext()) {
+            Path logs = Files.createDirectories(
+                    Path.of("target/campaign/" + (seed + next)).toAbsolutePath());
+            Files.deleteIfExists(logs.resolve("transcript.txt"));
+            try (Lab lab = Lab.upPreinstalled(Deployment.HOSTS.size())) {
+                Deployment deployment = new Deployment(lab, new Workstation(lab, logs.resolve("transcript.txt")));
+                deployment.create();
+                runUntilFailure(deployment, logs);
+            }
+        }
+        System.out.printf("campaign: %d rounds passed, %d failed%n", next - failures.size(), failures.size());
+        if (!failures.isEmpty()) {
+            throw new AssertionError(String.join("\n\n", failures));
+        }
+    }
+
+    private void runUntilFailure(Deployment deployment, Path logs) throws Exception {
+        int first = next;
+        DataModel model = new DataModel(deployment.workstation());
+        Await.that(
+                "the first backup exists",
+                Duration.ofMinutes(1),
+                () -> deployment
+                        .workstation()
+                        .queryJson("raftkvctl backup status")
+                        .has("last"));
+        do {
+            long roundSeed = seed + next;
+            RoundSpec spec = rounds.get(next++);
+            Instant start = Instant.now();
+            deployment.workstation().note("ROUND " + spec + ", seed " + roundSeed);
+            try {
+                String summary = new Round(spec, deployment, roundSeed).run(model);
+                System.out.printf(
+                        "passed %s, seed %d, %d s: %s%n",
+                        spec, roundSeed, Duration.between(start, Instant.now()).toSeconds(), summary);
+            } catch (Exception | AssertionError failure) {
+                String sequence = rounds.subList(first, next).stream()
+                        .map(RoundSpec::toString)
+                        .collect(Collectors.joining(","));
+                String message = "FAILED %s: %s%nlogs: %s%nrepeat: packaging/verify --campaign %d %s"
+                        .formatted(spec, failure, logs, seed + first, sequence);
+                System.out.println(message);
+                failures.add(message);
+                deployment.saveLogs(logs);
+                return;
+            }
+        } while (hasNext());
+    }
+
+    private boolean hasNext() {
+        return next < rounds.size() && Instant.now().isBefore(lastStart);
+    }
+}

@@ -1,0 +1,308 @@
+package io.raftkv.ctl.lab.campaign;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.lab.Lab;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A runbook procedure, as the commands that an operator types. */
+enum Procedure {
+    SNAPSHOT(Interruption.REPEATABLE) {
+        @Override
+        String command(Scene scene) {
+            return "raftkvctl snapshot create";
+        }
+    },
+
+    BACKUP(Interruption.REPEATABLE, Condition.DOWN, Condition.FROZEN, Condition.STALLED, Condition.PARTITIONED) {
+        @Override
+        String command(Scene scene) {
+            return "raftkvctl backup create";
+        }
+    },
+
+    RESTORE(Interruption.ALL, Condition.DOWN, Condition.RETURNING) {
+        @Override
+        String command(Scene scene) {
+            return "raftkvctl restore run latest --yes"
+                    + (scene.deployment().isPoweredOff(scene.target()) ? " --without " + scene.target() : "");
+        }
+
+        @Override
+        void verify(Scene scene) throws Exception {
+            assertThat(scene.deployment().view().epoch())
+                    .isGreaterThan(scene.before().epoch());
+        }
+    },
+
+    RESTORE_KEYS(Interruption.REPEATABLE) {
+        @Override
+        void prepare(Scene scene) throws Exception {
+            scene.workstation()
+                    .require("raftkvctl kv put deleted " + scene.seed()
+                            + " && date -u +%FT%T.%3NZ >moment && raftkvctl kv delete deleted");
+        }
+
+        @Override
+        String command(Scene scene) {
+            return "raftkvctl restore keys deleted --to-time $(<moment) --yes";
+        }
+
+        @Override
+        void verify(Scene scene) throws Exception {
+            assertThat(scene.workstation().query("raftkvctl kv get deleted").strip())
+                    .isEqualTo("%d", scene.seed());
+        }
+    },
+
+    JOIN(Interruption.ALL) {
+        @Override
+        String command(Scene scene) {
+            return "raftkvctl join %1$s %1$s --install --yes".formatted(scene.spareHost());
+        }
+
+        @Override
+        void verify(Scene scene) throws Exception {
+            assertThat(scene.deployment().view().members()).contains(scene.spareHost());
+        }
+    },
+
+    REMOVE(Interruption.ALL, Condition.DOWN, Condition.FROZEN, Condition.RETURNING) {
+        @Override
+        String command(Scene scene) {
+            return "raftkvctl remove " + scene.target() + " --wipe --yes";
+        }
+
+        @Override
+        boolean isComplete(CommandResult result) {
+            // The runbook: the node was removed, but its host is unreachable.
+            return result.succeeded() || result.is(ExitCode.PARTIAL);
+        }
+
+        @Override
+        void verify(Scene scene) throws Exception {
+            assertThat(scene.deployment().view().members())
+                    .isEqualTo(scene.before().membersExcept(scene.target()));
+        }
+    },
+
+    REPLACE(
+            Interruption.ALL,
+            Condition.DOWN,
+            Condition.FROZEN,
+            Condition.STALLED,
+            Condition.FULL,
+            Condition.RETURNING) {
+        @Override
+        String command(Scene scene) {
+            return "raftkvctl replace %1$s %2$s %2$s --yes".formatted(scene.target(), scene.spareHost());
+        }
+
+        @Override
+        void verify(Scene scene) throws Exception {
+            assertThat(scene.deployment().view().members())
+                    .contains(scene.spareHost())
+                    .doesNotContain(scene.target());
+        }
+    },
+
+    RESTART(Interruption.ALL, Condition.DOWN) {
+        @Override
+        String command(Scene scene) {
+            return "raftkvctl node restart --all --yes";
+        }
+    },
+
+    /** Upgrades the nodes, and then rolls them back. */
+    UPGRADE(Interruption.ALL) {
+        @Override
+        void prepare(Scene scene) throws Exception {
+            if (!Files.exists(scene.workstation().file("/root/next.deb"))) {
+                Lab.nextAgentPackage(scene.workstation().file("/root"));
+            }
+        }
+
+        @Override
+        String command(Scene scene) {
+            return "raftkvctl upgrade run --package next.deb --yes";
+        }
+
+        @Override
+        void verify(Scene scene) throws Exception {
+            assertThat(packageVersions(scene)).allMatch(version -> version.contains("+next"));
+            scene.workstation().require("raftkvctl upgrade rollback --yes");
+            assertThat(packageVersions(scene)).noneMatch(version -> version.contains("+next"));
+        }
+
+        private List<String> packageVersions(Scene scene) throws Exception {
+            List<String> versions = new ArrayList<>();
+            for (String node : scene.before().members()) {
+                versions.add(scene.deployment().lab().require("exec", node, "dpkg-query -W raftkv-agent"));
+            }
+            return versions;
+        }
+    },
+
+    CONFIG(Interruption.ALL) {
+        @Override
+        String command(Scene scene) {
+            return "raftkvctl config apply --set cache.max_size=" + cacheSize(scene) + " --yes";
+        }
+
+        @Override
+        void verify(Scene scene) {
+            for (String node : scene.before().members()) {
+                assertThat(scene.deployment().lab().file(node, "/etc/raftkv/config.yaml"))
+                        .content()
+                        .contains("max_size: " + cacheSize(scene));
+            }
+        }
+
+        private int cacheSize(Scene scene) {
+            return 20_000 + Math.floorMod(scene.seed(), 10_000);
+        }
+    },
+
+    COMPACT(Interruption.REPEATABLE) {
+        @Override
+        String command(Scene scene) {
+            return "raftkvctl compact --yes";
+        }
+    },
+
+    CERTIFICATES(Interruption.REPEATABLE, Condition.DOWN) {
+        @Override
+        String command(Scene scene) {
+            return "raftkvctl tls renew --yes";
+        }
+    },
+
+    OFFBOARD(Interruption.REPEATABLE) {
+        @Override
+        void prepare(Scene scene) throws Exception {
+            scene.workstation()
+                    .require("rm -f leaver.token new.kit; raftkvctl token create leaver" + scene.seed()
+                            + " --role admin --out leaver.token");
+        }
+
+        @Override
+        String command(Scene scene) {
+            return "raftkvctl access offboard leaver" + scene.seed()
+                    + " --kit new.kit --passphrase-file passphrase --finish --yes";
+        }
+
+        @Override
+        boolean isComplete(CommandResult result) {
+            // "op resume" completes only one of several rotations.
+            return result.succeeded() && result.command().contains("access offboard");
+        }
+
+        @Override
+        boolean isJournaled() {
+            return true;
+        }
+
+        @Override
+        void verify(Scene scene) throws Exception {
+            assertThat(scene.workstation()
+                            .run("raftkvctl whoami --token-file leaver.token")
+                            .exitCode())
+                    .isEqualTo(ExitCode.ACCESS_DENIED.value());
+        }
+    },
+
+    /** Two hosts are lost. A condition other than a lost host affects the survivor. */
+    QUORUM(Interruption.ALL, Condition.DOWN, Condition.RETURNING) {
+        @Override
+        List<String> lostHosts(Scene scene) {
+            List<String> others = scene.before().membersExcept(scene.target());
+            return scene.deployment().isPoweredOff(scene.target()) ? List.of(scene.target(), others.get(0)) : others;
+        }
+
+        @Override
+        String command(Scene scene) {
+            return "raftkvctl recover quorum --lost " + String.join(",", lostHosts(scene)) + " --accept-data-loss="
+                    + scene.before().clusterId() + " --yes";
+        }
+    },
+
+    /** All members are lost, and the cluster is recovered under new host names. */
+    TOTAL_LOSS(Interruption.ALL, Condition.RETURNING) {
+        @Override
+        void prepare(Scene scene) throws Exception {
+            scene.workstation().require("raftkvctl kit create lab.kit --replace --passphrase-file passphrase");
+        }
+
+        @Override
+        boolean appliesTo(Condition condition) {
+            return condition == Condition.RETURNING || !condition.affectsTarget();
+        }
+
+        @Override
+        List<String> lostHosts(Scene scene) {
+            return scene.before().members();
+        }
+
+        @Override
+        String command(Scene scene) {
+            return "raftkvctl recover cluster "
+                    + String.join(" ", scene.before().spareHosts())
+                    + " --kit lab.kit --passphrase-file passphrase --package agent.deb --yes";
+        }
+
+        @Override
+        void verify(Scene scene) throws Exception {
+            assertThat(scene.deployment().view().members())
+                    .isEqualTo(scene.before().spareHosts());
+            // The runbook asks for both steps after a recovery.
+            scene.workstation().require("systemctl restart client-watcher client-lock1 client-lock2");
+            scene.deployment().installContinuousBackup();
+        }
+    };
+
+    private final List<Interruption> interruptions;
+    private final List<Condition> prescribedFor;
+
+    /** @param prescribedFor the faults during which a runbook prescribes the procedure, or promises that it works */
+    Procedure(List<Interruption> interruptions, Condition... prescribedFor) {
+        this.interruptions = interruptions;
+        this.prescribedFor = List.of(prescribedFor);
+    }
+
+    /** Runs on the healthy cluster, before the condition is injected. */
+    void prepare(Scene scene) throws Exception {}
+
+    /** Returns the hosts whose loss makes the procedure necessary. They are powered off before the command runs. */
+    List<String> lostHosts(Scene scene) {
+        return List.of();
+    }
+
+    abstract String command(Scene scene);
+
+    /** Returns whether the result of the command, or of {@code op resume}, means that the procedure is complete. */
+    boolean isComplete(CommandResult result) {
+        return result.succeeded();
+    }
+
+    /** Checks the effect of the completed procedure, and performs the runbook's remaining steps. */
+    void verify(Scene scene) throws Exception {}
+
+    boolean appliesTo(Condition condition) {
+        return true;
+    }
+
+    boolean isJournaled() {
+        return interruptions.contains(Interruption.ABORT);
+    }
+
+    List<Interruption> interruptions() {
+        return interruptions;
+    }
+
+    List<Condition> prescribedFor() {
+        return prescribedFor;
+    }
+}

@@ -1,0 +1,133 @@
+package io.raftkv.ctl.lab.campaign;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.ctl.testing.Await;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.SplittableRandom;
+
+/** One round: injects the condition, runs the procedure, follows the advice, and returns to three healthy voters. */
+final class Round {
+    private static final Duration DETECTION_TIMEOUT = Duration.ofSeconds(90);
+
+    private final RoundSpec spec;
+    private final Deployment deployment;
+    private final Workstation workstation;
+    private final Random random;
+    private final Scene scene;
+    private final AdviceFollower advice;
+
+    Round(RoundSpec spec, Deployment deployment, long seed) throws Exception {
+        this.spec = spec;
+        this.deployment = deployment;
+        this.workstation = deployment.workstation();
+        // Consecutive seeds would give java.util.Random nearly the same first value.
+        this.random = new Random(new SplittableRandom(seed).nextLong());
+        ClusterView before = deployment.view();
+        this.scene = new Scene(
+                deployment,
+                before,
+                random.nextBoolean()
+                        ? before.leader()
+                        : before.membersExcept(before.leader()).get(0),
+                seed);
+        this.advice = new AdviceFollower(scene, spec.condition());
+    }
+
+    /** Returns a summary of what happened. */
+    String run(DataModel model) throws Exception {
+        spec.procedure().prepare(scene);
+        long faultMillis = System.currentTimeMillis();
+        spec.condition().inject(scene);
+        requireDiagnosis();
+        String summary = new ProcedureRun(spec, scene, advice, random).run();
+        if (spec.condition() == Condition.RETURNING || !spec.condition().isProblem()) {
+            advice.repair();
+        }
+        if (spec.condition() == Condition.RETURNING) {
+            followAdviceOfFencedNode();
+        }
+        advice.followDoctor();
+        restoreSize();
+
+        ClusterView after = deployment.view();
+        AnnouncedLoss loss =
+                AnnouncedLoss.of(workstation.drainResults(), scene.before().epoch(), after.epoch(), faultMillis);
+        model.verify(loss);
+        new BackupCheck(workstation, model).verify(random);
+        new LockCheck(workstation).verify(faultMillis, loss);
+        assertThat(Finding.of(workstation, "raftkvctl status"))
+                .as("the findings of status after the repair")
+                .isEmpty();
+        return (spec.condition().affectsTarget()
+                        ? scene.target().equals(scene.before().leader()) ? "on the leader, " : "on a follower, "
+                        : "")
+                + summary;
+    }
+
+    private void requireDiagnosis() throws Exception {
+        Condition condition = spec.condition();
+        if (condition == Condition.NONE) {
+            return;
+        }
+        for (String command : List.of("raftkvctl status", Finding.DOCTOR)) {
+            if (!condition.isProblem()) {
+                assertThat(Finding.of(workstation, command))
+                        .as("the findings of %s", command)
+                        .isEmpty();
+                continue;
+            }
+            Await.that(command + " reports the condition, and no failure of another node", DETECTION_TIMEOUT, () -> {
+                List<Finding> findings = Finding.of(workstation, command);
+                return findings.stream().anyMatch(finding -> condition.isReportedBy(finding, scene.target()))
+                        && findings.stream()
+                                .noneMatch(finding -> finding.code().equals("NO_LEADER")
+                                        || (finding.failure()
+                                                && scene.before()
+                                                        .membersExcept(scene.target())
+                                                        .contains(finding.node())));
+            });
+        }
+    }
+
+    /** An operator who finds the old node running asks it for its status, and follows that advice. */
+    private void followAdviceOfFencedNode() throws Exception {
+        List<String> members = deployment.view().members();
+        if (members.contains(scene.target())) {
+            return;
+        }
+        boolean reported = Finding.of(workstation, Finding.DOCTOR).stream()
+                .anyMatch(finding -> finding.toString().contains(scene.target()));
+        if (!Collections.disjoint(members, scene.before().members())) {
+            String status = "raftkvctl status --endpoints https://" + scene.target()
+                    + ":8080 --ca .config/raftkvctl/ca/lab/ca.pem --token-file .config/raftkvctl/tokens/lab";
+            Await.that(
+                    "the old node has advice",
+                    DETECTION_TIMEOUT,
+                    () -> advice.applyFirst(Finding.of(workstation, status).stream()
+                            .filter(finding -> finding.node().equals(scene.target()))
+                            .toList()));
+        }
+        assertThat(reported).as("doctor names the old node, " + scene.target()).isTrue();
+    }
+
+    private void restoreSize() throws Exception {
+        ClusterView view = deployment.view();
+        // A fault on a host that has left the cluster is still present.
+        advice.repair();
+        List<String> members = view.members();
+        for (String surplus : members.subList(Math.min(Deployment.SIZE, members.size()), members.size())) {
+            workstation.require("raftkvctl remove " + surplus + " --wipe --yes");
+            deployment.erase(surplus);
+        }
+        for (String host : view.spareHosts()) {
+            deployment.erase(host);
+        }
+        for (String host : view.spareHosts().subList(0, Math.max(0, Deployment.SIZE - members.size()))) {
+            workstation.require("raftkvctl join %1$s %1$s --install --yes".formatted(host));
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package io.raftkv.ctl.lab.campaign;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.raftkv.ctl.lab.Lab;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** The operator's shell on the lab host {@code ops}. Commands and their output are appended to a transcript. */
+final class Workstation {
+    static final String HOST = "ops";
+
+    private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(6);
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final Lab lab;
+    private final Path transcript;
+    private final List<CommandResult> results = new ArrayList<>();
+
+    /** Blocks until a running command is to be killed, or has exited. */
+    @FunctionalInterface
+    interface KillPoint {
+        void await(Process command) throws Exception;
+    }
+
+    Workstation(Lab lab, Path transcript) {
+        this.lab = lab;
+        this.transcript = transcript;
+    }
+
+    CommandResult run(String command) throws Exception {
+        return runUntil(
+                command,
+                process -> assertThat(process.waitFor(COMMAND_TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                        .as("'%s' exits within %s", command, COMMAND_TIMEOUT)
+                        .isTrue());
+    }
+
+    CommandResult require(String command) throws Exception {
+        CommandResult result = run(command);
+        if (!result.succeeded()) {
+            throw new AssertionError(result);
+        }
+        return result;
+    }
+
+    CommandResult runUntil(String command, KillPoint killPoint) throws Exception {
+        note("$ " + command);
+        Path output = file("/root/output");
+        Files.deleteIfExists(output);
+        Process process = lab.start(output, "exec", HOST, "bash", "-c", command);
+        process.getOutputStream().close();
+        try {
+            killPoint.await(process);
+        } finally {
+            Lab.kill(process);
+            note("exit " + process.waitFor() + "\n" + Files.readString(output));
+        }
+        CommandResult result = new CommandResult(command, process.exitValue(), Files.readString(output));
+        assertThat(result.output()).as("the output of '%s'", command).doesNotContain("\tat ");
+        results.add(result);
+        return result;
+    }
+
+    /** Returns a read-only command's stdout, without recording it. */
+    String query(String command) throws Exception {
+        return lab.run("exec", HOST, "bash", "-c", command + " 2>/dev/null </dev/null")
+                .output();
+    }
+
+    JsonNode queryJson(String command) throws Exception {
+        return JSON.readTree(query(command + " -o json"));
+    }
+
+    /** Returns the results since the previous call. */
+    List<CommandResult> drainResults() {
+        List<CommandResult> drained = List.copyOf(results);
+        results.clear();
+        return drained;
+    }
+
+    Path file(String absolutePath) {
+        return lab.file(HOST, absolutePath);
+    }
+
+    /** Returns the complete lines of a file to which a process may be appending. */
+    List<String> lines(String absolutePath) throws IOException {
+        String text = Files.readString(file(absolutePath));
+        return text.substring(0, text.lastIndexOf('\n') + 1).lines().toList();
+    }
+
+    void note(String text) throws IOException {
+        Files.writeString(
+                transcript,
+                Instant.ofEpochMilli(System.currentTimeMillis()) + " " + text.strip() + "\n",
+                StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND);
+    }
+}
