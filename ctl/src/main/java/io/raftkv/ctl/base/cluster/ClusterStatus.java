@@ -94,6 +94,11 @@ public record ClusterStatus(
         return node(leader).filter(NodeStatus::leads).isPresent();
     }
 
+    /** Returns whether there is a leader that can write to its log. */
+    public boolean hasWorkingLeader() {
+        return hasLeader() && require(leader).replicates();
+    }
+
     /**
      * Returns whether the cluster is known to have no quorum without this node, even if all other voters are healthy.
      */

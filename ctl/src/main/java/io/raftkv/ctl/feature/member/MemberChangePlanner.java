@@ -59,8 +59,7 @@ final class MemberChangePlanner {
         Deadline deadline = Deadline.in(invocation.explicitTimeout().orElse(ELECTION_TIMEOUT));
         while (true) {
             ClusterStatus status = invocation.clusterProbe().collect();
-            boolean led = status.hasLeader() && status.require(status.leader()).replicates();
-            if (led || status.voters() == 0 || status.tolerates() < 0 || deadline.isExpired()) {
+            if (status.hasWorkingLeader() || status.voters() == 0 || status.tolerates() < 0 || deadline.isExpired()) {
                 return status;
             }
             deadline.pause(invocation.cluster().timeouts().pollInterval());
@@ -438,6 +437,7 @@ final class MemberChangePlanner {
         NodeEntry entry = NodeArgument.entry(invocation.context(), id);
         Optional<NodeStatus> member = status.member(id);
         member.ifPresent(each -> requireQuorum(status, each));
+        member.ifPresent(this::requireQuorumWhileStopped);
         ManagedNode node = invocation.cluster().node(entry);
         boolean ran = requireUsableHost(entry, node).state() == ServiceState.RUNNING;
         NodeStartupConfig next =
@@ -490,6 +490,19 @@ final class MemberChangePlanner {
             throw isUnresponsive(e)
                     ? new HostException(e.problem(), e.getMessage(), e.remedy().orElse("check the host") + newHost)
                     : e;
+        }
+    }
+
+    /** A rebuild stops the node before removing it, so the other voters must be a quorum of the current membership. */
+    private void requireQuorumWhileStopped(NodeStatus node) {
+        String id = node.id();
+        Quorum quorum = new Quorum(status.voters());
+        if (node.isAnsweringVoter() && !quorum.isReachedBy(status.others(id, NodeStatus::isAnsweringVoter))) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "the cluster would lose quorum while " + id + " is stopped: it needs " + quorum.majority()
+                            + " of its " + quorum.voters() + " voters",
+                    "remove the node while it is running: raftkvctl remove " + id + "; then: raftkvctl replace " + id);
         }
     }
 

@@ -349,7 +349,7 @@ record MemberChangeSteps(
 
         @Override
         public void execute(ProgressListener listener) {
-            cluster.remove(id);
+            MemberChangeRetry.run(cluster, () -> cluster.remove(id));
         }
     }
 
@@ -390,7 +390,7 @@ record MemberChangeSteps(
         public void execute(ProgressListener listener) throws IOException {
             node.service().stop(cluster.timeouts().stop());
             if (isMember(cluster, node.id())) {
-                cluster.remove(node.id());
+                MemberChangeRetry.run(cluster, () -> cluster.remove(node.id()));
             }
             makeReadyToJoin(node, location, setup);
         }
@@ -416,14 +416,14 @@ record MemberChangeSteps(
 
         @Override
         public void execute(ProgressListener listener) throws IOException {
-            cluster.admit(request);
+            MemberChangeRetry.run(cluster, () -> cluster.admit(request));
             start.execute(listener);
         }
 
         @Override
         public UndoResult undo(ProgressListener listener) throws IOException {
             if (isMember(cluster, request.nodeId())) {
-                cluster.remove(request.nodeId());
+                MemberChangeRetry.run(cluster, () -> cluster.remove(request.nodeId()));
             }
             return start.undo(listener);
         }

@@ -70,7 +70,9 @@ public class RemoveCommand extends CtlCommand {
             return ExitCode.OK;
         }
         RemoveResponse response = invocation.changeMembers(
-                "remove " + id, leader -> leader.remove(new RemoveRequest(id, acceptDataLoss)));
+                "remove " + id,
+                leader -> MemberChangeRetry.call(
+                        invocation.cluster(), () -> leader.remove(new RemoveRequest(id, acceptDataLoss))));
         invocation.hostRecords().recordRemoved(id);
         if (response.warning() != null) {
             invocation.warn(response.warning());

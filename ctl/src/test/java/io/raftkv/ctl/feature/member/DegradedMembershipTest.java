@@ -2,6 +2,7 @@ package io.raftkv.ctl.feature.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.HealthProblem;
 import io.raftkv.api.Role;
@@ -70,6 +71,21 @@ final class DegradedMembershipTest {
         assertThat(run(ExitCode.REFUSED, "replace node1 --yes")).contains("raftkvctl replace node1 NEW_ID HOST");
         assertThat(run(ExitCode.PARTIAL, "remove node1 --wipe --yes"))
                 .contains("node1 was removed", "ssh host1 systemctl disable --now raftkv");
+        assertThat(hosts.calls()).isEmpty();
+    }
+
+    @Test
+    void shouldRepeatRemovalWithUnknownOutcome() {
+        cluster.node(1).failNext(ErrorCode.OUTCOME_UNKNOWN);
+
+        run(ExitCode.OK, "remove node2 --yes");
+    }
+
+    @Test
+    void shouldNotStopVoterThatTheQuorumNeeds() throws IOException {
+        cluster.node(1).stopReplicating(HealthProblem.DISK_STALLED);
+
+        assertThat(run(ExitCode.REFUSED, "replace node4 --dry-run")).contains("raftkvctl remove node4; then");
         assertThat(hosts.calls()).isEmpty();
     }
 
