@@ -1,22 +1,49 @@
 package io.raftkv.ctl;
 
+import io.raftkv.ctl.base.context.NamedRepository;
+import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.LeafCommand;
+import io.raftkv.ctl.cli.NestedCommands;
 import io.raftkv.ctl.feature.backup.BackupCopyCommand;
 import io.raftkv.ctl.feature.backup.BackupCreateCommand;
 import io.raftkv.ctl.feature.doctor.DoctorCommand;
 import io.raftkv.ctl.feature.status.StatusCommand;
-import io.raftkv.ctl.feature.tls.TlsRenewCommand;
-import java.util.Map;
-import java.util.function.Supplier;
+import io.raftkv.ctl.feature.tls.CaRotationOperation;
+import java.io.IOException;
 
-/** Provides the commands that one feature may run on behalf of another. */
-final class FeatureCommands {
-    static final Map<String, Supplier<LeafCommand>> INSTANCE = Map.of(
-            "status", StatusCommand::new,
-            "doctor", DoctorCommand::new,
-            "backup create", BackupCreateCommand::new,
-            "backup copy", BackupCopyCommand::new,
-            "tls renew", TlsRenewCommand::new);
+/** Connects {@link NestedCommands} to the features, which must not import each other. */
+enum FeatureCommands implements NestedCommands {
+    INSTANCE;
 
-    private FeatureCommands() {}
+    @Override
+    public void createBackup(Invocation invocation, NamedRepository repository, boolean incremental)
+            throws IOException {
+        try (Invocation nested = invocation.nested()) {
+            BackupCreateCommand.create(nested, repository, incremental);
+        }
+    }
+
+    @Override
+    public void copyBackup(Invocation invocation, NamedRepository from, NamedRepository to) throws IOException {
+        try (Invocation nested = invocation.nested()) {
+            BackupCopyCommand.copyLatest(nested, from, to);
+        }
+    }
+
+    @Override
+    public void rotateCa(Invocation invocation, boolean clientsReady) throws IOException {
+        try (Invocation nested = invocation.nested()) {
+            new CaRotationOperation(nested).execute(clientsReady);
+        }
+    }
+
+    @Override
+    public LeafCommand status() {
+        return new StatusCommand();
+    }
+
+    @Override
+    public LeafCommand doctor(boolean checkHosts) {
+        return checkHosts ? new DoctorCommand() : DoctorCommand.withoutHosts();
+    }
 }

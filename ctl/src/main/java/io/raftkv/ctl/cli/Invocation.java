@@ -44,7 +44,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import picocli.CommandLine;
 
 /**
  * Holds the resources for one run of a command, such as its context, client and output. The context and connections are
@@ -102,16 +101,8 @@ public final class Invocation implements Closeable {
         }
     }
 
-    /** Creates one of the {@link ExtensionRegistry#commands} and parses its options. */
-    public LeafCommand command(String name, String... arguments) {
-        return CommandLine.populateCommand(registry.commands().get(name).get(), arguments);
-    }
-
-    /** Runs one of the {@link ExtensionRegistry#commands} as part of this command, and returns its exit code. */
-    public ExitCode runNested(String name, String... arguments) throws IOException {
-        try (Invocation nested = nested()) {
-            return ((CtlCommand) command(name, arguments)).run(nested);
-        }
+    public NestedCommands commands() {
+        return registry.commands();
     }
 
     public Output output() {

@@ -34,7 +34,7 @@ public final class RecentBackupOptions {
 
     /** Creates an incremental backup, or a full backup if the nodes no longer have the required log. */
     public static void createIncremental(Invocation invocation, NamedRepository location) throws IOException {
-        RequiredBackup.createBackup(invocation, location, "--incremental");
+        invocation.commands().createBackup(invocation, location, true);
     }
 
     /** Returns the backup to create, or empty if a recent one exists or none is required. */

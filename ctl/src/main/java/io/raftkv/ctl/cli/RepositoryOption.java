@@ -47,12 +47,24 @@ public final class RepositoryOption {
                     + " RAFTKVCTL_REPO).")
     private String repo;
 
+    private NamedRepository resolved;
+
+    /** Returns the option for a nested command, whose repository is already resolved. */
+    public static RepositoryOption of(NamedRepository repository) {
+        RepositoryOption option = new RepositoryOption();
+        option.resolved = repository;
+        return option;
+    }
+
     public boolean isGiven() {
-        return repo != null;
+        return repo != null || resolved != null;
     }
 
     /** Returns the repository from the option, else from the environment, else the only named repository. */
     public NamedRepository location(Invocation invocation) {
+        if (resolved != null) {
+            return resolved;
+        }
         List<NamedRepository> known = invocation.contextStore().repositories();
         String given = repo != null ? repo : invocation.environment().getOrDefault(VARIABLE, "");
         if (!given.isBlank()) {

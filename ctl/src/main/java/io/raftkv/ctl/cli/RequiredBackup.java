@@ -1,12 +1,8 @@
 package io.raftkv.ctl.cli;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.journal.Plan;
-import io.raftkv.ctl.base.output.CtlException;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 
 /** A backup that must be created before an operation starts. */
 public record RequiredBackup(NamedRepository location, String reason) {
@@ -16,22 +12,6 @@ public record RequiredBackup(NamedRepository location, String reason) {
     }
 
     public void create(Invocation invocation) throws IOException {
-        createBackup(invocation, location);
-    }
-
-    /**
-     * Runs {@code backup create}. Its report is printed as progress output, because it is not the calling command's
-     * result.
-     */
-    static void createBackup(Invocation invocation, NamedRepository location, String... options) throws IOException {
-        List<String> line = new ArrayList<>(List.of("--repo", location.address().text()));
-        line.addAll(List.of(options));
-        CtlCommand create = (CtlCommand) invocation.command("backup create", line.toArray(String[]::new));
-        try (Invocation nested = invocation.nested()) {
-            ExitCode code = create.run(nested);
-            if (code != ExitCode.OK) {
-                throw new CtlException(code, "the backup failed, so the operation was not started");
-            }
-        }
+        invocation.commands().createBackup(invocation, location, false);
     }
 }

@@ -106,18 +106,25 @@ final class BackupOffboarding {
                             .filter(state.repositories()::contains)
                             .toList();
                     for (String name : names) {
-                        tasks.add(
-                                name.equals(names.get(0))
-                                        ? new OffboardingTask(
-                                                "create a full backup in " + name,
-                                                () -> invocation.runNested("backup create", "--repo", name))
-                                        : new OffboardingTask(
-                                                "copy the backup to " + name,
-                                                () -> invocation.runNested(
-                                                        "backup copy", "--repo", names.get(0), "--to", name)));
+                        tasks.add(name.equals(names.get(0)) ? createTask(name) : copyTask(names.get(0), name));
                     }
                 });
         return tasks;
+    }
+
+    private OffboardingTask createTask(String name) {
+        return new OffboardingTask(
+                "create a full backup in " + name,
+                () -> invocation.commands().createBackup(invocation, named(name), false));
+    }
+
+    private OffboardingTask copyTask(String from, String to) {
+        return new OffboardingTask(
+                "copy the backup to " + to, () -> invocation.commands().copyBackup(invocation, named(from), named(to)));
+    }
+
+    private NamedRepository named(String name) {
+        return RepositoryOption.named(name, invocation.contextStore().repositories());
     }
 
     /** Describes the repositories that a key rotation cannot protect. */

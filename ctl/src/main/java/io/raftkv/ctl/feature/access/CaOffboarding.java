@@ -99,13 +99,8 @@ final class CaOffboarding {
 
     /** @throws CtlException with exit code 3 if the clients must be updated before the rotation can continue */
     private void rotate(boolean clientsReady) throws IOException {
-        List<String> arguments = new ArrayList<>(
-                List.of("--new-ca", "--yes", "--confirm", invocation.context().name()));
-        if (clientsReady) {
-            arguments.add("--clients-ready");
-        }
         try {
-            invocation.runNested("tls renew", arguments.toArray(String[]::new));
+            invocation.commands().rotateCa(invocation, clientsReady);
         } finally {
             invocation.reloadContext();
         }

@@ -95,10 +95,10 @@ public final class BackupCopyCommand extends CtlCommand {
     private String to;
 
     @Mixin
-    private RepositoryOption repository;
+    private RepositoryOption repository = new RepositoryOption();
 
     @Mixin
-    private KeyFileOption keyFile;
+    private KeyFileOption keyFile = new KeyFileOption();
 
     @Option(
             names = "--to-key-file",
@@ -108,14 +108,24 @@ public final class BackupCopyCommand extends CtlCommand {
     private Path toKeyFile;
 
     @Mixin
-    private MetricsDirOption metrics;
+    private MetricsDirOption metrics = new MetricsDirOption();
 
     private record Copied(String from, String to, List<String> copied, List<String> present, long bytes) {}
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
-        NamedRepository destinationLocation =
-                RepositoryOption.named(to, invocation.contextStore().repositories());
+        copyTo(invocation, RepositoryOption.named(to, invocation.contextStore().repositories()));
+        return ExitCode.OK;
+    }
+
+    /** Copies the newest backup with the default options. */
+    public static void copyLatest(Invocation invocation, NamedRepository from, NamedRepository to) throws IOException {
+        BackupCopyCommand command = new BackupCopyCommand();
+        command.repository = RepositoryOption.of(from);
+        command.copyTo(invocation, to);
+    }
+
+    private void copyTo(Invocation invocation, NamedRepository destinationLocation) throws IOException {
         long startedNanos = System.nanoTime();
         Repository destination = null;
         try {
@@ -126,7 +136,6 @@ public final class BackupCopyCommand extends CtlCommand {
             recordRun(invocation, destinationLocation, destination, Set.of(), Optional.of(e), startedNanos);
             throw e;
         }
-        return ExitCode.OK;
     }
 
     /** Copies the selected backups and returns the IDs of their clusters. */

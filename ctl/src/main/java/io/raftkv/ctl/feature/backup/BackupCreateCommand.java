@@ -99,27 +99,36 @@ public final class BackupCreateCommand extends CtlCommand {
     private boolean noOverlap;
 
     @Mixin
-    private RateLimitOption rate;
+    private RateLimitOption rate = new RateLimitOption();
 
     @Mixin
-    private MetricsDirOption metrics;
+    private MetricsDirOption metrics = new MetricsDirOption();
 
     @Mixin
-    private IncrementalOptions incremental;
+    private IncrementalOptions incremental = new IncrementalOptions();
 
     @Mixin
-    private OfflineOptions stopped;
+    private OfflineOptions stopped = new OfflineOptions();
 
     @Mixin
-    private RepositoryOption repository;
+    private RepositoryOption repository = new RepositoryOption();
 
     @Mixin
-    private KeyFileOption keyFile;
+    private KeyFileOption keyFile = new KeyFileOption();
 
     @Mixin
-    private ChangeOptions change;
+    private ChangeOptions change = new ChangeOptions();
 
     private String sourceName = "";
+
+    /** Creates a backup with the default options, and throws an exception if the backup fails. */
+    public static void create(Invocation invocation, NamedRepository repository, boolean incremental)
+            throws IOException {
+        BackupCreateCommand command = new BackupCreateCommand();
+        command.repository = RepositoryOption.of(repository);
+        command.incremental = IncrementalOptions.of(incremental);
+        command.run(invocation);
+    }
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {

@@ -18,7 +18,13 @@ final class IncrementalOptions {
     private boolean incremental;
 
     @Mixin
-    private ChainLimitOptions chainLimit;
+    private ChainLimitOptions chainLimit = new ChainLimitOptions();
+
+    static IncrementalOptions of(boolean incremental) {
+        IncrementalOptions options = new IncrementalOptions();
+        options.incremental = incremental;
+        return options;
+    }
 
     boolean isGiven() {
         return incremental;

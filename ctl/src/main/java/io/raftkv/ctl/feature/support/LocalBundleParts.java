@@ -14,6 +14,7 @@ import io.raftkv.ctl.base.output.Output;
 import io.raftkv.ctl.base.output.OutputFormat;
 import io.raftkv.ctl.base.output.Verbosity;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.LeafCommand;
 import io.raftkv.ctl.cli.OperationRunner;
 import io.raftkv.ctl.service.audit.CommandAuditEntry;
 import io.raftkv.ctl.service.audit.UserAuditLog;
@@ -71,26 +72,24 @@ final class LocalBundleParts {
     List<BundlePart> all(Duration deadline) {
         Duration timeout = Collections.max(List.of(MIN_TIMEOUT, deadline.dividedBy(WAITS_MAX)));
         List<BundlePart> parts = new ArrayList<>();
-        parts.add(commandOutput("status.txt", timeout, "status"));
-        parts.add(commandOutput("doctor.txt", timeout, "doctor"));
+        parts.add(commandOutput("status.txt", timeout, invocation.commands().status()));
+        parts.add(commandOutput("doctor.txt", timeout, invocation.commands().doctor(true)));
         if (invocation.context().nodes().stream().anyMatch(node -> node.ssh().isPresent())) {
             // A single hung host would keep the full doctor run from finishing.
-            parts.add(commandOutput("doctor-no-hosts.txt", timeout, "doctor", "--no-hosts"));
+            parts.add(commandOutput(
+                    "doctor-no-hosts.txt", timeout, invocation.commands().doctor(false)));
         }
         parts.add(BundlePart.local("commands.jsonl", this::commands));
         parts.add(BundlePart.local("operations.jsonl", this::operations));
         return parts;
     }
 
-    private BundlePart commandOutput(String name, Duration timeout, String command, String... options) {
+    private BundlePart commandOutput(String name, Duration timeout, LeafCommand command) {
         return BundlePart.local(name, partBuffer -> {
             ByteArrayOutputStream text = new ByteArrayOutputStream();
             PrintStream stream = new PrintStream(text, true, StandardCharsets.UTF_8);
             Console console = new Console(InputStream.nullInputStream(), stream, stream, false, false, false);
-            invocation.runReadOnly(
-                    invocation.command(command, options),
-                    new Output(console, OutputFormat.WIDE, Verbosity.QUIET, false),
-                    timeout);
+            invocation.runReadOnly(command, new Output(console, OutputFormat.WIDE, Verbosity.QUIET, false), timeout);
             partBuffer.appendText(text.toString(StandardCharsets.UTF_8));
         });
     }

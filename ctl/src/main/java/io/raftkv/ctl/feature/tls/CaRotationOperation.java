@@ -11,11 +11,13 @@ import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.OperationRunner;
 import io.raftkv.ctl.service.credentials.CertificateAuthority;
 import io.raftkv.ctl.service.credentials.RotatedSecret;
 import io.raftkv.ctl.service.credentials.RotationRecords;
 import io.raftkv.ctl.service.rolling.NodeUpdate;
 import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,6 +46,12 @@ public final class CaRotationOperation implements OperationKind {
     @Override
     public Procedure rebuild(Operation operation) {
         return procedure(operation.parameters(CaRotationParameters.class));
+    }
+
+    /** Plans and runs a rotation that the operator has already confirmed. */
+    public void execute(boolean clientsReady) throws IOException {
+        Procedure procedure = procedure(new CaRotationPlanner(invocation).plan(clientsReady));
+        new OperationRunner(invocation).executeAndPrint(this, procedure);
     }
 
     Procedure procedure(CaRotationParameters change) {

@@ -42,7 +42,7 @@ import picocli.CommandLine.Parameters;
                     + " certificate."
         },
         footer = {"raftkvctl tls renew", "raftkvctl tls renew node2", "raftkvctl tls renew --new-ca"})
-public final class TlsRenewCommand extends CtlCommand {
+final class TlsRenewCommand extends CtlCommand {
     @Parameters(
             paramLabel = "NODE",
             arity = "0..*",
