@@ -47,4 +47,12 @@ final class SudoAdviceTest {
                         .err())
                 .doesNotContain("sudo");
     }
+
+    @Test
+    void shouldWarnIfTheScheduleFallsBackToTheLocalAgent() {
+        CtlRun run =
+                sudo(root, "backup schedule install --continuous --repo " + alice.resolve("repo") + " --dir " + root);
+
+        assertThat(run.err()).contains("root has no context", "sudo --preserve-env=HOME raftkvctl backup schedule");
+    }
 }

@@ -1,6 +1,7 @@
 package io.raftkv.ctl.feature.backup;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.host.CommandOutcome;
 import io.raftkv.ctl.base.host.HostCommand;
@@ -117,6 +118,12 @@ final class BackupScheduleInstallCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         requireCompatibleOptions(invocation);
+        schedule.repository().location(invocation); // a missing repository has its own advice
+        if (invocation.environment().containsKey("SUDO_USER")
+                && invocation.context().equals(Context.LOCAL)) {
+            invocation.warn("root has no context, so the schedule backs up the agent on this machine; to use your"
+                    + " own context: sudo --preserve-env=HOME " + commandLine());
+        }
         if (!schedule.isForThisMachine()) { // a package must contain no secret, and its cluster may be unreachable
             return install(invocation, ScheduleCredentials.CALLER_TOKEN);
         }
