@@ -163,7 +163,9 @@ final class LabTotalLossIT {
                             "revoked token  alice@",
                             "active token   leaver",
                             "--keep-admin typo had no effect",
-                            "clients must use https://node4:8080");
+                            "clients must use https://node4:8080",
+                            "raftkvctl recover fence node1 node3 --context prod");
+            assertThat(run(bob, "recover fence --confirm prod")).contains("node1 is skipped", "node3 is skipped");
             assertServedWithoutLoss(app, bob, nodes);
             run(bob, "whoami --token-file SAFE/leaver.token");
         }

@@ -282,7 +282,7 @@ final class RecoverClusterCommand extends CtlCommand {
                     target.securing(),
                     keptAdmins,
                     target.clientChanges(invocation.certificates()),
-                    target.formerHosts(backedUpMembers(selection, preview.archives())));
+                    target.formerHosts(backedUpMembers(selection)));
             Procedure procedure = kind.procedure(
                     parameters, id, preview.verified(), notes(invocation, target, selection, parameters));
             confirmed = new ConfirmationPrompt(invocation, change)
@@ -297,7 +297,7 @@ final class RecoverClusterCommand extends CtlCommand {
             selection.fetch();
             // A remote backup's members are known only after the download.
             Procedure procedure = kind.procedure(
-                    parameters.withFormerHosts(target.formerHosts(backedUpMembers(selection, preview.archives()))),
+                    parameters.withFormerHosts(target.formerHosts(backedUpMembers(selection))),
                     id,
                     preview.verified(),
                     List.of());
@@ -306,20 +306,16 @@ final class RecoverClusterCommand extends CtlCommand {
         }
     }
 
-    /** Returns the members in the newest archive that lists any and is on this machine. */
-    private static List<SnapshotMember> backedUpMembers(RestoreSelection selection, List<Path> archives)
-            throws IOException {
-        BackupVerifier verifier = new BackupVerifier(new LocalDisk(), RestoreOperation.key(selection.keyFile()));
-        List<SnapshotMember> members = List.of();
-        for (int i = archives.size() - 1; i >= 0 && members.isEmpty(); i--) {
-            Path archive = archives.get(i);
-            if (Files.exists(archive)) {
-                members = verifier.manifestOf(archive)
-                        .map(BackupManifest::members)
-                        .orElse(List.of());
-            }
+    /** Returns the members in the full backup, if it is on this machine. Incremental backups list no members. */
+    private static List<SnapshotMember> backedUpMembers(RestoreSelection selection) throws IOException {
+        Path full = selection.archives().get(0);
+        if (!Files.exists(full)) {
+            return List.of();
         }
-        return members;
+        return new BackupVerifier(new LocalDisk(), RestoreOperation.key(selection.keyFile()))
+                .manifestOf(full)
+                .map(BackupManifest::members)
+                .orElse(List.of());
     }
 
     private Optional<KitReference> kitReference(RebuildTarget target) {

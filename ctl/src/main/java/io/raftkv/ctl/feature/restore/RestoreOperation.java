@@ -127,7 +127,7 @@ public final class RestoreOperation implements OperationKind {
         return parameters.displayLocation()
                 + (before == 0
                         ? ""
-                        : " and the " + (before == 1 ? "one" : before + " backups") + " that it depends on");
+                        : " and the " + (before == 1 ? "backup" : before + " backups") + " that it depends on");
     }
 
     /** Returns the node whose host unpacks the archive, or empty if it is unpacked locally as the current user. */
