@@ -58,13 +58,13 @@
     <snakeyaml.version>2.7</snakeyaml.version>
     <raftkv.classArchive.skip>false</raftkv.classArchive.skip>
     <raftkv.it.forks>3</raftkv.it.forks>
-    <!-- The first test tier, which plain "mvn verify" runs. The profiles below select the others. -->
+    <!-- The first test tier, which plain "mvn verify" runs. packaging/verify selects the others. -->
     <skipTests>false</skipTests>
     <raftkv.unit.skip>${skipTests}</raftkv.unit.skip>
     <raftkv.it.tags>smoke</raftkv.it.tags>
     <raftkv.it.retries>0</raftkv.it.retries>
-    <!-- The tests that the packaging module runs on a lab of real hosts. -->
-    <raftkv.lab>**/LabPackagesIT.java</raftkv.lab>
+    <skipITs>false</skipITs>
+    <raftkv.lab.skip>${skipITs}</raftkv.lab.skip>
     <!-- Tests mock agents with the JDK's HTTP server, which delays responses by 40 ms unless nodelay is set. -->
     <raftkv.test.jvm>-Xmx1g -Djava.awt.headless=true -Dsun.net.httpserver.nodelay=true</raftkv.test.jvm>
     <!-- Each of up to four test processes has its own port ranges; see FreePorts and FreePortFinder. -->
@@ -458,23 +458,35 @@
   </build>
 
   <profiles>
-    <!-- The second test tier. packaging/verify lists each test that was retried. -->
+    <!-- Runs integration tests on an existing build. packaging/verify first checks that the build matches the sources. -->
     <profile>
-      <id>system</id>
+      <id>prebuilt</id>
       <properties>
+        <maven.clean.skip>true</maven.clean.skip>
+        <maven.antrun.skip>true</maven.antrun.skip>
+        <mdep.skip>true</mdep.skip>
+        <jdeb.skip>true</jdeb.skip>
+        <rpm.skip>true</rpm.skip>
+        <raftkv.classArchive.skip>true</raftkv.classArchive.skip>
         <raftkv.unit.skip>true</raftkv.unit.skip>
-        <raftkv.it.tags>!(smoke | release-programs)</raftkv.it.tags>
-        <raftkv.it.retries>1</raftkv.it.retries>
       </properties>
-    </profile>
-    <!-- Runs real Consul clients, which "packaging/prerequisites programs" installs. -->
-    <profile>
-      <id>programs</id>
-      <properties>
-        <raftkv.unit.skip>true</raftkv.unit.skip>
-        <raftkv.it.tags>release-programs</raftkv.it.tags>
-        <raftkv.it.forks>2</raftkv.it.forks>
-      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-resources-plugin</artifactId>
+            <configuration>
+              <skip>true</skip>
+            </configuration>
+          </plugin>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <skipMain>true</skipMain>
+              <skip>true</skip>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <!-- -Dit.test=NAME runs only that integration test, whichever tier it belongs to. -->
     <profile>
@@ -490,7 +502,7 @@
         <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
       </properties>
     </profile>
-    <!-- Raises the number of seeds, faults and operations to the release gate's level. Takes hours. -->
+    <!-- Raises the number of seeds, faults and operations. Takes hours. -->
     <profile>
       <id>torture</id>
       <properties>
@@ -498,14 +510,6 @@
         <raftkv.it.tags>!release-programs</raftkv.it.tags>
         <raftkv.test.brief/>
         <raftkv.test.limit/>
-      </properties>
-    </profile>
-    <!-- Runs all tests that use a lab of real hosts (packaging/lab), which adds many minutes. -->
-    <profile>
-      <id>lab</id>
-      <properties>
-        <raftkv.it.tags>!release-programs</raftkv.it.tags>
-        <raftkv.lab>**/Lab*IT.java</raftkv.lab>
       </properties>
     </profile>
     <!-- Runs the formatter and Error Prone unless -Dfast is set. Use -Dfast only for the edit-compile-test loop. -->

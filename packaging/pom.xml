@@ -37,6 +37,19 @@ restore, join, remove, restart, health and recovery.</ctl.description>
       <artifactId>raftkv-ctl</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <!-- The lab tests use the shared test fixtures. -->
+    <dependency>
+      <groupId>io.raftkv</groupId>
+      <artifactId>raftkv-agent</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.commons</groupId>
+      <artifactId>commons-compress</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -497,11 +510,14 @@ restore, join, remove, restart, health and recovery.</ctl.description>
         <configuration>
           <testClassesDirectory>${project.basedir}/../ctl/target/test-classes</testClassesDirectory>
           <includes>
-            <include>${raftkv.lab}</include>
+            <include>**/Lab*IT.java</include>
           </includes>
           <excludes combine.self="override">
             <exclude>**/*$*</exclude>
+            <!-- packaging/verify selects the operations campaign by name. -->
+            <exclude>**/LabCampaignIT.java</exclude>
           </excludes>
+          <skipITs>${raftkv.lab.skip}</skipITs>
           <forkCount>1</forkCount>
         </configuration>
       </plugin>

@@ -22,7 +22,7 @@ jobs:
           fetch-depth: 0 # The system tests build older releases from the history.
           persist-credentials: false
 
-      - name: Run both test tiers
+      - name: Run the default and system tiers
         run: sudo --set-home --preserve-env=CI,JAVA_HOME .ci/run
 
       - name: Make the test logs readable
@@ -34,6 +34,6 @@ jobs:
         with:
           name: test-logs
           path: |
-            */target/*-reports/
+            **/target/*-reports/
             agent/target/it/**/*.log
             agent/target/it/**/*.txt

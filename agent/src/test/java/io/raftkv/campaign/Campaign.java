@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * A test that is repeated over seeds: how often, from which seed on, and how to repeat the one that failed.
  *
- * <p>The number of runs is small in the default build and the release gate's under {@code -Ptorture}. System properties
+ * <p>The number of runs is small in the default build and large under {@code -Ptorture}. System properties
  * override both, {@code raftkv.seed} for the first seed and {@code raftkv.runs} for the count, so that one failed seed
  * is repeated by {@code -Draftkv.seed=N -Draftkv.runs=1}. Without {@code raftkv.seed} a campaign starts at seed 1 in
  * the default build, which fails for the same reason everywhere, and at a seed taken from the clock under torture,

@@ -355,7 +355,7 @@ final class ExamplesIT {
             processes.add(process);
             return new Run(process, out, err);
         } catch (IOException e) {
-            throw new IOException("this test needs " + command.get(0) + ": run packaging/prerequisites test", e);
+            throw new IOException("this test needs " + command.get(0) + ": run packaging/prerequisites release", e);
         }
     }
 

@@ -7,13 +7,21 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@code packaging/prerequisites} and {@code packaging/verify} with fakes for the programs that they call. */
 final class SetupScriptsTest {
     private static final Path PREREQUISITES = Path.of("../packaging/prerequisites");
+    private static final String ONE_TEST = "<testcase name=\"steady\" classname=\"SomeIT\" time=\"1\"/>";
+    private static final String BUILD = "clean package";
+    private static final Pattern RELEASE_TAG = Pattern.compile("release-[a-z-]+");
 
     @TempDir
     private Path home;
@@ -51,35 +59,126 @@ final class SetupScriptsTest {
     }
 
     @Test
-    void shouldReportRetriedTestsAndMissingHistoryAfterFailedSystemRun() throws Exception {
-        fake("bin/id", "echo 0");
-        fake("packaging/prerequisites", "true");
-        fake("bin/mvn", """
-                mkdir -p ctl/target/failsafe-reports
-                cat >ctl/target/failsafe-reports/TEST-SomeIT.xml <<END
+    void shouldReportTimesRetriedTestsAndMissingHistoryAfterFailedSystemRun() throws Exception {
+        fakeProject("""
+                <testsuite name="SomeIT" time="61.2">
                   <testcase name="steady" classname="SomeIT" time="1"/>
                   <testcase name="flaky" classname="SomeIT" time="1">
                     <flakyFailure message="once"/>
                   </testcase>
+                  <testcase name="broken" classname="SomeIT" time="1">
+                    <failure message="always"/>
+                  </testcase>
                   <testcase name="old" classname="SomeIT" time="1">
                     <skipped/>
                   </testcase>
-                END
-                echo BUILD FAILURE
-                exit 3
-                """);
-        Path verify = Files.copy(Path.of("../packaging/verify"), home.resolve("packaging/verify"));
+                """, 3);
 
-        Result result = run(verify, "--system", fakesFirst());
+        Result result = verify("--system");
 
         assertThat(result.status()).isEqualTo(3);
         assertThat(result.output())
                 .containsSubsequence(
-                        "BUILD FAILURE",
+                        "61 s  SomeIT",
                         "RETRIED, and passed: SomeIT.flaky",
+                        "FAILED: SomeIT.broken",
                         "SKIPPED: SomeIT.old",
                         "history is missing")
                 .doesNotContain("steady");
+    }
+
+    @Test
+    void shouldReuseOnlyAnUnchangedBuild() throws Exception {
+        fakeProject(ONE_TEST, 0);
+        assertThat(verify("--system").output()).as("fresh clone").contains(BUILD);
+
+        fake("ctl/src/source", "first");
+        assertThat(verify("").status()).isZero();
+        assertThat(verify("--system -Draftkv.seed=1").output())
+                .contains("reusing")
+                .doesNotContain(BUILD);
+
+        fake("ctl/src/source", "other");
+        assertThat(verify("--system").output()).as("changed source").contains(BUILD);
+
+        fake("ctl/target/dist/bin/raftkvctl", "another build");
+        assertThat(verify("--system").output()).as("changed output").contains(BUILD);
+
+        verify("-Djdeb.skip");
+        assertThat(verify("--system").output()).as("partial build").contains(BUILD);
+    }
+
+    @Test
+    void shouldRunEveryTagThatTheSystemTierExcludesEvenAfterAPartFails() throws Exception {
+        fakeProject(ONE_TEST, 1);
+
+        Result release = verify("--release");
+
+        assertThat(release.status()).isOne();
+        assertThat(releaseTags(release)).isNotEmpty().isEqualTo(releaseTags(verify("--system")));
+        assertThat(release.output())
+                .contains("-Draftkv.rounds=prescribed", "-Draftkv.rounds=random")
+                .contains("FAILED: packaging/verify --release agent");
+    }
+
+    @Test
+    void shouldRunCampaignRoundsWithoutRetries() throws Exception {
+        fakeProject(ONE_TEST, 0);
+
+        Result result = verify("--campaign -7 replace:stalled:none,join:down:resume -Draftkv.extra=1");
+
+        assertThat(result.status()).isZero();
+        assertThat(result.output())
+                .contains("-Dit.test=LabCampaignIT", "-Draftkv.seed=-7", "-Draftkv.extra=1")
+                .contains("-Draftkv.rounds=replace:stalled:none,join:down:resume")
+                .doesNotContain("retries");
+    }
+
+    @Test
+    void shouldFailIfNoTestRan() throws Exception {
+        fakeProject("", 0);
+
+        Result result = verify("--release lab-hosts");
+
+        assertThat(result.status()).isOne();
+        assertThat(result.output()).contains("no tests ran");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--release lab", "--campaign 1", "--campaign random 1", "--system --release"})
+    void shouldRejectInvalidSelectionBeforeBuilding(String arguments) throws Exception {
+        fakeProject(ONE_TEST, 0);
+
+        Result result = verify(arguments);
+
+        assertThat(result.status()).isEqualTo(2);
+        assertThat(result.output()).hasLineCount(1);
+    }
+
+    private static List<String> releaseTags(Result result) {
+        return RELEASE_TAG
+                .matcher(result.output())
+                .results()
+                .map(MatchResult::group)
+                .toList();
+    }
+
+    /** The fake Maven prints its arguments. In the verify phase, it writes the report and exits with the status. */
+    private void fakeProject(String report, int status) throws IOException {
+        fake("bin/id", "echo 0");
+        fake("packaging/prerequisites", "true");
+        fake("bin/mvn", """
+                echo "mvn $*"
+                case "$*" in *verify) ;; *) exit 0 ;; esac
+                mkdir -p ctl/target/failsafe-reports
+                echo '%s' >ctl/target/failsafe-reports/TEST-SomeIT.xml
+                exit %d
+                """.formatted(report, status));
+        Files.copy(Path.of("../packaging/verify"), home.resolve("packaging/verify"));
+    }
+
+    private Result verify(String arguments) throws Exception {
+        return run(home.resolve("packaging/verify"), arguments, fakesFirst());
     }
 
     private Map<String, String> fakesFirst() {
@@ -93,8 +192,9 @@ final class SetupScriptsTest {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
     }
 
-    private static Result run(Path script, String argument, Map<String, String> environment) throws Exception {
-        ProcessBuilder builder = new ProcessBuilder(script.toString(), argument).redirectErrorStream(true);
+    private static Result run(Path script, String arguments, Map<String, String> environment) throws Exception {
+        ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", "exec \"$0\" " + arguments, script.toString())
+                .redirectErrorStream(true);
         builder.environment().clear();
         builder.environment().putAll(environment);
         Process process = builder.start();

@@ -22,6 +22,6 @@ record ScriptClient(Process process) implements Client {
             }
             lines.accept(line);
         }
-        throw new IOException("the client has exited; packaging/prerequisites system installs what it needs");
+        throw new IOException("the client has exited; packaging/prerequisites release installs what it needs");
     }
 }
