@@ -108,6 +108,13 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>io.raftkv</groupId>
+      <artifactId>raftkv-core</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.apache.commons</groupId>
       <artifactId>commons-compress</artifactId>
       <scope>test</scope>
@@ -121,8 +128,7 @@
 
   <build>
     <plugins>
-      <!-- Packages the test utilities shared with raftkvctl, such as seeded campaigns and a simulated disk that
-           loses unsynced writes. -->
+      <!-- Packages the test utilities shared with raftkvctl, such as test clusters and the history checker. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
@@ -136,12 +142,6 @@
               <skip>false</skip>
               <includes>
                 <include>io/raftkv/auth/Tokens*</include>
-                <include>io/raftkv/backup/MaliciousArchives*</include>
-                <include>io/raftkv/backup/TarBytes*</include>
-                <include>io/raftkv/campaign/**</include>
-                <include>io/raftkv/disk/Mount*</include>
-                <include>io/raftkv/tls/TestAuthority*</include>
-                <include>io/raftkv/disk/Simulated*</include>
                 <include>io/raftkv/linearizability/**</include>
                 <include>io/raftkv/it/clients/**</include>
                 <include>io/raftkv/it/cluster/**</include>

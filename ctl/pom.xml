@@ -85,6 +85,13 @@
       </exclusions>
     </dependency>
     <dependency>
+      <groupId>io.raftkv</groupId>
+      <artifactId>raftkv-core</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.apache.commons</groupId>
       <artifactId>commons-compress</artifactId>
       <scope>test</scope>

@@ -46,6 +46,13 @@ restore, join, remove, restart, health and recovery.</ctl.description>
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>io.raftkv</groupId>
+      <artifactId>raftkv-core</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.apache.commons</groupId>
       <artifactId>commons-compress</artifactId>
       <scope>test</scope>

@@ -14,11 +14,11 @@
   <description>The file formats and wire types that the agent and raftkvctl share.</description>
 
   <properties>
-    <!-- The tests are in the agent module, because their fixtures write snapshots and logs with the real state machine. -->
+    <!-- Allows -Dtest to select a test in a module that depends on this module. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
   </properties>
 
-  <!-- raftkvctl ships every dependency of this module, so server libraries do not belong here. -->
+  <!-- raftkvctl ships every runtime dependency of this module, so server libraries do not belong here. -->
   <dependencies>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
@@ -32,5 +32,35 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-nop</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <!-- Packages the test fixtures for the other modules, such as seeded campaigns and a simulated disk that loses
+           unsynced writes. -->
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>shared-tests</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <!-- Maven resolves this jar for the other modules even when no tests are compiled. -->
+              <skip>false</skip>
+              <includes>
+                <include>io/raftkv/**</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

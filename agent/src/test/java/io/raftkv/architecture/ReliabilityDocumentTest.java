@@ -33,7 +33,8 @@ class ReliabilityDocumentTest {
     private static Set<String> existing() throws IOException {
         Set<String> names = new TreeSet<>();
         // The document is about both programs.
-        for (Path tests : List.of(Path.of("src/test/java"), Path.of("../ctl/src/test/java"))) {
+        for (Path tests :
+                List.of(Path.of("core/src/test/java"), Path.of("src/test/java"), Path.of("../ctl/src/test/java"))) {
             try (Stream<Path> files = Files.walk(tests)) {
                 files.map(file -> file.getFileName().toString())
                         .filter(name -> name.endsWith(".java"))

@@ -334,7 +334,7 @@ class ConfigLoaderTest {
     })
     void shouldRejectPreviouslyMisparsedValueUnlessNodeAlreadyRanWithIt(String variable, String value, String problem)
             throws Exception {
-        Path packaged = Path.of("../packaging/config/raftkv.env").toAbsolutePath();
+        Path packaged = Path.of("../../packaging/config/raftkv.env").toAbsolutePath();
         environment.put(variable, value.equals("packaged") ? packaged.toString() : value);
 
         assertProblem(problem);

@@ -14,7 +14,7 @@ import org.yaml.snakeyaml.Yaml;
 
 /** {@code packaging/config/config.yaml} shows every default, and is a configuration itself. */
 class PackagedConfigurationTest {
-    private static final Path FILE = Path.of("../packaging/config/config.yaml");
+    private static final Path FILE = Path.of("../../packaging/config/config.yaml");
     /** They cannot be set while their section is off, so the file names them in comments. */
     private static final Set<ConfigKey<?>> ONLY_WHEN_ON =
             Set.of(ConfigKeys.TLS_PLAIN, ConfigKeys.RAFT_TLS_PLAIN, ConfigKeys.AUTH_ANONYMOUS);

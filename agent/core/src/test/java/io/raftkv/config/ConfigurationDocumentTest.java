@@ -14,7 +14,7 @@ class ConfigurationDocumentTest {
         List<String> expected = ConfigKeys.all().stream()
                 .map(key -> "| `" + key.name() + "` | " + key.defaultShown() + " | " + key.meaning() + " |")
                 .toList();
-        List<String> written = Files.readAllLines(Path.of("docs/configuration.md")).stream()
+        List<String> written = Files.readAllLines(Path.of("../docs/configuration.md")).stream()
                 .filter(line -> line.startsWith("| `") && line.contains("."))
                 .toList();
         assertThat(written).containsExactlyElementsOf(expected);
