@@ -32,7 +32,9 @@ public final class AgentException extends CtlException {
         super(
                 ExitCode.of(errorCode),
                 advice.map(match -> match.group(1)).orElse(message),
-                advice.map(AgentException::prefixRemedy).orElse(remedyFor(errorCode)));
+                advice.map(AgentException::prefixRemedy)
+                        .or(() -> RejoinAdvice.in(String.valueOf(message)))
+                        .orElse(remedyFor(errorCode)));
         this.errorCode = errorCode;
     }
 

@@ -1,7 +1,9 @@
 package io.raftkv.ctl.base.client;
 
 import io.raftkv.api.HealthProblem;
+import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Explains how a fenced node can rejoin the cluster. The remedy is the same whether the node was superseded, removed or
@@ -15,7 +17,15 @@ public final class RejoinAdvice {
             HealthProblem.REPLACED,
             HealthProblem.FILES_DELETED);
 
+    private static final Pattern AGENT_REMEDY =
+            Pattern.compile("Remedy: (?:to add it back, )?run raftkvctl replace (\\w[\\w.-]*):");
+
     private RejoinAdvice() {}
+
+    /** Returns the remedy for the node that a fenced agent's error message names, or empty for any other message. */
+    static Optional<String> in(String message) {
+        return AGENT_REMEDY.matcher(message).results().findFirst().map(match -> of(match.group(1)));
+    }
 
     /**
      * Returns the remedy.

@@ -50,7 +50,16 @@ final class ClusterHealthEvaluator {
     }
 
     private void check(boolean anyResponded) {
-        if (anyResponded && status.leader().isEmpty()) {
+        if (anyResponded
+                && status.nodes().stream()
+                        .allMatch(node ->
+                                node.reports(HealthProblem.SUPERSEDED) || node.reports(HealthProblem.REMOVED))) {
+            fail(
+                    "NO_LEADER",
+                    null,
+                    "only former members were queried, so the cluster's leader is unknown",
+                    "select a current member with --context or --endpoints");
+        } else if (anyResponded && status.leader().isEmpty()) {
             fail("NO_LEADER", null, "the cluster has no leader and cannot accept writes", leaderRemedy());
         }
         for (NodeStatus node : status.nodes()) {
@@ -145,7 +154,7 @@ final class ClusterHealthEvaluator {
                         node.id(),
                         reason.isEmpty() ? "is reachable, but is not a member of this cluster" : reason,
                         // After a full restart, agents do not know the membership until the leader has started working.
-                        status.leader().isEmpty() || status.voters() == 0 ? null : joinRemedy(node));
+                        node.isOut() || (status.hasLeader() && status.voters() > 0) ? joinRemedy(node) : null);
             case "waiting" ->
                 warn(
                         "AWAITING_QUORUM",

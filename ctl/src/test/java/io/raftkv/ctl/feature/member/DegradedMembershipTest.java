@@ -161,6 +161,17 @@ final class DegradedMembershipTest {
                 .doesNotContain("voters 0", "no member");
     }
 
+    @Test
+    void shouldNotAdviseRecoveryIfOnlyAFencedNodeWasQueried() {
+        cluster.leader("");
+        cluster.node(4).restartWithoutCommittedMembers();
+        cluster.node(4).stopReplicating(HealthProblem.SUPERSEDED);
+
+        assertThat(run(ExitCode.OK, "status --endpoints " + cluster.node(4).url()))
+                .contains("raftkvctl replace node4")
+                .doesNotContain("recover quorum");
+    }
+
     private void loseNode4(String host) {
         run(ExitCode.OK, "remove node4 --yes");
         run(ExitCode.OK, "context sync --yes");
