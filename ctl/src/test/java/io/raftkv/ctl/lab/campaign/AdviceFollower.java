@@ -24,11 +24,13 @@ final class AdviceFollower {
     }
 
     /** Runs a command, and answers its confirmation prompt. */
-    CommandResult runConfirmed(String command) throws Exception {
-        CommandResult result = workstation.run(command);
-        Optional<String> confirmation = result.find("try: (--yes|--confirm \\S+)");
-        return result.is(ExitCode.CONFIRMATION_NEEDED) && confirmation.isPresent()
-                ? workstation.run(command + " " + confirmation.get())
+    private CommandResult runConfirmed(String command) throws Exception {
+        // Planning can take many seconds, so an ordinary prompt is answered in advance.
+        boolean prompts = workstation.query(command + " --help").contains("-y, --yes") && !command.contains("--yes");
+        CommandResult result = workstation.run(command + (prompts ? " --yes" : ""));
+        Optional<String> name = result.find("try: (--confirm \\S+)");
+        return result.is(ExitCode.CONFIRMATION_NEEDED) && name.isPresent()
+                ? workstation.run(command + " " + name.get())
                 : result;
     }
 
@@ -70,7 +72,7 @@ final class AdviceFollower {
     }
 
     /** Applies the first remedy that would change the situation, and returns whether there was one. */
-    boolean applyFirst(List<Finding> findings) throws Exception {
+    private boolean applyFirst(List<Finding> findings) throws Exception {
         for (Finding finding : findings) {
             if (apply(Remedy.primary(finding.remedy()), 0)) {
                 return true;

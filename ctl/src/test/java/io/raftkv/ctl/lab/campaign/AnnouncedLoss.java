@@ -29,19 +29,8 @@ record AnnouncedLoss(long epochBefore, long epochAfter, long keptUntilMillis, bo
                 results.stream().anyMatch(result -> result.output().contains("NO LONGER VISIBLE")));
     }
 
-    static long epochOf(long revision) {
-        return revision >>> Integer.SIZE;
-    }
-
     boolean covers(ClientRequest write) {
-        long epoch = epochOf(write.revision());
-        return epoch == epochBefore
-                ? epochAfter != epochBefore && write.endMillis() >= keptUntilMillis
-                : isAbandoned(write.revision());
-    }
-
-    /** Returns whether a revision is from the epoch of an operation that was rolled back. */
-    boolean isAbandoned(long revision) {
-        return rolledBack && epochOf(revision) > epochBefore && epochOf(revision) != epochAfter;
+        return write.epoch() != epochAfter
+                && (write.epoch() == epochBefore ? write.endMillis() >= keptUntilMillis : rolledBack);
     }
 }

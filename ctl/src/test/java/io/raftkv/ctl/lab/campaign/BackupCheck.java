@@ -2,6 +2,7 @@ package io.raftkv.ctl.lab.campaign;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.ctl.testing.Await;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,8 +31,10 @@ record BackupCheck(Workstation workstation, DataModel model) {
         });
         ClientRequest write = restorable.get(random.nextInt(restorable.size()));
         String moment = "--to-time " + Instant.ofEpochMilli(write.endMillis());
-        model.requireState("the restore of " + moment, restore(moment), write.key());
-        model.requireState("the restore of latest", restore("latest"), Long.MAX_VALUE);
+        workstation.require("bash restored-keys 9090 " + moment
+                + " >moment.keys & bash restored-keys 9091 latest >latest.keys && wait $!");
+        model.requireState("the restore of " + moment, keysIn("/root/moment.keys"), write.key());
+        model.requireState("the restore of latest", keysIn("/root/latest.keys"), Long.MAX_VALUE);
     }
 
     private static boolean contains(JsonNode range, ClientRequest write) {
@@ -39,9 +42,7 @@ record BackupCheck(Workstation workstation, DataModel model) {
                 && write.endMillis() <= range.path("to_millis").asLong();
     }
 
-    private Set<Long> restore(String selection) throws Exception {
-        workstation.require("bash restored-keys " + selection + " >restored");
-        workstation.drainResults();
-        return ClientRequest.keysIn(Files.readString(workstation.file("/root/restored")));
+    private Set<Long> keysIn(String file) throws IOException {
+        return ClientRequest.keysIn(Files.readString(workstation.file(file)));
     }
 }

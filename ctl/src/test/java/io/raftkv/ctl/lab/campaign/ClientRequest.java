@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
  *
  * @param status the HTTP status, or 0 if there was no response
  */
-record ClientRequest(boolean write, long key, long startMillis, long endMillis, int status, long revision) {
+record ClientRequest(boolean write, long key, long startMillis, long endMillis, int status, long revision, long epoch) {
     static ClientRequest parse(String line) {
         String[] fields = line.split(" ", -1);
         return new ClientRequest(
@@ -19,7 +19,8 @@ record ClientRequest(boolean write, long key, long startMillis, long endMillis, 
                 Long.parseLong(fields[2]),
                 Long.parseLong(fields[3]),
                 Integer.parseInt(fields[4]),
-                Long.parseLong(fields[5]));
+                Long.parseLong(fields[5]),
+                Long.parseLong(fields[6]));
     }
 
     /** Returns the numbers of the writer's keys that occur in a text. */

@@ -22,15 +22,18 @@ record LockCheck(Workstation workstation) {
                 Duration.ofMinutes(1),
                 () -> !heartbeatsSince(now).isEmpty());
         Heartbeat acquired = null;
-        for (Heartbeat heartbeat : heartbeatsSince(sinceMillis)) {
-            if (loss.isAbandoned(heartbeat.fencingToken())) {
+        List<Heartbeat> heartbeats = heartbeatsSince(sinceMillis);
+        for (Heartbeat heartbeat : heartbeats) {
+            // A rollback returns to the lower fencing tokens of the previous epoch.
+            if (loss.rolledBack()
+                    && heartbeat.fencingToken()
+                            > heartbeats.get(heartbeats.size() - 1).fencingToken()) {
                 continue;
             }
             if (acquired == null || heartbeat.fencingToken() > acquired.fencingToken()) {
                 acquired = heartbeat;
             } else if (heartbeat.pid() != acquired.pid()) {
-                boolean restored = AnnouncedLoss.epochOf(heartbeat.fencingToken())
-                        < AnnouncedLoss.epochOf(acquired.fencingToken());
+                boolean restored = loss.epochAfter() != loss.epochBefore();
                 assertThat(restored && heartbeat.millis() - acquired.millis() <= TTL_MILLIS)
                         .as("the lock has two holders: %s follows %s", heartbeat, acquired)
                         .isTrue();

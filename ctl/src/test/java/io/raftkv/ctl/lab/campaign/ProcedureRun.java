@@ -106,8 +106,7 @@ final class ProcedureRun {
 
     private CommandResult resumeOrRepeat(String command) throws Exception {
         Optional<String> operation = unfinishedOperation();
-        return advice.runConfirmed(
-                operation.map(id -> "raftkvctl op resume " + id).orElse(command));
+        return workstation.run(operation.map(id -> "raftkvctl op resume " + id).orElse(command));
     }
 
     /** Returns false if the operation has passed its last reversible step, so that it can only be resumed. */

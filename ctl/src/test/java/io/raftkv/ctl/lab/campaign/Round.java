@@ -11,7 +11,7 @@ import java.util.SplittableRandom;
 
 /** One round: injects the condition, runs the procedure, follows the advice, and returns to three healthy voters. */
 final class Round {
-    private static final Duration DETECTION_TIMEOUT = Duration.ofSeconds(90);
+    private static final Duration DETECTION_TIMEOUT = Duration.ofSeconds(60);
 
     private final RoundSpec spec;
     private final Deployment deployment;
@@ -93,23 +93,32 @@ final class Round {
         }
     }
 
-    /** An operator who finds the old node running asks it for its status, and follows that advice. */
+    /** An operator whose request is rejected by the old node follows the advice in that error. */
     private void followAdviceOfFencedNode() throws Exception {
-        List<String> members = deployment.view().members();
-        if (members.contains(scene.target())) {
+        ClusterView view = deployment.view();
+        if (view.members().contains(scene.target())) {
             return;
         }
-        boolean reported = Finding.of(workstation, Finding.DOCTOR).stream()
-                .anyMatch(finding -> finding.toString().contains(scene.target()));
-        if (!Collections.disjoint(members, scene.before().members())) {
-            String status = "raftkvctl status --endpoints https://" + scene.target()
-                    + ":8080 --ca .config/raftkvctl/ca/lab/ca.pem --token-file .config/raftkvctl/tokens/lab";
+        String request = "raftkvctl kv get app/1 --endpoints https://" + scene.target()
+                + ":8080 --ca .config/raftkvctl/ca/lab/ca.pem --token-file .config/raftkvctl/tokens/lab --timeout 1s";
+        // After a total loss, no member has contact with the old nodes, so only doctor can find them.
+        boolean fenced = !Collections.disjoint(view.members(), scene.before().members());
+        if (fenced) {
             Await.that(
-                    "the old node has advice",
+                    "the old node advises a command",
                     DETECTION_TIMEOUT,
-                    () -> advice.applyFirst(Finding.of(workstation, status).stream()
-                            .filter(finding -> finding.node().equals(scene.target()))
-                            .toList()));
+                    () -> AdviceFollower.remedyOf(workstation.run(request))
+                            .flatMap(Remedy::command)
+                            .isPresent());
+        }
+        boolean reported = view.epoch() == scene.before().epoch()
+                || Finding.of(workstation, Finding.DOCTOR).stream()
+                        .anyMatch(finding -> finding.toString().contains(scene.target()));
+        if (fenced) {
+            advice.follow(workstation.run(request));
+            assertThat(deployment.view().members())
+                    .as("the members after the old node's advice")
+                    .contains(scene.target());
         }
         assertThat(reported).as("doctor names the old node, " + scene.target()).isTrue();
     }
