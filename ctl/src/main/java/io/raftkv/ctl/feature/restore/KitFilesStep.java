@@ -34,7 +34,8 @@ record KitFilesStep(Invocation invocation, String operation, KitAssignment assig
     private static final String SET_ASIDE = """
         if [ ! -d "$aside" ]; then
             mkdir -p -m 700 -- "$aside.part"
-            for file; do [ ! -e "$file" ] || cp -a --parents -- "$file" "$aside.part"; done
+            # With an absolute path, cp --parents fails in coreutils 9.1.
+            for file; do [ ! -e "$file" ] || (cd / && cp -a --parents -- "${file#/}" "$aside.part"); done
             sync -f -- "$aside.part"
             mv -T -- "$aside.part" "$aside"
         fi
