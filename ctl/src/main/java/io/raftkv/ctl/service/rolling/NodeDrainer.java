@@ -41,8 +41,9 @@ public final class NodeDrainer {
             Optional<String> successor = transferLeadership(listener);
             DrainResponse response =
                     cluster.node(node).drain(deadline.remaining(), now -> listener.accept(describeRemaining(now)));
-            boolean leadershipMoved =
-                    !response.leader().isEmpty() && !response.leader().equals(node);
+            // An isolated node knows no leader, even if the other members have one.
+            String leader = response.leader().isEmpty() ? cluster.status().leader() : response.leader();
+            boolean leadershipMoved = !leader.isEmpty() && !leader.equals(node);
             if (response.status().equals(DrainResponse.DRAINED) && (leadershipMoved || successor.isEmpty())) {
                 return response;
             }

@@ -199,7 +199,7 @@ final class RestartTracker {
                         message -> new CtlException(
                                 ExitCode.TIMEOUT,
                                 id() + " was started, but did not become ready in time: " + message,
-                                "raftkvctl node logs " + id()));
+                                "raftkvctl node logs " + id() + "; to check its network and disk: raftkvctl doctor"));
     }
 
     /** Detects a crash loop. systemd keeps restarting such a service, so it never appears to be down. */
