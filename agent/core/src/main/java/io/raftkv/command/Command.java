@@ -70,9 +70,10 @@ public sealed interface Command {
      * reused. Has no effect if the epoch is already open.
      *
      * <p>An epoch's number is the second in which it was opened, and each second has its own range of 2^21 revisions,
-     * more than a cluster can issue in that time. Two independent restores of the same backup therefore never issue the
-     * same revision. The counter also rises by at least 2^32, in case the clock moved backward. Until the year 2106, it
-     * stays below 2^53, the limit up to which many JSON clients parse integers exactly.
+     * more than a cluster can issue in that time. The counter also rises by at least 2^32, in case the clock moved
+     * backward. Two independent restores of the same backup therefore issue different revisions, unless that minimum
+     * determines both counters, as it does for 34 minutes after the backup's own epoch was opened by a restore. Until
+     * the year 2106, the counter stays below 2^53, the limit up to which many JSON clients parse integers exactly.
      */
     record OpenEpoch(long epoch) implements Command {
         private static final long REVISION_BUMP_MIN = 1L << 32;
