@@ -2,6 +2,7 @@ package io.raftkv.ctl.base.cluster;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.raftkv.api.ExitCode;
 import io.raftkv.api.HealthProblem;
 import io.raftkv.api.Quorum;
 import io.raftkv.ctl.base.client.RejoinAdvice;
@@ -71,6 +72,26 @@ public record NodeStatus(
     /** Returns whether the node reports a problem with this {@link HealthProblem} code. */
     public boolean reports(String code) {
         return problems.stream().anyMatch(problem -> problem.code().equals(code));
+    }
+
+    /**
+     * Rejects work that would block on a stalled disk. That includes stopping the agent, because a process cannot exit
+     * during a blocked write.
+     *
+     * @param alternative the remedy if the disk does not recover
+     */
+    public void requireResponsiveDisk(String alternative) {
+        if (reports(HealthProblem.DISK_STALLED)) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    id + " has a stalled disk, which would block this command",
+                    "check the disk on its host with dmesg and iostat -x 1 10; if it does not recover, " + alternative);
+        }
+    }
+
+    /** Like {@link #requireResponsiveDisk(String)}, in a cluster that can replace the node. */
+    public void requireResponsiveDisk() {
+        requireResponsiveDisk("replace the node: raftkvctl replace " + id + " NEW_ID HOST");
     }
 
     /** Returns whether the node is a reachable member that can receive, store and apply new log entries. */

@@ -1,6 +1,7 @@
 package io.raftkv.ctl.base.cluster;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.HealthProblem;
 import io.raftkv.ctl.base.client.RequestSender;
 import io.raftkv.ctl.base.output.CtlException;
 import java.time.Duration;
@@ -95,8 +96,9 @@ public record SourceNode(NodeStatus node, String why) {
                 .toList();
         Optional<NodeStatus> follower = candidates.stream()
                 .filter(node -> !node.id().equals(status.leader()))
-                .filter(NodeStatus::isCaughtUp)
-                .max(Comparator.comparingLong(NodeStatus::appliedIndex));
+                .filter(node -> node.isCaughtUp() && !node.reports(HealthProblem.DISK_STALLED))
+                .max(Comparator.comparing((NodeStatus node) -> !node.isBelowDiskReserve())
+                        .thenComparingLong(NodeStatus::appliedIndex));
         if (follower.isPresent()) {
             return Optional.of(new SourceNode(
                     follower.get(),

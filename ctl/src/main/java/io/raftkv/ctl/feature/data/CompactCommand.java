@@ -126,8 +126,12 @@ public final class CompactCommand extends CtlCommand {
 
     private static CompactResponse compact(Invocation invocation, NodeStatus node) {
         if (!node.isUp()) {
-            throw new CtlException(ExitCode.REFUSED, node.id() + " is down", "raftkvctl node start " + node.id());
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    node.id() + " " + node.describeOutage(),
+                    node.hasTimedOut() ? "raftkvctl doctor" : "raftkvctl node start " + node.id());
         }
+        node.requireResponsiveDisk();
         CompactResponse result;
         try (InterruptHook ignored = InterruptHook.withMessage(
                         invocation.output(),

@@ -64,7 +64,7 @@ record PreparedRestore(
     static PreparedRestore prepare(Invocation invocation, RestoreOptions options, boolean verify) throws IOException {
         invocation.allowAnyCluster();
         ClusterStatus status = invocation.clusterProbe().collect();
-        RestoreNodeSelector selector = new RestoreNodeSelector(invocation, status.drift());
+        RestoreNodeSelector selector = new RestoreNodeSelector(invocation, status);
         NodeGroup nodes = options.dataDirectory() == null ? selector.select(options.nodes()) : null;
         if (nodes == null) {
             requireNotRunning(invocation, options.dataDirectory());
@@ -246,6 +246,7 @@ record PreparedRestore(
         private final Invocation invocation;
         private final Context context;
 
+        private final ClusterStatus status;
         private final ContextDrift drift;
 
         /** Whether a selected node is configured to serve clients without a token. */
@@ -254,8 +255,9 @@ record PreparedRestore(
         /** See {@link RestoreParameters#bootstrapConfig}. */
         private Optional<String> bootstrapConfig = Optional.empty();
 
-        RestoreNodeSelector(Invocation invocation, ContextDrift drift) {
-            this.drift = drift;
+        RestoreNodeSelector(Invocation invocation, ClusterStatus status) {
+            this.status = status;
+            this.drift = status.drift();
             this.invocation = invocation;
             this.context = invocation.context();
         }
@@ -288,6 +290,9 @@ record PreparedRestore(
                         + String.join(", ", drift.missing()) + "; to include them: "
                         + ContextDrift.remedy(context.name()));
             }
+            chosen.stream()
+                    .flatMap(node -> status.node(node.id()).stream())
+                    .forEach(node -> node.requireResponsiveDisk("power off the host and add --without " + node.id()));
             requireReachable(chosen);
             context.nodes().stream()
                     .filter(node -> !chosen.contains(node) && !drift.isRemoved(node.id()))

@@ -131,6 +131,9 @@ final class SurvivorProbe {
         if (!clusterStatus.leader().isEmpty()) {
             throw leaderFollowed("the agents of " + context.name() + " follow", clusterStatus.leader());
         }
+        clusterStatus
+                .nodes()
+                .forEach(node -> node.requireResponsiveDisk("power off the host and treat the node as lost"));
         List<ProbeResult> results = Parallel.map(context.nodes(), node -> nodeResult(node, clusterStatus, canRetry));
         List<Survivor> survivors = new ArrayList<>();
         List<String> running = new ArrayList<>();

@@ -37,6 +37,7 @@ final class RestartSafetyCheck {
         List<NodeStatus> selected =
                 up.stream().filter(node -> ids.contains(node.id())).toList();
         selected.forEach(RestartSafetyCheck::requireFiles);
+        selected.forEach(NodeStatus::requireResponsiveDisk);
         if (!hasToken.getAsBoolean()) {
             return;
         }

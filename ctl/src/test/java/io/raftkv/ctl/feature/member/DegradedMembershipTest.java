@@ -74,6 +74,15 @@ final class DegradedMembershipTest {
         assertThat(hosts.calls()).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"node restart --all", "compact --node node1", "restore run latest", "recover quorum"})
+    void shouldRefuseWorkThatAStalledDiskWouldBlock(String command) {
+        cluster.leader(command.startsWith("recover") ? "" : "node2");
+        cluster.node(1).stopReplicating(HealthProblem.DISK_STALLED);
+
+        assertThat(run(ExitCode.REFUSED, command + " --yes")).contains("node1 has a stalled disk");
+    }
+
     @Test
     void shouldRepeatRemovalWithUnknownOutcome() {
         cluster.node(1).failNext(ErrorCode.OUTCOME_UNKNOWN);
