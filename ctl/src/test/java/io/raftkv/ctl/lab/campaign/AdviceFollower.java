@@ -24,7 +24,7 @@ final class AdviceFollower {
     }
 
     /** Runs a command, and answers its confirmation prompt. */
-    private CommandResult runConfirmed(String command) throws Exception {
+    CommandResult runConfirmed(String command) throws Exception {
         // Planning can take many seconds, so an ordinary prompt is answered in advance.
         boolean prompts = workstation.query(command + " --help").contains("-y, --yes") && !command.contains("--yes");
         CommandResult result = workstation.run(command + (prompts ? " --yes" : ""));

@@ -67,6 +67,12 @@ enum Condition {
             scene.lab("partition", scene.target());
         }
 
+        /** By default, a procedure waits five minutes for a restarted node to rejoin. */
+        @Override
+        String options() {
+            return " --timeout 40s";
+        }
+
         @Override
         void repair(Scene scene) throws Exception {
             scene.lab("heal");
@@ -133,6 +139,11 @@ enum Condition {
 
     /** Makes the repair that no {@code raftkvctl} command can make. */
     abstract void repair(Scene scene) throws Exception;
+
+    /** Returns the options to append to a procedure's commands. */
+    String options() {
+        return "";
+    }
 
     boolean isProblem() {
         return findingCodes != null;

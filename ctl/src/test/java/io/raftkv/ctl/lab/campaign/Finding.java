@@ -18,6 +18,7 @@ record Finding(String code, boolean failure, String node, String evidence, Strin
             "OLD_DATA",
             "WRITES_FAIL",
             "DRILL_AGE",
+            "BACKUP_FORK",
             "EVEN_VOTERS",
             "NO_REDUNDANCY",
             "WRITE_LATENCY",

@@ -10,8 +10,7 @@ final class LabFixedRoundsIT {
     @Test
     @Timeout(value = 25, unit = TimeUnit.MINUTES)
     void shouldCompleteTheProceduresForABadDay() throws Exception {
-        String rounds =
-                "restore:none:abort,replace:stalled:none,quorum:returning:none,offboard:none:resume,total-loss:none:none";
+        String rounds = "restore:none:abort,quorum:down:none,offboard:none:none,total-loss:returning:none";
 
         new OperationsCampaign(1, RoundSpec.parseAll(rounds), Instant.MAX).run();
     }

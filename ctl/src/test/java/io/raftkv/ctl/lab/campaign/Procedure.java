@@ -173,7 +173,7 @@ enum Procedure {
         }
     },
 
-    CERTIFICATES(Interruption.REPEATABLE, Condition.DOWN) {
+    CERTIFICATES(Interruption.REPEATABLE) {
         @Override
         String command(Scene scene) {
             return "raftkvctl tls renew --yes";

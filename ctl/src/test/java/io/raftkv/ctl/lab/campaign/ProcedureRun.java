@@ -56,7 +56,7 @@ final class ProcedureRun {
                     Duration.ofMinutes(1),
                     () -> scene.deployment().view().leader().isEmpty());
         }
-        String command = spec.procedure().command(scene);
+        String command = spec.procedure().command(scene) + spec.condition().options();
         CommandResult result =
                 spec.interruption() == Interruption.NONE ? workstation.run(command) : runAndKill(command);
         if (result.exitCode() == KILLED) {
@@ -106,14 +106,17 @@ final class ProcedureRun {
 
     private CommandResult resumeOrRepeat(String command) throws Exception {
         Optional<String> operation = unfinishedOperation();
-        return workstation.run(operation.map(id -> "raftkvctl op resume " + id).orElse(command));
+        return workstation.run(operation
+                .map(id -> "raftkvctl op resume " + id + spec.condition().options())
+                .orElse(command));
     }
 
     /** Returns false if the operation has passed its last reversible step, so that it can only be resumed. */
     private boolean abort(String operation) throws Exception {
         for (int attempt = 1; ; attempt++) {
 
-            CommandResult result = workstation.run("raftkvctl op abort " + operation + " --yes");
+            CommandResult result = workstation.run("raftkvctl op abort " + operation + " --yes"
+                    + spec.condition().options());
             if (result.succeeded()) {
                 events.add("rolled back");
                 requireUnchanged(result);
@@ -168,7 +171,7 @@ final class ProcedureRun {
             }
             Await.closely(
                     () -> "the command reaches the selected step",
-                    Duration.ofMinutes(6),
+                    Workstation.COMMAND_TIMEOUT,
                     () -> process.waitFor(20, TimeUnit.MILLISECONDS) || progressOfNewOperation(earlier) > progress);
             // The last step may be too short for a delay.
             process.waitFor(progressOfNewOperation(earlier) < 1 ? delayMillis : 0, TimeUnit.MILLISECONDS);

@@ -58,6 +58,7 @@ final class Round {
                 AnnouncedLoss.of(workstation.drainResults(), scene.before().epoch(), after.epoch(), faultMillis);
         model.verify(loss);
         new BackupCheck(workstation, model).verify(random);
+        resolveFork(after);
         new LockCheck(workstation).verify(faultMillis, loss);
         assertThat(Finding.of(workstation, "raftkvctl status"))
                 .as("the findings of status after the repair")
@@ -121,6 +122,18 @@ final class Round {
                     .contains(scene.target());
         }
         assertThat(reported).as("doctor names the old node, " + scene.target()).isTrue();
+    }
+
+    /** Only the operator knows whether another branch is the cluster's past or an aborted restore. */
+    private void resolveFork(ClusterView after) throws Exception {
+        String action = after.epoch() == scene.before().epoch() ? "remove " : "retire ";
+        for (String branch : workstation
+                .query("raftkvctl backup branch list | awk '$2 == \"open\" { print $1 }'")
+                .lines()
+                .toList()) {
+            CommandResult result = advice.runConfirmed("raftkvctl backup branch " + action + branch);
+            assertThat(result.succeeded()).as("%s", result).isTrue();
+        }
     }
 
     private void restoreSize() throws Exception {

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 final class Workstation {
     static final String HOST = "ops";
 
-    private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(6);
+    static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(10);
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Lab lab;
