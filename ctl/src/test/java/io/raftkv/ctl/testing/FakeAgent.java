@@ -362,7 +362,8 @@ public final class FakeAgent {
         }
         String status =
                 !draining ? DrainResponse.SERVING : inFlight > 0 ? DrainResponse.DRAINING : DrainResponse.DRAINED;
-        return new DrainResponse(id, status, cluster.leader, inFlight, 5);
+        boolean isolated = reasons.contains(HealthProblem.NO_LEADER);
+        return new DrainResponse(id, status, isolated ? "" : cluster.leader, inFlight, 5);
     }
 
     private NodesResponse nodes() {

@@ -189,7 +189,7 @@ final class BackupCommandTest {
                 .startsWith("PLAN  Restore " + data)
                 .contains("KEPT: the state at index 100")
                 .contains("is still running elsewhere, add --new-cluster-id")
-                .contains("set " + data + " aside");
+                .contains("move the current data to " + data + ".backup.");
         assertThat(besideTheData()).containsExactly("node2-data");
     }
 

@@ -84,6 +84,13 @@ final class DegradedMembershipTest {
     }
 
     @Test
+    void shouldDrainNodeThatIsIsolatedFromTheLeader() {
+        cluster.node(1).stopReplicating(HealthProblem.NO_LEADER);
+
+        run(ExitCode.OK, "node drain node1 --yes --timeout 5s");
+    }
+
+    @Test
     void shouldRepeatRemovalWithUnknownOutcome() {
         cluster.node(1).failNext(ErrorCode.OUTCOME_UNKNOWN);
 
