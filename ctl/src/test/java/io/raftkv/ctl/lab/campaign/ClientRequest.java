@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * One request of the {@code writer} script, which writes the keys {@code app/1}, {@code app/2} and so on, once each.
+ * One request of the writer script, which writes the keys {@code app/1}, {@code app/2} and so on, once each.
  *
  * @param status the HTTP status, or 0 if there was no response
  */

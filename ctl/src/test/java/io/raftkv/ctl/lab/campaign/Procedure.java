@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A runbook procedure, as the commands that an operator types. */
+@SuppressWarnings("ImmutableEnumChecker") // The lists are unmodifiable.
 enum Procedure {
     SNAPSHOT(Interruption.REPEATABLE) {
         @Override
