@@ -127,10 +127,14 @@ final class Round {
     /** Only the operator knows whether another branch is the cluster's past or an aborted restore. */
     private void resolveFork(ClusterView after) throws Exception {
         String action = after.epoch() == scene.before().epoch() ? "remove " : "retire ";
-        for (String branch : workstation
-                .query("raftkvctl backup branch list | awk '$2 == \"open\" { print $1 }'")
-                .lines()
-                .toList()) {
+        List<String> open = workstation
+                .queryJson("raftkvctl backup branch list")
+                .required("branches")
+                .valueStream()
+                .filter(branch -> branch.path("state").asText().equals("open"))
+                .map(branch -> branch.path("newest").asText())
+                .toList();
+        for (String branch : open) {
             CommandResult result = advice.runConfirmed("raftkvctl backup branch " + action + branch);
             assertThat(result.succeeded()).as("%s", result).isTrue();
         }
