@@ -40,7 +40,7 @@ public final class ClusterProbe {
     private static final Duration PER_NODE_TIMEOUT = Duration.ofMillis(2500);
 
     /** Limits the second probe of a single node, which procedures repeat while they poll. */
-    private static final Duration SLOW_LINK_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration SINGLE_NODE_RETRY_TIMEOUT = Duration.ofSeconds(10);
 
     private final AgentClient client;
     private final Context context;
@@ -98,9 +98,13 @@ public final class ClusterProbe {
      */
     public ClusterStatus collectWithRetry() {
         ClusterStatus first = probeCluster();
-        boolean late =
-                first.nodes().stream().anyMatch(node -> node.isHung() || (node.hasTimedOut() && node.answersLeader()));
-        return publish(late || hasOnlyTimeouts(first) ? retry(first, atMost) : first);
+        if (hasOnlyTimeouts(first)
+                || first.nodes().stream().anyMatch(node -> node.hasTimedOut() && node.answersLeader())) {
+            return publish(retry(first, atMost));
+        }
+        // The link is not the cause if other nodes respond and the leader cannot reach the node either.
+        boolean hung = first.nodes().stream().anyMatch(NodeStatus::isHung);
+        return publish(hung ? retry(first, atMost(atMost, SINGLE_NODE_RETRY_TIMEOUT)) : first);
     }
 
     /** Collects the status. An unreachable node is reported in the status and never causes an exception. */
@@ -111,7 +115,7 @@ public final class ClusterProbe {
         }
         boolean slowLink = client.withTimeout(perNode).timeout().compareTo(perNode) > 0;
         boolean late = first.nodes().stream().anyMatch(node -> node.hasTimedOut() && node.answersLeader());
-        return publish(slowLink && late ? retry(first, atMost(atMost, SLOW_LINK_TIMEOUT)) : first);
+        return publish(slowLink && late ? retry(first, atMost(atMost, SINGLE_NODE_RETRY_TIMEOUT)) : first);
     }
 
     /** Returns whether no node responded and a slow link may be the cause. */
