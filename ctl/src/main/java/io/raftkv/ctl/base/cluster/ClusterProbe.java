@@ -98,13 +98,18 @@ public final class ClusterProbe {
      */
     public ClusterStatus collectWithRetry() {
         ClusterStatus first = probeCluster();
-        if (hasOnlyTimeouts(first)
-                || first.nodes().stream().anyMatch(node -> node.hasTimedOut() && node.answersLeader())) {
-            return publish(retry(first, atMost));
+        if (!suggestsSlowLink(first) && first.nodes().stream().noneMatch(NodeStatus::isHung)) {
+            return publish(first);
         }
-        // The link is not the cause if other nodes respond and the leader cannot reach the node either.
-        boolean hung = first.nodes().stream().anyMatch(NodeStatus::isHung);
-        return publish(hung ? retry(first, atMost(atMost, SINGLE_NODE_RETRY_TIMEOUT)) : first);
+        // This probe also gives the leader time to notice a hung node, which is not worth a long timeout.
+        Duration brief = atMost(atMost, SINGLE_NODE_RETRY_TIMEOUT);
+        ClusterStatus second = retry(first, brief);
+        return publish(suggestsSlowLink(second) && atMost.compareTo(brief) > 0 ? retry(second, atMost) : second);
+    }
+
+    private static boolean suggestsSlowLink(ClusterStatus status) {
+        return hasOnlyTimeouts(status)
+                || status.nodes().stream().anyMatch(node -> node.hasTimedOut() && node.answersLeader());
     }
 
     /** Collects the status. An unreachable node is reported in the status and never causes an exception. */
