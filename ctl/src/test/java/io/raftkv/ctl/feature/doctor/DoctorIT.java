@@ -295,7 +295,7 @@ final class DoctorIT {
     }
 
     private List<JsonNode> findings() throws IOException {
-        return findings(program.ctl("doctor", "-o", "json"));
+        return findings(program.ctl("doctor", "-o", "json", "--timeout", "10s"));
     }
 
     private static List<JsonNode> findings(CtlRun run) throws IOException {
