@@ -17,6 +17,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -165,6 +166,7 @@ final class LabPackagesIT {
 
     /** As Ansible does it, or apt at night. */
     @Test
+    @Tag("release-lab-hosts")
     void shouldRestartSequentiallyWhenAllNodesAreUpdatedConcurrently() throws Exception {
         List<String> boots = new ArrayList<>();
         List<Callable<String>> updates = new ArrayList<>();
@@ -201,6 +203,7 @@ final class LabPackagesIT {
 
     /** rpm deletes the old files last, and the old jar sorts before the new one. */
     @Test
+    @Tag("release-lab-hosts")
     void shouldRunTheNewVersionAfterAnUpdateWithRpm(@TempDir Path directory) throws Exception {
         Path rpm = Lab.built("raftkv-agent-*.x86_64.rpm");
         lab.require(
@@ -244,6 +247,7 @@ final class LabPackagesIT {
 
     /** As an old runbook says: the new program is one file, and so is the way back. */
     @Test
+    @Tag("release-lab-hosts")
     void shouldPreferStandaloneBinaryOverPackagedBinary() throws Exception {
         lab.require(
                 "push", "node1", Lab.PROJECT.resolve("packaging/target/kvstore").toString(), "/home/deploy");

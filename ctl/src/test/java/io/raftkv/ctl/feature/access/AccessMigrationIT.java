@@ -37,9 +37,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Real agents are closed and opened again, while clients write. raftkvctl is killed with -9 after records of its journals: a
- * sample of them on three nodes. Under torture it is each of them on five, which also get a new secret, new certificates and
- * a new CA on the way.
+ * Enables and disables TLS and authentication on real agents while clients write. The release tier also kills raftkvctl
+ * after a sample of its journal records. The torture tier kills it after every record, uses five nodes, and rotates the
+ * secret, the certificates and the CA.
  */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
 final class AccessMigrationIT {
@@ -74,6 +74,25 @@ final class AccessMigrationIT {
     }
 
     @Test
+    void shouldSecureClusterWithoutClientErrors() throws Exception {
+        program.succeed("playground", "start");
+        program.succeed("context", "use", "playground");
+        List<String> plain = List.copyOf(program.agents().values());
+
+        whileWriting(Context.of("before", plain), () -> {
+            CtlRun first = program.ctl("access", "enable", "--yes");
+            assertThat(first.code()).as(first.err()).isEqualTo(ExitCode.PARTIAL);
+        });
+        program.succeed("access", "enable", "--anyway", "--yes");
+
+        Http.trust(home.resolve("config/raftkvctl/ca/playground/ca.pem"));
+        shouldRejectUnauthenticatedClients(plain);
+        assertThat(program.succeed("kv", "list", "-o", "name").outLines()).containsAll(acknowledged);
+        shouldNotLeakSecretsToFiles();
+    }
+
+    @Test
+    @Tag("release-ctl")
     void shouldEnableAndDisableSecurityWithoutClientErrors() throws Exception {
         program.succeed("playground", "start", "--nodes", String.valueOf(Campaign.scaled(3, 5)));
         program.succeed("context", "use", "playground");

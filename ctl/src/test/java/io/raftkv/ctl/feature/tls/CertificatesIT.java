@@ -28,6 +28,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -55,10 +56,15 @@ final class CertificatesIT {
     }
 
     @Test
-    void shouldRenewCertificatesAndRotateCaWhileClientsWrite() throws Exception {
-        program = new KillableCtl(home, new Random());
+    void shouldRenewCertificates() throws Exception {
         startWithTls();
         renew();
+    }
+
+    @Test
+    @Tag("release-ctl")
+    void shouldRotateCaWhileClientsWrite() throws Exception {
+        startWithTls();
 
         Path oldCa = Files.copy(ca, home.resolve("old-ca.pem"));
         Path oldClient = Files.copy(client, home.resolve("old-client.pem"));
@@ -85,6 +91,7 @@ final class CertificatesIT {
     }
 
     private void startWithTls() throws Exception {
+        program = new KillableCtl(home, new Random());
         program.succeed("playground", "start");
         program.succeed("context", "use", "playground");
         program.agents().forEach((id, url) -> urls.put(id, url.replace("http:", "https:")));

@@ -52,7 +52,7 @@ final class SecuredUpgradeIT {
     }
 
     @Test
-    @Tag("smoke")
+    @Tag("release-ctl")
     void shouldReportMixedVersionsUntilEveryNodeIsUpgraded() throws Exception {
         Path next = RelabeledAgent.create(home.resolve("next"), "99.0.0");
         startClusterAndJob(KillableCtl.AGENT.resolve("bin/raftkv-agent"));
