@@ -3,6 +3,7 @@ package io.raftkv.ctl.base.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.HealthProblem;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.FakeCluster;
 import java.nio.file.Path;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Where no node can give the data, the operator hears why of each. */
+/** Tests which node provides the data, and the error if no node can. */
 final class SourceNodeTest {
     @TempDir
     private Path home;
@@ -26,6 +27,18 @@ final class SourceNodeTest {
     @AfterEach
     void stop() {
         cluster.close();
+    }
+
+    @Test
+    void shouldNotChooseFollowerWithStalledDisk() throws Exception {
+        try (FakeCluster three = FakeCluster.of(3)) {
+            three.node(2).stopReplicating(HealthProblem.DISK_STALLED);
+
+            CtlRun.with(home).endpoints(three.endpoints()).run("snapshot", "create");
+
+            assertThat(three.node(3).requests()).anyMatch(request -> request.contains("/admin/snapshot"));
+            assertThat(three.node(2).requests()).noneMatch(request -> request.contains("/admin/snapshot"));
+        }
     }
 
     @Test
