@@ -15,7 +15,7 @@ final class AdviceFollower {
     private final Scene scene;
     private final Workstation workstation;
     private final Condition condition;
-    private boolean repaired;
+    private volatile boolean repaired;
 
     AdviceFollower(Scene scene, Condition condition) {
         this.scene = scene;
@@ -114,7 +114,7 @@ final class AdviceFollower {
         workstation.run("raftkvctl wait --for=healthy --timeout 20s");
     }
 
-    void repair() throws Exception {
+    synchronized void repair() throws Exception {
         if (!repaired) {
             condition.repair(scene);
             repaired = true;

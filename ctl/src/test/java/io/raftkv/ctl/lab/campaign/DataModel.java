@@ -81,7 +81,7 @@ final class DataModel {
         return List.copyOf(surviving);
     }
 
-    private static void requireLinearizable(List<ClientRequest> requests, List<ClientRequest> kept) {
+    static void requireLinearizable(List<ClientRequest> requests, List<ClientRequest> kept) {
         Set<Long> keys = kept.stream().map(ClientRequest::key).collect(Collectors.toSet());
         List<Operation> history = new ArrayList<>();
         for (ClientRequest request : requests) {

@@ -13,7 +13,7 @@ record LockCheck(Workstation workstation) {
     /** After a restore, the manual allows a former holder to continue for one TTL. */
     private static final long TTL_MILLIS = 15_000;
 
-    private record Heartbeat(long millis, long fencingToken, long pid) {}
+    record Heartbeat(long millis, long fencingToken, long pid) {}
 
     void verify(long sinceMillis, AnnouncedLoss loss) throws Exception {
         long now = System.currentTimeMillis();
@@ -21,8 +21,11 @@ record LockCheck(Workstation workstation) {
                 "a client holds the lock",
                 Duration.ofMinutes(1),
                 () -> !heartbeatsSince(now).isEmpty());
+        requireOneHolder(heartbeatsSince(sinceMillis), loss);
+    }
+
+    static void requireOneHolder(List<Heartbeat> heartbeats, AnnouncedLoss loss) {
         Heartbeat acquired = null;
-        List<Heartbeat> heartbeats = heartbeatsSince(sinceMillis);
         for (Heartbeat heartbeat : heartbeats) {
             // A rollback returns to the lower fencing tokens of the previous epoch.
             if (loss.rolledBack()

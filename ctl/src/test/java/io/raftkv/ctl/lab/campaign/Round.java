@@ -8,10 +8,16 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 
 /** One round: injects the condition, runs the procedure, follows the advice, and returns to three healthy voters. */
 final class Round {
     private static final Duration DETECTION_TIMEOUT = Duration.ofSeconds(60);
+
+    /** Covers the planning and one node's restart. A whole offboarding over the slow link would take 15 minutes. */
+    private static final Duration SLOW_LINK_DURATION = Duration.ofSeconds(90);
 
     private final RoundSpec spec;
     private final Deployment deployment;
@@ -43,7 +49,7 @@ final class Round {
         long faultMillis = System.currentTimeMillis();
         spec.condition().inject(scene);
         requireDiagnosis();
-        String summary = new ProcedureRun(spec, scene, advice, random).run();
+        String summary = runProcedure();
         if (spec.condition() == Condition.RETURNING || !spec.condition().isProblem()) {
             advice.repair();
         }
@@ -67,6 +73,25 @@ final class Round {
                         ? scene.target().equals(scene.before().leader()) ? "on the leader, " : "on a follower, "
                         : "")
                 + summary;
+    }
+
+    private String runProcedure() throws Exception {
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+        try {
+            if (spec.condition() == Condition.SLOW) {
+                // If this repair fails, the repair after the procedure reports the error.
+                var unused = timer.schedule(
+                        () -> {
+                            advice.repair();
+                            return null;
+                        },
+                        SLOW_LINK_DURATION.toSeconds(),
+                        TimeUnit.SECONDS);
+            }
+            return new ProcedureRun(spec, scene, advice, random).run();
+        } finally {
+            timer.shutdownNow();
+        }
     }
 
     private void requireDiagnosis() throws Exception {

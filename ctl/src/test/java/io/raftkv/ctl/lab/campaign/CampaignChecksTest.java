@@ -1,0 +1,49 @@
+package io.raftkv.ctl.lab.campaign;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Shows that the campaign's checks detect violations, which a correct cluster never produces. */
+final class CampaignChecksTest {
+    private static final AnnouncedLoss NO_LOSS = new AnnouncedLoss(1, 1, Long.MAX_VALUE, false);
+    private static final AnnouncedLoss RESTORE = new AnnouncedLoss(1, 2, 500, false);
+
+    @Test
+    void shouldAllowTwoLockHoldersOnlyForOneTtlAfterRestore() {
+        LockCheck.requireOneHolder(overlapUntil(1_000), RESTORE);
+
+        assertThatThrownBy(() -> LockCheck.requireOneHolder(overlapUntil(1_000), NO_LOSS))
+                .hasMessageContaining("two holders");
+        assertThatThrownBy(() -> LockCheck.requireOneHolder(overlapUntil(20_000), RESTORE))
+                .hasMessageContaining("two holders");
+    }
+
+    @Test
+    void shouldDetectStaleRead() {
+        ClientRequest write = ClientRequest.parse("PUT 1 100 110 201 7 1");
+        ClientRequest current = ClientRequest.parse("GET 1 120 130 200 7 1");
+        ClientRequest stale = ClientRequest.parse("GET 1 120 130 404 0 1");
+
+        DataModel.requireLinearizable(List.of(write, current), List.of(write));
+
+        assertThatThrownBy(() -> DataModel.requireLinearizable(List.of(write, stale), List.of(write)))
+                .isInstanceOf(AssertionError.class);
+    }
+
+    @Test
+    void shouldExcuseOnlyOldEpochsWritesAfterRestorePoint() {
+        assertThat(RESTORE.covers(ClientRequest.parse("PUT 1 390 400 201 7 1"))).isFalse();
+        assertThat(RESTORE.covers(ClientRequest.parse("PUT 2 590 600 201 8 1"))).isTrue();
+        assertThat(RESTORE.covers(ClientRequest.parse("PUT 3 790 800 201 9 2"))).isFalse();
+    }
+
+    private static List<LockCheck.Heartbeat> overlapUntil(long millis) {
+        return List.of(
+                new LockCheck.Heartbeat(0, 5, 100),
+                new LockCheck.Heartbeat(10, 6, 200),
+                new LockCheck.Heartbeat(millis, 5, 100));
+    }
+}
