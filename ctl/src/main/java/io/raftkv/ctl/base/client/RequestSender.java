@@ -14,6 +14,7 @@ import io.raftkv.ctl.base.output.CtlException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +44,9 @@ public final class RequestSender {
     private static final Duration MAX_ELECTION_TIME = Duration.ofSeconds(5);
 
     private static final Duration LEADER_PROBE_TIMEOUT = Duration.ofSeconds(1);
+
+    private static final HttpCall PROBE = new HttpCall("GET", "/version", Map.of(), new byte[0]);
+    private static final Duration MAX_PROBE_TIMEOUT = Duration.ofSeconds(5);
     /**
      * Agents include an error body with every error. From this status up, a response without one comes from a load
      * balancer or proxy: 502, 504, 503 if it has no backend, or 520 and above.
@@ -79,7 +83,7 @@ public final class RequestSender {
         AgentException leaderless = null;
         for (int round = 0; round < ROUNDS_MAX; round++) {
             boolean anyResponded = false;
-            for (int chosen : attemptOrder()) {
+            for (int chosen : withResponsiveFirst(attemptOrder(), deadline)) {
                 try {
                     if (leaderless != null && !reportsLeader(endpoints.get(chosen), authorized, deadline)) {
                         throw leaderless;
@@ -121,6 +125,37 @@ public final class RequestSender {
         }
         order.addAll(last);
         return order;
+    }
+
+    /**
+     * Moves leading endpoints that do not respond to the end. A frozen host still accepts connections, so a request to it
+     * would use up the whole timeout, and a write could not be retried elsewhere.
+     */
+    private List<Integer> withResponsiveFirst(List<Integer> order, Deadline deadline) {
+        int skipped = 0;
+        while (skipped < order.size() - 1 && probeTimesOut(endpoints.get(order.get(skipped)), deadline)) {
+            skipped++;
+        }
+        List<Integer> rotated = new ArrayList<>(order);
+        Collections.rotate(rotated, -skipped);
+        return rotated;
+    }
+
+    /** Probes an endpoint unless it has already responded. The request then reuses the probe's connection. */
+    private boolean probeTimesOut(Endpoint endpoint, Deadline deadline) {
+        if (transport.hasIdleConnection(endpoint)) {
+            return false;
+        }
+        Duration share = deadline.remaining().dividedBy(3);
+        if (share.compareTo(MIN_ATTEMPT_TIMEOUT) < 0) {
+            return false;
+        }
+        try {
+            transport.send(endpoint, PROBE, share.compareTo(MAX_PROBE_TIMEOUT) < 0 ? share : MAX_PROBE_TIMEOUT);
+            return false;
+        } catch (TransportException e) {
+            return e.isTimeout(); // The request itself reports any other error.
+        }
     }
 
     /**

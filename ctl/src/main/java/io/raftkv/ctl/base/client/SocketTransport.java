@@ -189,6 +189,11 @@ final class SocketTransport implements Closeable {
         throw last;
     }
 
+    synchronized boolean hasIdleConnection(Endpoint endpoint) {
+        Deque<HttpConnection> connections = idle.get(endpoint.toString());
+        return connections != null && !connections.isEmpty();
+    }
+
     private synchronized HttpConnection takeIdle(Endpoint endpoint) {
         Deque<HttpConnection> connections = idle.get(endpoint.toString());
         while (connections != null && !connections.isEmpty()) {

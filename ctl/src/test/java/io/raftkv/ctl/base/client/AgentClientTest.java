@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.testing.FakeCluster;
 import io.raftkv.ctl.testing.SlowLink;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -29,6 +31,18 @@ final class AgentClientTest {
             assertThat(client.health().nodeId()).isEqualTo("node2");
 
             cluster.node(2).stop();
+            assertThat(client.health().nodeId()).isEqualTo("node1");
+        }
+    }
+
+    @Test
+    void shouldFailOverFromAHostThatAcceptsConnectionsButIsFrozen() throws Exception {
+        try (FakeCluster cluster = FakeCluster.of(1);
+                ServerSocket frozen = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
+                AgentClient client = client(
+                        Duration.ofSeconds(6),
+                        "http://127.0.0.1:" + frozen.getLocalPort(),
+                        cluster.node(1).url())) {
             assertThat(client.health().nodeId()).isEqualTo("node1");
         }
     }

@@ -110,7 +110,7 @@ final class KvCommandTest {
 
         assertThat(run.code()).isEqualTo(ExitCode.TIMEOUT);
         assertThat(run.err()).contains("check before you retry");
-        assertThat(cluster.node(1).requests()).containsExactly("PUT /keys/k");
+        assertThat(cluster.node(1).requests()).containsOnlyOnce("PUT /keys/k");
         assertThat(cluster.node(2).requests()).isEmpty();
     }
 
