@@ -73,6 +73,7 @@ public final class FakeAgent {
     private volatile long epoch = 1;
     private volatile String suffrage = "Voter";
     private volatile boolean dropsConnections;
+    private volatile long diskFreeBytes = 59_000_000_000L;
     private volatile boolean draining;
     private volatile boolean startedAgain;
     private volatile boolean figuresDenied;
@@ -426,6 +427,10 @@ public final class FakeAgent {
         uptimeSeconds = seconds;
     }
 
+    public void diskFreeBytes(long bytes) {
+        diskFreeBytes = bytes;
+    }
+
     private StatsResponse stats() {
         if (figuresDenied) {
             throw new FakeFailure(ErrorCode.UNAUTHENTICATED, "the token has expired", null);
@@ -447,7 +452,7 @@ public final class FakeAgent {
                         0,
                         1),
                 new SnapshotStats(1, 900, 4096, 1_700_000_000_000L),
-                new DiskStats(59_000_000_000L, 100_000_000_000L, 536_870_912L));
+                new DiskStats(diskFreeBytes, 100_000_000_000L, 536_870_912L));
     }
 
     static void answer(HttpExchange exchange, int status, Object value) throws IOException {

@@ -17,8 +17,8 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
- * Checks that a restart would neither lose data that only the running process still holds nor pick up incompatible
- * secrets.
+ * Checks that a restart would not fail on a stalled or full disk, lose data that only the running process still holds,
+ * or pick up incompatible secrets.
  */
 final class RestartSafetyCheck {
     private static final Set<String> MISSING_FILE_CODES =
@@ -27,6 +27,9 @@ final class RestartSafetyCheck {
     private static final List<String> SECRETS = List.of(JWT_SECRET, "auth.cluster_token");
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
     private static final String SECONDARY_SUFFIX = "_also";
+
+    /** Far less than {@code storage.reserve}, because lowering the reserve requires a restart. */
+    private static final long START_MIN_FREE_BYTES = 8L << 20;
 
     private RestartSafetyCheck() {}
 
@@ -38,6 +41,7 @@ final class RestartSafetyCheck {
                 up.stream().filter(node -> ids.contains(node.id())).toList();
         selected.forEach(RestartSafetyCheck::requireFiles);
         selected.forEach(NodeStatus::requireResponsiveDisk);
+        selected.forEach(RestartSafetyCheck::requireSpaceToStart);
         if (!hasToken.getAsBoolean()) {
             return;
         }
@@ -64,6 +68,16 @@ final class RestartSafetyCheck {
                     client.at(node.http()).withTimeout(RESPONSE_TIMEOUT).config());
         } catch (CtlException unavailable) {
             return Optional.empty();
+        }
+    }
+
+    private static void requireSpaceToStart(NodeStatus node) {
+        if (node.diskFreeBytes() != null && node.diskFreeBytes() < START_MIN_FREE_BYTES) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    node.id() + " has a full data disk, so it might not start again",
+                    "free disk space on its host; or move the node to another host: raftkvctl replace " + node.id()
+                            + " NEW_ID HOST");
         }
     }
 

@@ -84,6 +84,15 @@ final class DegradedMembershipTest {
     }
 
     @Test
+    void shouldRefuseRestartOnlyIfTheDiskIsTooFullToStart() {
+        cluster.node(1).diskFreeBytes(0);
+        assertThat(run(ExitCode.REFUSED, "node restart --all --dry-run")).contains("node1 has a full data disk");
+
+        cluster.node(1).diskFreeBytes(100L << 20);
+        run(ExitCode.OK, "node restart --all --dry-run");
+    }
+
+    @Test
     void shouldDrainNodeThatIsIsolatedFromTheLeader() {
         cluster.node(1).stopReplicating(HealthProblem.NO_LEADER);
 
