@@ -48,7 +48,6 @@ final class PointInTimeView implements AutoCloseable {
         Path binary = AgentBinaryLocator.find(invocation.environment());
         Output output = invocation.output();
         Optional<BackupKey> key = RestoreOperation.key(selection.keyFile());
-        selection.fetch();
         TemporaryRestoreDirectory workspace = TemporaryRestoreDirectory.create(
                 directory,
                 leftover ->
@@ -56,6 +55,7 @@ final class PointInTimeView implements AutoCloseable {
         try (StepProgressDisplay progress = new StepProgressDisplay(output)) {
             RestorePoint point;
             try (Closeable archiveLock = archiveLock(selection, output)) {
+                selection.fetch();
                 point = new RestorePointSearch(new LocalDisk(), key)
                         .find(
                                 selection.archives(),
@@ -72,8 +72,8 @@ final class PointInTimeView implements AutoCloseable {
     }
 
     /**
-     * Protects the archives from deletion until the result is closed. A remote repository's archives have already been
-     * downloaded.
+     * Protects the archives from deletion until the result is closed. A remote repository's archives are
+     * downloaded instead.
      */
     private static Closeable archiveLock(RestoreSelection selection, Output output) throws IOException {
         Optional<Repository> shared =

@@ -101,7 +101,11 @@ record RestoreSelection(
                 notes);
     }
 
-    /** Downloads a remote repository's archives unless they are already local. */
+    /**
+     * Downloads a remote repository's archives unless they are already local.
+     *
+     * @throws CtlException if an archive has been deleted from a local repository since it was selected
+     */
     void fetch() throws IOException {
         if (isRemote()) {
             repository.orElseThrow().files(chain.orElseThrow());
@@ -110,6 +114,20 @@ record RestoreSelection(
                 if (entry.keyId() != null) {
                     BackupVerifier.requireEncrypted(file);
                 }
+            }
+        } else if (repository.isPresent()) {
+            requireNotPruned();
+        }
+    }
+
+    /** A restore selects its archives before it has the lock, and may then wait for a prune to finish. */
+    private void requireNotPruned() {
+        for (Path archive : archives) {
+            if (Files.notExists(archive)) {
+                throw new CtlException(
+                        ExitCode.NOT_FOUND,
+                        archive + " was deleted after this command selected it, most likely by pruning",
+                        "run the command again, to select from the remaining backups");
             }
         }
     }

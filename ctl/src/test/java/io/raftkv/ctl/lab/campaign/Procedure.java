@@ -54,7 +54,10 @@ enum Procedure {
 
         @Override
         void verify(Scene scene) throws Exception {
-            assertThat(scene.workstation().query("raftkvctl kv get deleted").strip())
+            assertThat(scene.workstation()
+                            .require("raftkvctl kv get deleted")
+                            .output()
+                            .strip())
                     .isEqualTo("%d", scene.seed());
         }
     },
