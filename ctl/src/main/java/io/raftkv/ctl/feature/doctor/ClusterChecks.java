@@ -295,20 +295,27 @@ final class ClusterChecks {
                     "the nodes differ in "
                             + differences.stream().map(SettingDifference::key).collect(Collectors.joining(", ")),
                     "the cluster behaves differently depending on which node is the leader",
-                    "raftkvctl config diff; then, for example: raftkvctl config apply"
-                            + differences.stream()
-                                    .map(difference -> " --set " + difference.key() + "="
-                                            + (isShellSafe(mostCommonValue(difference))
-                                                    ? mostCommonValue(difference)
-                                                    : "VALUE"))
-                                    .collect(Collectors.joining())
-                            + nodeOption(differences.stream()
-                                    .flatMap(difference -> outlierNodes(difference).stream())
-                                    .distinct()
-                                    .toList()),
+                    alignmentRemedy(differences),
                     "config-diff"));
         }
         return findings;
+    }
+
+    private static String alignmentRemedy(List<SettingDifference> differences) {
+        // Secrets differ during a rotation, and must never appear on a command line.
+        if (differences.stream()
+                .anyMatch(difference -> difference.key().matches("auth\\.(jwt_secret|cluster_token)(_also)?"))) {
+            return "complete the secret rotation: raftkvctl runbook show secret";
+        }
+        return "raftkvctl config diff; then, for example: raftkvctl config apply"
+                + differences.stream()
+                        .map(difference -> " --set " + difference.key() + "="
+                                + (isShellSafe(mostCommonValue(difference)) ? mostCommonValue(difference) : "VALUE"))
+                        .collect(Collectors.joining())
+                + nodeOption(differences.stream()
+                        .flatMap(difference -> outlierNodes(difference).stream())
+                        .distinct()
+                        .toList());
     }
 
     /** Returns a {@code --node} option if only one node needs the change, so that the others are not restarted. */

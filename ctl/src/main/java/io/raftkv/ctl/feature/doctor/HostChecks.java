@@ -87,7 +87,9 @@ final class HostChecks {
                                 .orElse("");
         Optional<String> remedy = node.exitMessage().flatMap(ExitReason::remedy);
         String replacement = "raftkvctl replace " + id;
-        if (remedy.filter(text -> text.contains(replacement)).isPresent() && !isSingleNode()) {
+        if (remedy.filter(text -> text.contains(replacement)).isPresent()
+                && !isSingleNode()
+                && !exitedForLackOfSpace()) {
             findings.add(DoctorFinding.failure(
                     "SERVICE_DOWN",
                     id,
@@ -123,6 +125,9 @@ final class HostChecks {
 
     /** Returns the manual action that is required before the service can start, if any. */
     private Optional<String> startPrerequisite(NodeEntry entry) {
+        if (exitedForLackOfSpace()) {
+            return Optional.of("free disk space on the node's host, without deleting the node's own files");
+        }
         return node.host()
                 .filter(host -> host.fact("LoadState").filter("masked"::equals).isPresent())
                 .map(host -> "unmask the service: " + host.byHand().apply("systemctl unmask " + entry.serviceName()))
@@ -131,6 +136,13 @@ final class HostChecks {
                         .map(exitReason -> CONFIG_ERROR.matcher(exitReason.cause()))
                         .filter(Matcher::matches)
                         .map(match -> "correct " + match.group(1) + " on the node's host"));
+    }
+
+    /** Uses the cause instead of the remedy, because agents before 1.3 advise replacing the node. */
+    private boolean exitedForLackOfSpace() {
+        return node.exitMessage()
+                .filter(reason -> reason.cause().contains("No space left on device"))
+                .isPresent();
     }
 
     /** Returns whether no other member has a copy of this node's data. */

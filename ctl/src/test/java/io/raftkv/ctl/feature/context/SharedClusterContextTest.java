@@ -247,6 +247,18 @@ final class SharedClusterContextTest {
     }
 
     @Test
+    void shouldNotAdviseSettingASecretOnTheCommandLine() {
+        succeed("alice", "remove node4 --yes");
+        IntStream.rangeClosed(1, 3)
+                .forEach(n ->
+                        cluster.node(n).configure("auth.jwt_secret_also", n == 1 ? "sha256:12" : null, "file", false));
+
+        assertThat(run("bob", "doctor --no-hosts").out())
+                .contains("complete the secret rotation")
+                .doesNotContain("--set");
+    }
+
+    @Test
     void shouldChangeOnlyTheSpecifiedSettings() {
         Context before = context("bob");
         succeed("bob", "context set --protect --ca /ca.pem --token-file /token --prometheus http://127.0.0.1:1");

@@ -369,6 +369,26 @@ final class DoctorChecksTest {
     }
 
     @Test
+    void shouldAdviseFreeingSpaceIfTheDiskIsTooFullToStart(@TempDir Path directory) throws IOException {
+        NodeFacts down = node(false, HEALTHY, Map.of(), ServiceState.FAILED);
+        ExitReason reason = new ExitReason(
+                "the snapshot cannot be used: No space left on device", Optional.of("raftkvctl replace node1"));
+        NodeFacts full = new NodeFacts(
+                down.status(),
+                down.metrics(),
+                down.recent(),
+                down.config(),
+                down.service(),
+                Optional.of(reason),
+                Optional.empty());
+
+        DoctorFinding finding = HostChecks.of(invocation(directory), full).get(0);
+
+        assertThat(finding.remedy()).startsWith("free disk space").endsWith("raftkvctl node start node1");
+        assertThat(finding.automaticFix()).isEmpty();
+    }
+
+    @Test
     void shouldFixDataOwnershipBeforeStartingService(@TempDir Path directory) throws IOException {
         Invocation invocation = invocation(directory);
         Map<String, String> host = Map.of("User", "raftkv", "owner", "root", "foreign", "/var/lib/raftkv/1.wal");
