@@ -21,6 +21,7 @@ import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 import org.rocksdb.TablePropertiesCollectorFactory;
 
 /** An open RocksDB with the native objects that must live as long as it does. */
@@ -75,8 +76,15 @@ final class RocksDatabase implements AutoCloseable {
         try {
             return new RocksDatabase(directory, options, readOnly);
         } catch (RocksDBException e) {
-            throw new KeySpaceException("cannot open the key space in " + directory + ": " + e.getMessage(), e);
+            throw new KeySpaceException(
+                    "cannot open the key space in " + directory + ": " + e.getMessage(), e, isOutOfSpace(e));
         }
+    }
+
+    /** RocksDB drops the subcode when it wraps an error, as it does if it cannot write its options file. */
+    static boolean isOutOfSpace(RocksDBException e) {
+        return (e.getStatus() != null && e.getStatus().getSubCode() == Status.SubCode.NoSpace)
+                || String.valueOf(e.getMessage()).contains("No space left on device");
     }
 
     RocksDB rocks() {

@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.util.List;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
@@ -152,7 +151,7 @@ public final class RocksKeySpace implements KeySpace {
         try (Checkpoint checkpoint = Checkpoint.create(database.rocks())) {
             checkpoint.createCheckpoint(target.toString());
         } catch (RocksDBException e) {
-            boolean outOfSpace = e.getStatus() != null && e.getStatus().getSubCode() == Status.SubCode.NoSpace;
+            boolean outOfSpace = RocksDatabase.isOutOfSpace(e);
             throw new KeySpaceException("checkpoint into " + target + " failed: " + e.getMessage(), e, outOfSpace);
         }
     }

@@ -57,6 +57,11 @@ public record PreparedNode(
         try {
             openState = RebuildableKeySpace.of(disk, directory, options, SnapshotPublisher.source(snapshot.get()));
         } catch (KeySpaceException e) {
+            if (e.isOutOfSpace()) {
+                throw new StartRefusedException(
+                        "the data disk is full: " + e.getMessage(),
+                        "free disk space without deleting the node's own files, and start the node again");
+            }
             throw unusableSnapshot(e.getMessage());
         }
         Optional<String> mismatch = snapshot.get().manifest().findMismatch(openState.header());

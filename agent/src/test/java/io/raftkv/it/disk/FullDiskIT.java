@@ -155,6 +155,24 @@ class FullDiskIT {
         requireEverything();
     }
 
+    @Test
+    @Tag("release-agent")
+    void shouldNotAdviseReplacingIntactDataWhenTheDiskIsTooFullToStart() throws IOException {
+        start("0");
+        write(20, 100);
+        assertThat(node.post("/admin/snapshot", "").status()).isEqualTo(200);
+        node.terminate();
+
+        // The copy of the snapshot still fits, but the files that RocksDB writes when it opens the copy do not.
+        disks.of(node).fillLeaving(44 * 1024);
+        assertThat(node.launch().awaitExit()).isIn(EXIT_NOT_STARTED, EXIT_FATAL);
+        assertThat(node.logTail()).contains("the data disk is full").doesNotContain("raftkvctl replace");
+
+        disks.of(node).makeRoom();
+        cluster.awaitReady(node.start());
+        requireEverything();
+    }
+
     /** Nothing is kept in reserve, and clients write until the last block is gone. */
     @Test
     void shouldLoseNoWritesWhenDiskFillsCompletely() throws IOException {
