@@ -87,7 +87,7 @@ public final class AgentException extends CtlException {
     private static String remedyFor(ErrorCode code) {
         return switch (code) {
             case UNAUTHENTICATED ->
-                "raftkvctl login, or provide a token with --token-file FILE or RAFTKVCTL_TOKEN_FILE";
+                "raftkvctl login --host NODE, or provide a token with --token-file FILE or RAFTKVCTL_TOKEN_FILE";
             case FORBIDDEN -> "use a token whose role or key prefixes permit this request";
             case TOKEN_NOT_FOUND -> "raftkvctl token list; for a JWT, add --jwt";
             case NO_LEADER -> "raftkvctl status   # shows which members are down";
