@@ -117,7 +117,7 @@ final class SetupScriptsTest {
         assertThat(release.status()).isOne();
         assertThat(releaseTags(release)).isNotEmpty().isEqualTo(releaseTags(verify("--system")));
         assertThat(release.output())
-                .contains("-Draftkv.rounds=prescribed", "-Draftkv.rounds=random")
+                .contains("-Draftkv.rounds=members", "-Draftkv.rounds=recovery", "-Draftkv.rounds=random")
                 .contains("FAILED: packaging/verify --release agent");
     }
 
