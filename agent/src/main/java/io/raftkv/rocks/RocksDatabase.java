@@ -76,15 +76,16 @@ final class RocksDatabase implements AutoCloseable {
         try {
             return new RocksDatabase(directory, options, readOnly);
         } catch (RocksDBException e) {
+            // RocksDB drops the subcode when it wraps an error, as it does if it cannot write its options file.
+            boolean outOfSpace =
+                    isOutOfSpace(e) || String.valueOf(e.getMessage()).contains("No space left on device");
             throw new KeySpaceException(
-                    "cannot open the key space in " + directory + ": " + e.getMessage(), e, isOutOfSpace(e));
+                    "cannot open the key space in " + directory + ": " + e.getMessage(), e, outOfSpace);
         }
     }
 
-    /** RocksDB drops the subcode when it wraps an error, as it does if it cannot write its options file. */
     static boolean isOutOfSpace(RocksDBException e) {
-        return (e.getStatus() != null && e.getStatus().getSubCode() == Status.SubCode.NoSpace)
-                || String.valueOf(e.getMessage()).contains("No space left on device");
+        return e.getStatus() != null && e.getStatus().getSubCode() == Status.SubCode.NoSpace;
     }
 
     RocksDB rocks() {
