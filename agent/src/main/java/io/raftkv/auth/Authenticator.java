@@ -63,7 +63,7 @@ public final class Authenticator {
      *
      * @param authorization the header value, or {@code null} if absent
      * @throws AuthException if credentials are present but invalid
-     * @throws ApiException with NOT_READY if the token is unknown and this node has not caught up
+     * @throws ApiException if the token is unknown and this node is fenced or has not caught up
      */
     public Caller authenticate(String authorization) throws AuthException {
         if (jwts.isEmpty()) {
@@ -91,6 +91,10 @@ public final class Authenticator {
     private Caller authenticateToken(String sha256) throws AuthException {
         Optional<StoredToken> found = tokenStore.find(sha256);
         if (found.isEmpty()) {
+            Optional<ApiException> fence = tokenStore.fenceRejection();
+            if (fence.isPresent()) {
+                throw fence.get();
+            }
             if (!tokenStore.isCaughtUp()) {
                 throw new ApiException(
                         ErrorCode.NOT_READY,

@@ -1,5 +1,6 @@
 package io.raftkv.auth;
 
+import io.raftkv.api.ApiException;
 import io.raftkv.api.access.SecretOrigin;
 import io.raftkv.api.access.StoredToken;
 import java.util.Optional;
@@ -28,6 +29,11 @@ public interface TokenLookup {
     /** Returns false during startup, when an unknown token may still be in unapplied log entries. */
     default boolean isCaughtUp() {
         return true;
+    }
+
+    /** Returns the reason if this node is fenced. A fenced node has stopped replicating, so it can lack valid tokens. */
+    default Optional<ApiException> fenceRejection() {
+        return Optional.empty();
     }
 
     /** Returns a counter that increases with every change that this node applies. */

@@ -192,7 +192,7 @@ public final class RunningNode implements AutoCloseable {
                 config.storage().reserveBytes());
         reserve.measure();
         directory.load(parts.state());
-        access = new ReplicatedTokenStore(self.nodeId(), self.clusterId().toString());
+        access = new ReplicatedTokenStore(self.nodeId(), self.clusterId().toString(), gate::fenceRejection);
         access.load(parts.state());
         PreservedTokens carried =
                 new PreservedTokens(parts.disk(), config.storage().dataDir());

@@ -3,8 +3,14 @@ package io.raftkv.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkv.api.ApiException;
+import io.raftkv.api.HealthProblem;
 import io.raftkv.api.Role;
 import io.raftkv.api.access.Grant;
+import io.raftkv.api.access.TokenSecretFormat;
+import io.raftkv.node.cluster.NotServingReason;
+import io.raftkv.node.cluster.ServingGate;
+import io.raftkv.node.token.ReplicatedTokenStore;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -173,5 +179,21 @@ final class AuthenticatorTest {
 
         assertThat(off.authenticate(null).hasRole(Role.ADMIN)).isTrue();
         assertThat(off.authenticate("Bearer nonsense").hasRole(Role.ADMIN)).isTrue();
+    }
+
+    @Test
+    void shouldReportTheFenceInsteadOfCallingAnUnknownTokenInvalid() {
+        ServingGate gate = new ServingGate();
+        ReplicatedTokenStore store = new ReplicatedTokenStore("node1", "c", gate::fenceRejection);
+        store.markCaughtUp();
+        Authenticator node = Tokens.authenticator(store);
+        String unknown = "Bearer " + TokenSecretFormat.random();
+        assertThatThrownBy(() -> node.authenticate(unknown)).isInstanceOf(AuthException.class);
+
+        gate.close(NotServingReason.REMOVED, new HealthProblem("removed", "this node was removed"));
+
+        assertThatThrownBy(() -> node.authenticate(unknown))
+                .isInstanceOf(ApiException.class)
+                .hasMessage("this node was removed");
     }
 }

@@ -272,7 +272,7 @@ public final class SteppedNode {
     }
 
     public void remove(String nodeId) {
-        asLeader(gate.removalRejection(), () -> removal.remove(new RemoveRequest(nodeId, null)));
+        asLeader(gate.fenceRejection(), () -> removal.remove(new RemoveRequest(nodeId, null)));
     }
 
     /** The highest boot counter that this node's state holds of a member, 0 for none. */

@@ -63,7 +63,7 @@ public final class ServingGate {
      * Returns the same error as {@link #faultRejection}, except on a suspended node, which must be able to remove the
      * member that caused the suspension.
      */
-    public Optional<ApiException> removalRejection() {
+    public Optional<ApiException> fenceRejection() {
         return firstRejection(NotServingReason::fences);
     }
 

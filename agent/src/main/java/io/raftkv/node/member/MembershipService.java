@@ -95,7 +95,7 @@ public final class MembershipService implements ClusterService {
 
     @Override
     public CompletableFuture<RemoveResponse> remove(RemoveRequest request, OptionalLong lease) {
-        return onLeader(gate.removalRejection(), () -> leases.require(lease), () -> removal.remove(request));
+        return onLeader(gate.fenceRejection(), () -> leases.require(lease), () -> removal.remove(request));
     }
 
     @Override

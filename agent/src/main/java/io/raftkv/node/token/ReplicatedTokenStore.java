@@ -1,5 +1,6 @@
 package io.raftkv.node.token;
 
+import io.raftkv.api.ApiException;
 import io.raftkv.api.access.JwtRevocation;
 import io.raftkv.api.access.SecretOrigin;
 import io.raftkv.api.access.StoredToken;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -36,6 +38,7 @@ public final class ReplicatedTokenStore implements SystemRecordCache, TokenLooku
 
     private final String nodeId;
     private final String clusterId;
+    private final Supplier<Optional<ApiException>> fenceRejection;
     private final long sinceMillis = System.currentTimeMillis();
     private final Map<String, Long> lastUsedMillis = new ConcurrentHashMap<>();
     private volatile Records records = new Records();
@@ -94,9 +97,10 @@ public final class ReplicatedTokenStore implements SystemRecordCache, TokenLooku
         }
     }
 
-    public ReplicatedTokenStore(String nodeId, String clusterId) {
+    public ReplicatedTokenStore(String nodeId, String clusterId, Supplier<Optional<ApiException>> fenceRejection) {
         this.nodeId = nodeId;
         this.clusterId = clusterId;
+        this.fenceRejection = fenceRejection;
     }
 
     @Override
@@ -133,6 +137,11 @@ public final class ReplicatedTokenStore implements SystemRecordCache, TokenLooku
     @Override
     public boolean isCaughtUp() {
         return current;
+    }
+
+    @Override
+    public Optional<ApiException> fenceRejection() {
+        return fenceRejection.get();
     }
 
     @Override

@@ -79,7 +79,7 @@ final class NodeFencerTest {
 
         assertThat(node.gate.rejection()).isPresent();
         assertThat(node.gate.rejection().get().getMessage()).contains("raftkvctl remove node2");
-        assertThat(node.gate.removalRejection()).isEmpty();
+        assertThat(node.gate.fenceRejection()).isEmpty();
         assertThat(node.gate.faultRejection()).isPresent();
 
         node.remove("node3");
@@ -116,7 +116,7 @@ final class NodeFencerTest {
     void shouldStaySuspendedAfterRestartUntilHigherEpochIsResolved() {
         node.fence.restoreSuspension(List.of(new HigherEpochMember("node2", 7)));
         assertThat(node.gate.isClosed(NotServingReason.SUSPENDED)).isTrue();
-        assertThat(node.gate.removalRejection()).isEmpty();
+        assertThat(node.gate.fenceRejection()).isEmpty();
         assertThat(node.engineStopped).isFalse();
 
         node.introductions.onResponse(from("node3").leads().hello());

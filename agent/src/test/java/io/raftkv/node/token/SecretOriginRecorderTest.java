@@ -17,7 +17,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class SecretOriginRecorderTest {
-    private final ReplicatedTokenStore store = new ReplicatedTokenStore("node1", "c");
+    private final ReplicatedTokenStore store = new ReplicatedTokenStore("node1", "c", Optional::empty);
     private long nowMillis;
 
     private SecretOriginRecorder recorder() {
@@ -90,7 +90,7 @@ final class SecretOriginRecorderTest {
     @Test
     void shouldPreserveOriginsAcrossARestore() {
         Caller bob = create("bob", jwt("bob"));
-        ReplicatedTokenStore restored = new ReplicatedTokenStore("node1", "c");
+        ReplicatedTokenStore restored = new ReplicatedTokenStore("node1", "c", Optional::empty);
 
         apply(restored, restored.forNewEpoch(Optional.of(store.list(1, true))));
 
