@@ -14,7 +14,6 @@ import io.raftkv.ctl.base.output.CtlException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -83,7 +82,13 @@ public final class RequestSender {
         AgentException leaderless = null;
         for (int round = 0; round < ROUNDS_MAX; round++) {
             boolean anyResponded = false;
-            for (int chosen : withResponsiveFirst(attemptOrder(), deadline)) {
+            List<Integer> order = attemptOrder();
+            for (int position = 0; position < order.size(); position++) {
+                int chosen = order.get(position);
+                if (position < endpoints.size() - 1 && probeTimesOut(endpoints.get(chosen), deadline)) {
+                    order.add(chosen); // Retried last, without a probe, in case it is only slow.
+                    continue;
+                }
                 try {
                     if (leaderless != null && !reportsLeader(endpoints.get(chosen), authorized, deadline)) {
                         throw leaderless;
@@ -128,20 +133,8 @@ public final class RequestSender {
     }
 
     /**
-     * Moves leading endpoints that do not respond to the end. A frozen host still accepts connections, so a request to it
-     * would use up the whole timeout, and a write could not be retried elsewhere.
+     * Probes an endpoint unless it has already responded. A frozen host still accepts connections, so a request to it would use up the whole timeout, and a write could not be retried elsewhere. The request reuses the probe's connection.
      */
-    private List<Integer> withResponsiveFirst(List<Integer> order, Deadline deadline) {
-        int skipped = 0;
-        while (skipped < order.size() - 1 && probeTimesOut(endpoints.get(order.get(skipped)), deadline)) {
-            skipped++;
-        }
-        List<Integer> rotated = new ArrayList<>(order);
-        Collections.rotate(rotated, -skipped);
-        return rotated;
-    }
-
-    /** Probes an endpoint unless it has already responded. The request then reuses the probe's connection. */
     private boolean probeTimesOut(Endpoint endpoint, Deadline deadline) {
         if (transport.hasIdleConnection(endpoint)) {
             return false;

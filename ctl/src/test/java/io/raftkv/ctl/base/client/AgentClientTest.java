@@ -36,11 +36,12 @@ final class AgentClientTest {
     }
 
     @Test
-    void shouldFailOverFromAHostThatAcceptsConnectionsButIsFrozen() throws Exception {
+    void shouldFailOverPastAStoppedHostAndAFrozenHost() throws Exception {
         try (FakeCluster cluster = FakeCluster.of(1);
                 ServerSocket frozen = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
                 AgentClient client = client(
                         Duration.ofSeconds(6),
+                        "http://127.0.0.1:1", // Refuses connections.
                         "http://127.0.0.1:" + frozen.getLocalPort(),
                         cluster.node(1).url())) {
             assertThat(client.health().nodeId()).isEqualTo("node1");
