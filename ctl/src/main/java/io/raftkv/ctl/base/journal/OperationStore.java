@@ -137,8 +137,7 @@ public final class OperationStore {
                 ExitCode.REFUSED,
                 description + " was interrupted and is not finished; nothing was changed",
                 "raftkvctl op resume " + other.id() + ", or raftkvctl op abort " + other.id()
-                        + "; if both fail, close it without a rollback: raftkvctl op abort --as-it-stands "
-                        + other.id());
+                        + "; if both fail: raftkvctl runbook show interrupted");
     }
 
     /**

@@ -305,7 +305,7 @@ final class ClusterChecks {
         // Secrets differ during a rotation, and must never appear on a command line.
         if (differences.stream()
                 .anyMatch(difference -> difference.key().matches("auth\\.(jwt_secret|cluster_token)(_also)?"))) {
-            return "complete the secret rotation: raftkvctl runbook show secret";
+            return "complete the secret rotation if one is in progress, or else rotate the secrets: raftkvctl runbook show secret";
         }
         return "raftkvctl config diff; then, for example: raftkvctl config apply"
                 + differences.stream()

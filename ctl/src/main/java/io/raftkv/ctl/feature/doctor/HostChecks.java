@@ -126,7 +126,8 @@ final class HostChecks {
     /** Returns the manual action that is required before the service can start, if any. */
     private Optional<String> startPrerequisite(NodeEntry entry) {
         if (exitedForLackOfSpace()) {
-            return Optional.of("free disk space on the node's host, without deleting the node's own files");
+            return Optional.of(
+                    "free disk space on the node's host if it is still full, without deleting the node's own files");
         }
         return node.host()
                 .filter(host -> host.fact("LoadState").filter("masked"::equals).isPresent())
