@@ -6,6 +6,7 @@ import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.journal.OperatorIdentity;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Output;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,16 @@ public record HostRecorder(Cluster cluster, AgentClientProvider agents, Operator
 
     public void recordRemoved(String id) {
         recordRemovals(List.of(id), status -> null);
+    }
+
+    /** Records removals that have no record yet, because the command was interrupted right after the membership change. */
+    public void recordMissedRemovals(List<String> ids) {
+        List<String> missed = new ArrayList<>();
+        update("the cluster did not record who removed " + String.join(", ", ids), (status, records) -> {
+            missed.addAll(ids);
+            missed.removeAll(records.removals().keySet());
+        });
+        missed.forEach(this::recordRemoved);
     }
 
     /** Records the nodes that a quorum recovery left out. */

@@ -179,11 +179,15 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
         }
     }
 
-    /** Records the new members' hosts, and deletes the copied binaries that are no longer needed. */
+    /** Records the hosts of the new and the removed members, and deletes the copied binaries that are no longer needed. */
     @Override
     public void cleanUp(Operation ended) {
         MemberChangeParameters change = ended.parameters(MemberChangeParameters.class);
         invocation.hostRecords().record(change.joiningEntries());
+        if (!change.departures().isEmpty()
+                && rebuild(ended).steps().stream().anyMatch(MemberRemovalStep.class::isInstance)) {
+            invocation.hostRecords().recordMissedRemovals(change.leavingIds());
+        }
         tidy(change);
     }
 

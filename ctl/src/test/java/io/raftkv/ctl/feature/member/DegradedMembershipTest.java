@@ -169,6 +169,19 @@ final class DegradedMembershipTest {
     }
 
     @Test
+    void shouldRecordARemovalThatAnInterruptedCommandDidNotRecord() throws IOException {
+        hosts.program("bin/systemctl", "#!/bin/sh\necho ActiveState=inactive; [ $1 != is-enabled ]\n");
+        run(ExitCode.OK, "remove node4 --yes");
+        cluster.records()
+                .put("host/node4", new HostRecord("node4:7000", "host4", null, "raftkv", "/srv/kv", null, null));
+
+        run(ExitCode.OK, "remove node4 --wipe --yes");
+
+        cluster.node(4).stopReplicating(HealthProblem.REMOVED);
+        assertThat(run(ExitCode.UNHEALTHY, "doctor --no-hosts")).contains("raftkvctl replace node4");
+    }
+
+    @Test
     void shouldIgnoreInvalidHostRecord() {
         loseNode4("not a host");
 
