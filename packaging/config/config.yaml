@@ -36,6 +36,7 @@ raft:
   # node_id: node1             # default: the host name
   raft_addr: ":7000"
   # join_addr: ""
+  # initial_members: ""        # instead of bootstrap and join_addr; see raftkvctl cluster init
   bootstrap: false
   # advertise_addr: node1:7000 # default: raft_addr, or the host name
   election_timeout: 1000ms     # the same on all nodes

@@ -19,6 +19,7 @@ import io.raftkv.http.LazyDefaultClientTls;
 import io.raftkv.http.PortCertificateMonitor;
 import io.raftkv.http.server.EndpointServices;
 import io.raftkv.http.server.HttpServer;
+import io.raftkv.http.server.InitEndpoint;
 import io.raftkv.http.server.StartupServer;
 import io.raftkv.metrics.Metrics;
 import io.raftkv.metrics.SnapshotTrigger;
@@ -27,10 +28,13 @@ import io.raftkv.node.NodeListener;
 import io.raftkv.node.NodeResources;
 import io.raftkv.node.RunningNode;
 import io.raftkv.node.WalCounters;
+import io.raftkv.node.bootstrap.InitService;
 import io.raftkv.node.bootstrap.NodeStartup;
 import io.raftkv.node.bootstrap.PeerClient;
 import io.raftkv.node.bootstrap.PreparedNode;
 import io.raftkv.node.bootstrap.StartRefusedException;
+import io.raftkv.node.bootstrap.StartupWaitListener;
+import io.raftkv.node.bootstrap.StartupWaitState;
 import io.raftkv.node.bootstrap.StoredIdentity;
 import io.raftkv.node.cluster.BootIdCodec;
 import io.raftkv.node.cluster.NodeIdentity;
@@ -223,13 +227,17 @@ final class Agent {
             WalListener walListener)
             throws StartRefusedException, IOException, InterruptedException {
         try (StartupServer port = new StartupServer(config, certificates.http())) {
-            return NodeStartup.prepare(
-                    config,
-                    disk,
-                    contacts,
-                    build.version(),
-                    walListener,
-                    (state, reason) -> port.reportStatus(state.name().toLowerCase(Locale.ROOT), reason));
+            return NodeStartup.prepare(config, disk, contacts, build.version(), walListener, new StartupWaitListener() {
+                @Override
+                public void onWaiting(StartupWaitState state, String reason) throws IOException, InterruptedException {
+                    port.reportStatus(state.name().toLowerCase(Locale.ROOT), reason);
+                }
+
+                @Override
+                public void onInitializable(InitService service) {
+                    port.serve(new InitEndpoint(service, authenticator(config, TokenLookup.NONE)));
+                }
+            });
         }
     }
 

@@ -6,6 +6,7 @@ import io.raftkv.config.AuditConfig;
 import io.raftkv.config.AuthConfig;
 import io.raftkv.config.CacheConfig;
 import io.raftkv.config.EffectiveSetting;
+import io.raftkv.config.InitialMembers;
 import io.raftkv.config.LimitsConfig;
 import io.raftkv.config.ListenAddress;
 import io.raftkv.config.LoadedConfig;
@@ -123,6 +124,7 @@ public final class TestServer implements AutoCloseable {
                         any,
                         "127.0.0.1:7000",
                         List.of(),
+                        InitialMembers.NONE,
                         false,
                         0,
                         Duration.ofSeconds(1),

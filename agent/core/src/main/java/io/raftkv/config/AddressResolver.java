@@ -2,12 +2,13 @@ package io.raftkv.config;
 
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Resolves a node's listen, advertised and join addresses from its settings. */
 final class AddressResolver {
@@ -77,26 +78,41 @@ final class AddressResolver {
     }
 
     /** Returns the base URLs of the members to send join requests to, excluding this node. */
-    List<String> joinUrls(String self, String nodeId, String scheme) {
-        List<String> urls = new ArrayList<>();
-        Set<String> ownNames = Set.copyOf(List.of(
-                hostOf(self.substring(self.indexOf("://") + 3)),
-                nodeId.toLowerCase(Locale.ROOT),
-                host.name().toLowerCase(Locale.ROOT)));
-        String ownPort = self.substring(self.lastIndexOf(':') + 1);
-        for (String element : settings.elements(ConfigKeys.JOIN_ADDR)) {
+    List<String> joinUrls(InitialMembers initialMembers, String self, String nodeId, String scheme) {
+        return Stream.concat(baseUrls(ConfigKeys.JOIN_ADDR, scheme).stream(), initialMembers.urls().stream())
+                .filter(url -> !isSelf(url, self, nodeId))
+                .distinct()
+                .toList();
+    }
+
+    InitialMembers initialMembers(String self, String nodeId, String scheme) {
+        List<String> urls = baseUrls(ConfigKeys.INITIAL_MEMBERS, scheme);
+        return new InitialMembers(
+                urls, urls.stream().filter(url -> isSelf(url, self, nodeId)).findFirst());
+    }
+
+    private List<String> baseUrls(ConfigKey<String> key, String scheme) {
+        Set<String> urls = new LinkedHashSet<>();
+        for (String element : settings.elements(key)) {
             try {
-                String url = JoinAddress.baseUrl(element, scheme);
-                String authority = url.substring(url.indexOf("://") + 3);
-                boolean isSelf = authority.endsWith(":" + ownPort) && ownNames.contains(hostOf(authority));
-                if (!isSelf && !urls.contains(url)) {
-                    urls.add(url);
-                }
+                urls.add(JoinAddress.baseUrl(element, scheme));
             } catch (IllegalArgumentException e) {
-                settings.addProblem(ConfigKeys.JOIN_ADDR, e.getMessage());
+                settings.addProblem(key, e.getMessage());
             }
         }
-        return urls;
+        return List.copyOf(urls);
+    }
+
+    private boolean isSelf(String url, String self, String nodeId) {
+        List<String> ownNames = List.of(
+                hostOf(authorityOf(self)),
+                nodeId.toLowerCase(Locale.ROOT),
+                host.name().toLowerCase(Locale.ROOT));
+        return url.endsWith(self.substring(self.lastIndexOf(':'))) && ownNames.contains(hostOf(authorityOf(url)));
+    }
+
+    private static String authorityOf(String url) {
+        return url.substring(url.indexOf("://") + 3);
     }
 
     private String hostOrDefault(String configured) {

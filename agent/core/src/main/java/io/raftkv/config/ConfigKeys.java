@@ -148,6 +148,12 @@ final class ConfigKeys {
             text -> text,
             "member or list of members to join through, each as a `/cluster/join` URL, base URL or"
                     + " host:port; the node skips its own address");
+    static final ConfigKey<String> INITIAL_MEMBERS = derived(
+            "raft.initial_members",
+            "none",
+            text -> text,
+            "HTTP addresses of the initial members, in the same order on all nodes; empty nodes [wait for"
+                    + " initialization](start-rules.md#initial-members)");
     static final ConfigKey<Boolean> BOOTSTRAP = key(
             "raft.bootstrap",
             "false",
@@ -356,7 +362,7 @@ final class ConfigKeys {
             DATA_DIR, AUDIT_DIR, TLS_CERTIFICATE, TLS_KEY, TLS_CA, RAFT_TLS_CERTIFICATE, RAFT_TLS_KEY, RAFT_TLS_CA);
 
     /** Keys that accept one value or a list. */
-    static final Set<String> LISTS = Set.of(JOIN_ADDR.name(), NAMES.name());
+    static final Set<String> LISTS = Set.of(JOIN_ADDR.name(), INITIAL_MEMBERS.name(), NAMES.name());
 
     /** Keys that hold secrets. Every byte is significant, so their values are never trimmed. */
     private static final Set<String> SECRETS =

@@ -226,17 +226,22 @@ public final class ConfigLoader {
         String nodeId = settings.optional(NODE_ID).orElseGet(this::hostAsNodeId);
         ListenAddress listen = addressResolver.listenAddress(RAFT_ADDR);
         String advertised = addressResolver.advertisedRaft();
+        InitialMembers initialMembers = addressResolver.initialMembers(advertiseHttp, nodeId, scheme);
         RaftConfig raft = new RaftConfig(
                 settings.value(RAFT_ENABLED),
                 nodeId,
                 listen,
                 advertised,
-                addressResolver.joinUrls(advertiseHttp, nodeId, scheme),
+                addressResolver.joinUrls(initialMembers, advertiseHttp, nodeId, scheme),
+                initialMembers,
                 settings.value(BOOTSTRAP),
                 settings.value(SNAPSHOT_BANDWIDTH),
                 settings.value(ELECTION_TIMEOUT),
                 TlsConfigReader.RAFT.read(settings),
                 TlsConfigReader.peerName(settings, advertised));
+        if (initialMembers.isSet() && !raft.enabled()) {
+            settings.addProblem(ConfigKeys.INITIAL_MEMBERS, "requires raft.enabled: true");
+        }
         if (listen.port() == 0) {
             settings.addProblem(RAFT_ADDR, "needs a fixed port, because members store it");
         }

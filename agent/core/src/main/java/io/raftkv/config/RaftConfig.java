@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param raftAddr the listen address
  * @param advertiseAddr the {@code host:port} that identifies this node to other members; compared without DNS
  *     resolution
- * @param joinAddr the base URLs to send join requests to; empty if not set
+ * @param joinAddr the base URLs to send join requests to, including the other initial members
  * @param peerName the name that every member's certificate must contain
  */
 public record RaftConfig(
@@ -20,6 +20,7 @@ public record RaftConfig(
         ListenAddress raftAddr,
         String advertiseAddr,
         List<String> joinAddr,
+        InitialMembers initialMembers,
         boolean bootstrap,
         long snapshotBandwidthBytes,
         Duration electionTimeout,

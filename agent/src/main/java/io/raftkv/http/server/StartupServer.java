@@ -1,9 +1,11 @@
 package io.raftkv.http.server;
 
 import io.raftkv.api.ApiError;
+import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.HealthProblem;
 import io.raftkv.api.Json;
+import io.raftkv.api.cluster.InitStatus;
 import io.raftkv.api.node.HealthResponse;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.http.ConsulError;
@@ -34,7 +36,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Serves the HTTP port while a starting node waits for other nodes. {@code /health} and {@code /ready} return 503 with
- * the reason, and all other requests are rejected as not ready. It stops before {@link HttpServer} starts.
+ * the reason, and all other requests except those to the {@link InitEndpoint} are rejected as not ready. It stops before {@link HttpServer} starts.
  */
 public final class StartupServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StartupServer.class);
@@ -45,6 +47,7 @@ public final class StartupServer implements AutoCloseable {
     private final RequestIdGenerator requestIdGenerator = new RequestIdGenerator();
     private final AcceptedChannels accepted = new AcceptedChannels();
     private volatile HealthResponse health;
+    private volatile InitEndpoint init;
     private Server server;
 
     /** Creates the server, which does not listen until a status is reported. */
@@ -66,6 +69,10 @@ public final class StartupServer implements AutoCloseable {
         if (server == null) {
             server = startServer();
         }
+    }
+
+    public void serve(InitEndpoint endpoint) {
+        init = endpoint;
     }
 
     private Server startServer() throws IOException, InterruptedException {
@@ -127,7 +134,7 @@ public final class StartupServer implements AutoCloseable {
         }
     }
 
-    /** Responds identically to all callers, because a node without a cluster cannot check permissions. */
+    /** Reports the same status to all callers, because a node without a cluster cannot check permissions. */
     private final class NotReadyHandler extends Handler.Abstract.NonBlocking {
         @Override
         public boolean handle(Request request, Response response, Callback callback) throws IOException {
@@ -136,6 +143,23 @@ public final class StartupServer implements AutoCloseable {
                     (RawTargetConnection) request.getConnectionMetaData().getConnection();
             String path = connection.target().replaceAll("^https?://[^/]*|\\?.*", "");
             String requestId = requestIdGenerator.resolve(request.getHeaders().get(Exchange.REQUEST_ID));
+            response.getHeaders().put(Exchange.JSON);
+            response.getHeaders().put(Exchange.REQUEST_ID, requestId);
+            if (init != null && InitStatus.PATH.equals(path)) {
+                init.handle(request.getMethod(), connection.target().replaceFirst("^[^?]*", ""), request.getHeaders())
+                        .whenComplete((status, failure) -> {
+                            Object result = status;
+                            if (failure instanceof ApiException error) {
+                                response.setStatus(error.code().httpStatus());
+                                result = new ApiError(
+                                        error.getMessage(), error.code().name(), requestId, null);
+                            }
+                            // The real server replaces this one after a bootstrap.
+                            response.getHeaders().put(HttpHeader.CONNECTION, "close");
+                            response.write(true, ByteBuffer.wrap(Json.bytes(result)), callback);
+                        });
+                return true;
+            }
             Object body = "/health".equals(path) || "/ready".equals(path)
                     ? current
                     : new ApiError(
@@ -146,14 +170,12 @@ public final class StartupServer implements AutoCloseable {
                             null);
             byte[] content = Json.mapper().writeValueAsBytes(body);
             response.setStatus(ErrorCode.NOT_READY.httpStatus());
-            response.getHeaders().put(Exchange.JSON);
             if (ConsulProtocol.handles(path) && body instanceof ApiError error) {
                 ConsulError translated = ConsulError.of(ErrorCode.NOT_READY, error.error(), false);
                 content = translated.body();
                 response.setStatus(translated.status());
                 response.getHeaders().put(ConsulError.TEXT);
             }
-            response.getHeaders().put(Exchange.REQUEST_ID, requestId);
             response.getHeaders().put(HttpHeader.RETRY_AFTER, RETRY_AFTER_SECONDS);
             response.getHeaders().put(HttpHeader.CONTENT_LENGTH, content.length);
             response.write(true, ByteBuffer.wrap(content), callback);

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
@@ -16,15 +15,17 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends join requests to members until one accepts or rejects this node. */
+/** Sends this node's join requests to members. */
 final class ClusterJoiner {
     private static final Logger log = LoggerFactory.getLogger(ClusterJoiner.class);
-    private static final Duration INITIAL_BACKOFF = Duration.ofMillis(500);
+    private static final String WAITING_ADVICE =
+            ". For a new cluster, run raftkvctl cluster init. If data was lost, see raftkvctl runbook show containers";
+    private static final Duration RETRY_DELAY_AFTER_REJECTION = Duration.ofSeconds(5);
     /**
      * Kept short for nodes that start together with the bootstrap node, which first listens for three election
      * timeouts.
      */
-    private static final Duration MAX_BACKOFF = Duration.ofSeconds(1);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(20);
 
@@ -32,6 +33,7 @@ final class ClusterJoiner {
     private final Optional<UUID> formerCluster;
     private final AtomicFile instanceIdFile;
     private String lastFailure = "no member has responded yet";
+    private boolean rejected;
 
     /** @param formerCluster the cluster whose data is in the directory; any other cluster must reject this node */
     ClusterJoiner(StartupContext context, Optional<UUID> formerCluster) {
@@ -40,7 +42,9 @@ final class ClusterJoiner {
         this.instanceIdFile = new AtomicFile(context.disk(), context.directory().joining());
     }
 
-    AcceptedJoin join(Collection<String> urls) throws StartRefusedException, IOException, InterruptedException {
+    /** Tries each member once, and returns empty if the caller should retry after {@link #retryDelay}. */
+    Optional<AcceptedJoin> tryJoin(Collection<String> urls)
+            throws StartRefusedException, IOException, InterruptedException {
         String instanceId = instanceId();
         AgentConfig config = context.config();
         JoinRequest request = new JoinRequest(
@@ -54,29 +58,38 @@ final class ClusterJoiner {
                 null,
                 formerCluster.map(UUID::toString).orElse(null),
                 AgentFormats.READABLE);
-        Duration backoff = INITIAL_BACKOFF;
-        while (true) {
-            context.waiting()
-                    .onWaiting(
-                            StartupWaitState.JOINING,
-                            "trying to join through " + urls + "; last problem: " + lastFailure);
-            for (String url : List.copyOf(urls)) {
-                JoinOutcome attempt = attempt(url, request);
-                if (attempt instanceof JoinOutcome.Accepted accepted) {
-                    return new AcceptedJoin(accepted.response(), instanceId);
-                }
-                if (attempt instanceof JoinOutcome.Refused refused) {
-                    String[] parts = refused.reason().split("\\. Remedy: ", 2);
+        boolean hasInitialMembers = config.raft().initialMembers().isSet();
+        context.waiting()
+                .onWaiting(
+                        StartupWaitState.JOINING,
+                        "trying to join through " + urls + "; last problem: " + lastFailure
+                                + (hasInitialMembers ? WAITING_ADVICE : ""));
+        rejected = false;
+        for (String url : urls) {
+            JoinOutcome attempt = attempt(url, request);
+            if (attempt instanceof JoinOutcome.Accepted accepted) {
+                return Optional.of(new AcceptedJoin(accepted.response(), instanceId));
+            }
+            if (attempt instanceof JoinOutcome.Refused refused) {
+                String[] parts = refused.reason().split("\\. Remedy: ", 2);
+                if (!hasInitialMembers) {
                     throw new StartRefusedException(
                             "the cluster at " + url + " rejected the join request from "
                                     + config.raft().nodeId() + ": " + parts[0],
                             (parts.length > 1 ? parts[1] : "follow the advice in that response")
                                     + "; then start this node again. Nothing was changed here");
                 }
+                // Exiting would only cause a restart loop, in which the node could not report the reason.
+                recordFailure(url, refused.reason());
+                rejected = true;
+                break;
             }
-            Thread.sleep(backoff.toMillis());
-            backoff = backoff.multipliedBy(2).compareTo(MAX_BACKOFF) < 0 ? backoff.multipliedBy(2) : MAX_BACKOFF;
         }
+        return Optional.empty();
+    }
+
+    Duration retryDelay() {
+        return rejected ? RETRY_DELAY_AFTER_REJECTION : RETRY_DELAY;
     }
 
     /** Deletes the temporary instance ID file. Afterward, the ID is stored only in {@code raft/identity}, if at all. */
@@ -115,7 +128,9 @@ final class ClusterJoiner {
         return null;
     }
 
-    private void recordFailure(String url, String reason) {
+    private void recordFailure(String url, String message) {
+        // A waiting peer quotes its own last problem. Two such nodes would otherwise quote each other without limit.
+        String reason = String.valueOf(message).replaceFirst("(?s): trying to join through .*", "");
         log.info("cannot join yet, will retry url={} reason=\"{}\"", url, reason);
         lastFailure = url + ": " + reason;
     }

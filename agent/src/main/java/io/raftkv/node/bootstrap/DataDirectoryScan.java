@@ -35,6 +35,11 @@ record DataDirectoryScan(
         return new DataDirectoryScan(files, Optional.of(updated), termAndVote, snapshot, otherSnapshots, log);
     }
 
+    /** Returns whether the directory has neither a snapshot nor a WAL, usable or not. */
+    boolean isEmpty() {
+        return files.snapshots() == SnapshotDirStatus.ABSENT && log.isEmpty();
+    }
+
     /** Returns the highest epoch recorded anywhere in the data directory. */
     long highestEpoch() {
         long ofSnapshots = Stream.concat(

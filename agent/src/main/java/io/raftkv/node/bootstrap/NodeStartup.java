@@ -86,13 +86,16 @@ public final class NodeStartup {
     private static StartDecision decide(StartupContext context, DataDirectoryScan scan)
             throws IOException, InterruptedException {
         RaftConfig raft = context.config().raft();
+        boolean hasInitialMembers = raft.initialMembers().isSet();
+        // A restore over SSH sets raft.bootstrap, which must not create an empty cluster after a later disk loss.
+        boolean bootstrap = raft.bootstrap() && !(hasInitialMembers && scan.isEmpty());
         StartSettings settings = new StartSettings(
-                raft.enabled(), raft.bootstrap(), !raft.joinAddr().isEmpty());
+                raft.enabled(), bootstrap, hasInitialMembers || !raft.joinAddr().isEmpty());
         StartDecision localDecision =
                 StartRules.decide(scan.files(), settings, BootstrapCheckResult.none(), raft.nodeId());
         // A bootstrap node whose data was set aside, or that has started to join, fails only if there is no live
         // cluster to join.
-        boolean wantsToBootstrap = raft.bootstrap() || !raft.enabled();
+        boolean wantsToBootstrap = bootstrap || !raft.enabled();
         boolean mayJoin = scan.files().movedAway().isPresent() || scan.files().halfJoined();
         if (!(localDecision instanceof StartDecision.Found) && !(wantsToBootstrap && mayJoin)) {
             return localDecision;

@@ -1,8 +1,10 @@
 package io.raftkv.node.bootstrap;
 
+import io.raftkv.api.cluster.InitStatus;
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.api.cluster.PeerHello;
 import io.raftkv.api.node.VersionResponse;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Sends a starting node's HTTP requests to other agents. A future fails if the response is missing or invalid. */
@@ -30,4 +32,9 @@ public interface PeerClient {
 
     /** Requests to join. A rejection is a normal result; the future fails only for errors that may be transient. */
     CompletableFuture<JoinOutcome> join(String baseUrl, JoinRequest request);
+
+    /** Fetches a waiting node's status, which is empty if the node is already a member. Sends no credentials. */
+    default CompletableFuture<Optional<InitStatus>> initStatus(String baseUrl) {
+        return CompletableFuture.failedFuture(new IllegalStateException("no peers are contacted"));
+    }
 }

@@ -46,6 +46,8 @@ final class StartDecisionExecutor implements StartDecision.Visitor<PreparedNode>
     private final SnapshotStore snapshots;
     private final DataDirectoryScan found;
     private final ClusterJoiner joiner;
+    private final ClusterInitializer initializer;
+    private final StartupWaitListener waitListener;
     private final WalListener walListener;
     private final Quarantine quarantine;
     private final Instant now;
@@ -60,6 +62,8 @@ final class StartDecisionExecutor implements StartDecision.Visitor<PreparedNode>
         this.snapshots = snapshots;
         this.found = found;
         this.joiner = new ClusterJoiner(context, found.formerCluster());
+        this.initializer = new ClusterInitializer(context, found);
+        this.waitListener = context.waiting();
         this.walListener = context.walListener();
         this.now = environment.now();
         this.quarantine = new Quarantine(disk, directory, now);
@@ -131,7 +135,23 @@ final class StartDecisionExecutor implements StartDecision.Visitor<PreparedNode>
     public PreparedNode join(Join decision) throws StartRefusedException, IOException, InterruptedException {
         Set<String> urls = new LinkedHashSet<>(config.raft().joinAddr());
         urls.addAll(BootstrapCheck.targets(config, found));
-        AcceptedJoin acceptedJoin = joiner.join(urls);
+        if (config.raft().initialMembers().isSet()) {
+            waitListener.onInitializable(initializer);
+        }
+        while (true) {
+            Optional<AcceptedJoin> accepted = joiner.tryJoin(urls);
+            if (accepted.isPresent()) {
+                return completeJoin(accepted.get());
+            }
+            Optional<PreparedNode> initialized = initializer.awaitRequest(joiner.retryDelay(), this);
+            if (initialized.isPresent()) {
+                joiner.deleteInstanceIdFile();
+                return initialized.get();
+            }
+        }
+    }
+
+    private PreparedNode completeJoin(AcceptedJoin acceptedJoin) throws IOException {
         quarantine.move(disk.list(directory.snapshots()), "this node joined as a new member");
         quarantine.move(directory.logFiles(disk), "this node joined as a new member");
         StoredIdentity identity = newIdentity(

@@ -34,6 +34,12 @@ final class StartRules {
         return new StartRules(files, settings, peerCheck, nodeId).decision();
     }
 
+    /** Decides how a waiting node bootstraps on an operator's request. The caller checks that no cluster exists. */
+    static StartDecision decideInitialization(DataDirectoryFindings files, String nodeId) {
+        return new StartRules(files, new StartSettings(true, true, false), BootstrapCheckResult.none(), nodeId)
+                .bootstrapDecision();
+    }
+
     private StartDecision decision() {
         if (files.halfMoved()) {
             return interruptedRestore();
@@ -82,7 +88,8 @@ final class StartRules {
             return asBootstrapNode();
         }
         if (settings.joinAddrSet()) {
-            return new Join("rule 4: no raft/, and join_addr is set: this node joins as a new member" + setAsideText());
+            return new Join("rule 4: no raft/, and join_addr or initial_members is set: this node joins as a new member"
+                    + setAsideText());
         }
         return new Refuse(
                 5,

@@ -15,4 +15,7 @@ public interface StartupWaitListener {
      * @throws InterruptedException if the process is stopping
      */
     void onWaiting(StartupWaitState state, String reason) throws IOException, InterruptedException;
+
+    /** Called before the wait begins if an operator can initialize the cluster through this node. */
+    default void onInitializable(InitService service) {}
 }

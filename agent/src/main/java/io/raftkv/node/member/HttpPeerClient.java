@@ -2,6 +2,7 @@ package io.raftkv.node.member;
 
 import io.raftkv.api.ApiError;
 import io.raftkv.api.Json;
+import io.raftkv.api.cluster.InitStatus;
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.api.cluster.JoinResponse;
 import io.raftkv.api.cluster.PeerHello;
@@ -59,6 +60,16 @@ public final class HttpPeerClient implements PeerClient {
     public CompletableFuture<JoinOutcome> join(String baseUrl, JoinRequest request) {
         return post(calls.resolveConfiguredUrl(baseUrl) + "/cluster/join", request, JOIN_TIMEOUT)
                 .thenApply(HttpPeerClient::toJoinResult);
+    }
+
+    @Override
+    public CompletableFuture<Optional<InitStatus>> initStatus(String baseUrl) {
+        return send(calls.resolveConfiguredUrl(baseUrl) + InitStatus.PATH, HELLO_TIMEOUT, request -> {})
+                .thenApply(response -> switch (response.status) {
+                    case 200 -> Optional.of(read(response, InitStatus.class));
+                    case 404 -> Optional.empty();
+                    default -> fail(response);
+                });
     }
 
     private static JoinOutcome toJoinResult(RawResponse response) {

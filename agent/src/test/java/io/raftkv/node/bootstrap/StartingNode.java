@@ -1,5 +1,6 @@
 package io.raftkv.node.bootstrap;
 
+import io.raftkv.api.cluster.InitStatus;
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.api.cluster.JoinResponse;
 import io.raftkv.api.cluster.PeerHello;
@@ -33,6 +34,8 @@ public final class StartingNode {
     final Map<String, PeerHello> hellos = new HashMap<>();
     final List<PeerHello> asked = new ArrayList<>();
     final List<JoinRequest> joins = new ArrayList<>();
+    final Map<String, Optional<InitStatus>> initStatuses = new HashMap<>();
+    StartupWaitListener waitListener = StartupWaitListener.NONE;
     private Disk disk = new LocalDisk();
     JoinOutcome joinOutcome = new JoinOutcome.Refused("nobody said that this node may join");
 
@@ -62,7 +65,7 @@ public final class StartingNode {
     }
 
     public PreparedNode start() throws StartRefusedException, IOException, InterruptedException {
-        return NodeStartup.prepare(config(), disk, new World(), "test", WalListener.NONE, StartupWaitListener.NONE);
+        return NodeStartup.prepare(config(), disk, new World(), "test", WalListener.NONE, waitListener);
     }
 
     /** Starts it and lets it live. */
@@ -159,6 +162,13 @@ public final class StartingNode {
     }
 
     private final class World implements PeerClient {
+        @Override
+        public CompletableFuture<Optional<InitStatus>> initStatus(String baseUrl) {
+            return initStatuses.containsKey(baseUrl)
+                    ? CompletableFuture.completedFuture(initStatuses.get(baseUrl))
+                    : CompletableFuture.failedFuture(new IOException("connection refused"));
+        }
+
         @Override
         public synchronized CompletableFuture<PeerHello> hello(String baseUrl, PeerHello mine) {
             asked.add(mine);

@@ -10,6 +10,7 @@ import io.raftkv.api.access.TokenChangeResponse;
 import io.raftkv.api.access.TokensResponse;
 import io.raftkv.api.access.WhoAmIResponse;
 import io.raftkv.api.cluster.ConsulSettings;
+import io.raftkv.api.cluster.InitStatus;
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.api.cluster.JoinResponse;
 import io.raftkv.api.cluster.LeaderResponse;
@@ -269,6 +270,19 @@ public final class AgentClient implements Closeable {
     /** Returns the extent of the responding agent's log. */
     public WalResponse wal() {
         return get("/admin/wal", WalResponse.class);
+    }
+
+    /** Returns a waiting node's status. A member does not support this route. */
+    public InitStatus initStatus() {
+        return get(InitStatus.PATH, InitStatus.class);
+    }
+
+    /** Asks the first agent to bootstrap, without retries. */
+    public InitStatus initialize(boolean restored) {
+        String target = InitStatus.PATH + (restored ? InitStatus.RESTORED_QUERY : "");
+        return requestSender.json(
+                requestSender.sendOnce(new HttpCall("POST", target, withHeader(Map.of()), EMPTY_BODY), timeout),
+                InitStatus.class);
     }
 
     public JoinResponse join(JoinRequest request) {

@@ -19,7 +19,8 @@ import java.util.stream.Stream;
  */
 record AccessMigrationPhase(boolean closing, boolean withTls, SecurityStage stage) {
     /** The configuration keys that contain member URLs. */
-    private static final List<String> URL_KEYS = List.of("server.advertise_http", "raft.join_addr");
+    private static final List<String> URL_KEYS =
+            List.of("server.advertise_http", "raft.join_addr", "raft.initial_members");
 
     /** Returns the phases still needed to secure these nodes, in order. */
     static List<AccessMigrationPhase> toEnable(List<SecurityMode> nodes, boolean withTls) {

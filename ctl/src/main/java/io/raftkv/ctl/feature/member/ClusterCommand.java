@@ -7,5 +7,10 @@ import picocli.CommandLine.Command;
 @Command(
         name = "cluster",
         description = "Create or destroy a cluster, or list its members.",
-        subcommands = {ClusterNodesCommand.class, ClusterCreateCommand.class, ClusterDestroyCommand.class})
+        subcommands = {
+            ClusterNodesCommand.class,
+            ClusterCreateCommand.class,
+            ClusterInitCommand.class,
+            ClusterDestroyCommand.class
+        })
 public final class ClusterCommand extends GroupCommand {}

@@ -247,7 +247,7 @@ public final class RestoreOperation implements OperationKind {
         if (parameters.cluster() == null) {
             consequences.add("no lease is acquired: a stopped node's data directory is protected by its own lock");
             consequences.add("when you start the agent, it bootstraps a new epoch from this data; in a cluster,"
-                    + " it needs raft.bootstrap: true");
+                    + " it needs raft.bootstrap: true, or raft.initial_members and raftkvctl cluster init --restored");
         }
         if (parameters.cluster() != null) {
             excludedNodesNote(parameters).ifPresent(consequences::add);

@@ -72,8 +72,10 @@ public record NodeStartupConfig(NodeEntry node, String file, NextStartSettings n
 
     /** Returns the node's join settings. */
     public NodeJoinSettings joiner() {
-        List<String> joinUrls =
-                next.value("raft.join_addr").map(NodeStartupConfig::urls).orElse(null);
+        List<String> joinUrls = next.value("raft.join_addr")
+                .map(urls -> urls + "," + next.value("raft.initial_members").orElse(""))
+                .map(NodeStartupConfig::urls)
+                .orElse(null);
         return new NodeJoinSettings(node.id(), url(node), joinUrls, file);
     }
 
