@@ -20,6 +20,7 @@ import io.raftkv.ctl.base.cluster.Timeouts;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.HostService;
+import io.raftkv.ctl.base.host.SshAdvice;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.util.DaemonThreads;
 import java.nio.file.Path;
@@ -133,7 +134,8 @@ final class LiveCluster implements Cluster {
                     ExitCode.REFUSED,
                     id + " is not in the inventory of context "
                             + invocation.context().name() + ", so its host cannot be reached",
-                    ContextDrift.remedy(invocation.context().name())));
+                    SshAdvice.orWithoutSsh(
+                            ContextDrift.remedy(invocation.context().name()))));
         }
 
         @Override

@@ -4,6 +4,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.ContextDrift;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.host.SshAdvice;
 import io.raftkv.ctl.base.output.CtlException;
 import java.util.List;
 import picocli.CommandLine.Parameters;
@@ -29,11 +30,13 @@ public final class NodeArgument {
     public static NodeEntry entry(Context context, String id) {
         return context.node(id).orElseThrow(() -> {
             List<String> known = context.nodes().stream().map(NodeEntry::id).toList();
+            String remedy = "if " + id + " is a member: " + ContextDrift.remedy(context.name());
             return new CtlException(
                     ExitCode.NOT_FOUND,
                     "there is no node '" + id + "' in the inventory of context " + context.name(),
-                    (known.isEmpty() ? "" : "known nodes: " + String.join(", ", known) + "; ") + "if " + id
-                            + " is a member: " + ContextDrift.remedy(context.name()));
+                    known.isEmpty()
+                            ? SshAdvice.orWithoutSsh(remedy)
+                            : "known nodes: " + String.join(", ", known) + "; " + remedy);
         });
     }
 
@@ -47,7 +50,7 @@ public final class NodeArgument {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "context " + context.name() + " has no inventory, so its nodes' hosts are unknown",
-                    ContextDrift.remedy(context.name()));
+                    SshAdvice.orWithoutSsh(ContextDrift.remedy(context.name())));
         }
         return context.nodes();
     }

@@ -23,6 +23,7 @@ import io.raftkv.ctl.base.host.HostProblem;
 import io.raftkv.ctl.base.host.RemoteFile;
 import io.raftkv.ctl.base.host.ServiceState;
 import io.raftkv.ctl.base.host.ServiceStatus;
+import io.raftkv.ctl.base.host.SshAdvice;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.cli.Invocation;
@@ -276,7 +277,7 @@ final class MemberChangePlanner {
                     ExitCode.REFUSED,
                     "the inventory of context " + context.name()
                             + " has no running member to copy the configuration from",
-                    ContextDrift.remedy(context.name()));
+                    SshAdvice.orWithoutSsh(ContextDrift.remedy(context.name())));
         }
         NodeStatus node = candidates.get(0);
         NodeEntry entry = context.node(node.id()).orElseThrow();

@@ -13,6 +13,7 @@ import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.HostException;
 import io.raftkv.ctl.base.host.HostProblem;
 import io.raftkv.ctl.base.host.NodeFileAccess;
+import io.raftkv.ctl.base.host.SshAdvice;
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.journal.Procedure;
@@ -273,8 +274,9 @@ record PreparedRestore(
                 throw new CtlException(
                         ExitCode.USAGE,
                         "the inventory of '" + context.name() + "' has no nodes, so they cannot be stopped and started",
-                        "raftkvctl context add " + context.name()
-                                + " --replace --node id=ID,http=URL,ssh=HOST; or, for a stopped node on this machine: --data-dir DIR");
+                        SshAdvice.orWithoutSsh(
+                                "raftkvctl context add " + context.name()
+                                        + " --replace --node id=ID,http=URL,ssh=HOST; or, for a stopped node on this machine: --data-dir DIR"));
             }
             selection.without().forEach(id -> NodeArgument.entry(context, id));
             List<NodeEntry> chosen = selection.node() != null

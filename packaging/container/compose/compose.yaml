@@ -1,0 +1,63 @@
+# Three nodes and continuous backup on one machine; see runbooks/containers.md.
+# The cluster has neither TLS nor authentication, so its ports are published only on loopback.
+name: raftkv
+
+x-container: &container
+  image: ${IMAGE:-raftkv:local}
+  read_only: true
+  tmpfs: ["/tmp:exec,mode=1777"] # The agent loads Netty's native library from /tmp.
+  cap_drop: [ALL]
+  mem_limit: 1g
+  stop_grace_period: 60s
+
+x-node: &node
+  <<: *container
+  restart: unless-stopped
+  environment:
+    RAFTKV_RAFT__ENABLED: "true"
+    RAFTKV_RAFT__INITIAL_MEMBERS: &members http://raftkv-0:8080,http://raftkv-1:8080,http://raftkv-2:8080
+    RAFTKV_SERVER__NAMES: auto
+
+x-client: &client
+  <<: *container
+  healthcheck:
+    disable: true
+  environment:
+    RAFTKVCTL_ENDPOINTS: *members
+    RAFTKVCTL_REPO: /backup/raftkv
+  volumes: ["backup:/backup"]
+
+services:
+  raftkv-0:
+    <<: *node
+    hostname: raftkv-0
+    ports: ["127.0.0.1:8080:8080"]
+    volumes: ["data-0:/var/lib/raftkv"]
+
+  raftkv-1:
+    <<: *node
+    hostname: raftkv-1
+    ports: ["127.0.0.1:8081:8080"]
+    volumes: ["data-1:/var/lib/raftkv"]
+
+  raftkv-2:
+    <<: *node
+    hostname: raftkv-2
+    ports: ["127.0.0.1:8082:8080"]
+    volumes: ["data-2:/var/lib/raftkv"]
+
+  backup:
+    <<: *client
+    restart: unless-stopped
+    command: [raftkvctl, backup, follow, --keep-daily, "7", --yes]
+
+  # Runs the commands in functions.sh.
+  tools:
+    <<: *client
+    profiles: [tools]
+
+volumes:
+  data-0:
+  data-1:
+  data-2:
+  backup:
