@@ -2,7 +2,7 @@
 
 # What the tests need, and nothing besides: the first of them waits for it.
 PACKAGES=systemd,systemd-sysv,dbus,openssh-server,openssh-client,default-jre-headless,curl,jq,iproute2,iputils-ping,cron,\
-sudo,procps,rpm${LAB_PACKAGES:+,$LAB_PACKAGES}
+sudo,procps,rpm,tini${LAB_PACKAGES:+,$LAB_PACKAGES}
 
 root_file_system() { # root_file_system SUITE: prints its directory
     local directory=$LAB_STATE/base-$(echo "$1 $PACKAGES" | sha256sum | cut -c1-12)

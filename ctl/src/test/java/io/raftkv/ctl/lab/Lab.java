@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /** The systemd hosts of one test. Their root file systems are cached for the next run. */
 public final class Lab implements AutoCloseable {
-    static final Path PROJECT = Path.of("..").toAbsolutePath().normalize();
+    public static final Path PROJECT = Path.of("..").toAbsolutePath().normalize();
 
     private static final Path STATE = Path.of("/tmp/raftkv-lab-it");
     /** As the configuration for ssh names them. */
@@ -88,6 +88,11 @@ public final class Lab implements AutoCloseable {
         Lab lab = new Lab(settings);
         lab.run("down");
         return lab;
+    }
+
+    /** Returns the cached root file system of the Debian 13 hosts, which can serve as a base image. */
+    public static String rootFileSystem() throws Exception {
+        return new Lab(SETTINGS).require("rootfs", "trixie").strip();
     }
 
     /** Returns a package of this build, or from the directory in the property {@code raftkv.packages}. */
