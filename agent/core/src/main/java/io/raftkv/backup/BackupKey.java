@@ -43,7 +43,7 @@ public final class BackupKey {
     private static final int FILE_BYTES_MAX = 64 << 10;
     private static final int PAPER_GROUP = 4;
     private static final int PAPER_GROUPS_PER_LINE = 4;
-    private static final Set<PosixFilePermission> NON_OWNER_PERMISSIONS = PosixFilePermissions.fromString("---rwxrwx");
+    private static final int ROOT_UID = 0;
 
     private final byte[] secret;
     private final byte[] id;
@@ -92,11 +92,9 @@ public final class BackupKey {
         if (!Files.exists(file)) {
             throw new BackupKeyException("key file " + file + " does not exist");
         }
-        Set<PosixFilePermission> excessPermissions = new java.util.HashSet<>(Files.getPosixFilePermissions(file));
-        excessPermissions.retainAll(NON_OWNER_PERMISSIONS);
-        if (!excessPermissions.isEmpty()) {
+        if (isExposed(Files.getPosixFilePermissions(file), (int) Files.getAttribute(file, "unix:uid"))) {
             throw new BackupKeyException("other users can read the key file " + file + "; run chmod 600 " + file
-                    + ", and check who may have read it");
+                    + " (for a Kubernetes secret, set defaultMode: 0440), and check who may have read it");
         }
         if (Files.size(file) > FILE_BYTES_MAX) {
             throw new BackupKeyException(file + " is not a key file: it has more than " + FILE_BYTES_MAX + " bytes");
@@ -120,6 +118,15 @@ public final class BackupKey {
                         ? ", but has "
                                 + lettersAndDigits(text.substring(name.end())).length() + " letters and digits there"
                         : ""));
+    }
+
+    /**
+     * Returns whether a key file's permissions are too broad. As with PostgreSQL's private key, the group may read a
+     * file that root owns, because Kubernetes mounts secrets that way for an unprivileged process.
+     */
+    static boolean isExposed(Set<PosixFilePermission> permissions, int ownerUid) {
+        return !PosixFilePermissions.fromString(ownerUid == ROOT_UID ? "rwxr-----" : "rwx------")
+                .containsAll(permissions);
     }
 
     /** Generates a random key without storing it. */

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -198,12 +200,22 @@ final class EncryptedArchiveTest {
         Path file = directory.resolve("key");
         assertThat(BackupKey.read(file).id()).isEqualTo(key.id());
         assertThatThrownBy(() -> BackupKey.create(file)).isInstanceOf(FileAlreadyExistsException.class);
-        for (String mode : new String[] {"rw-r-----", "rw----r--", "rw-rw----", "rw-----w-"}) {
+        for (String mode : new String[] {"rw----r--", "rw-rw----", "rw-----w-"}) {
             Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(mode));
             assertThatThrownBy(() -> BackupKey.read(file)).as(mode).isInstanceOf(BackupKeyException.class);
         }
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("r--------"));
         assertThat(BackupKey.read(file).toString()).isEqualTo("key " + key.id());
+    }
+
+    @Test
+    void shouldAcceptAGroupReadableKeyFileOnlyIfRootOwnsIt() {
+        Set<PosixFilePermission> mountedSecret = PosixFilePermissions.fromString("r--r-----");
+
+        assertThat(BackupKey.isExposed(mountedSecret, 0)).isFalse();
+        assertThat(BackupKey.isExposed(mountedSecret, 1000)).isTrue();
+        assertThat(BackupKey.isExposed(PosixFilePermissions.fromString("r--r--r--"), 0))
+                .isTrue();
     }
 
     /** The last copy of a key may be one on paper. */
