@@ -47,15 +47,20 @@ public final class PassphraseOption {
 
     /** Reads an existing kit's passphrase. */
     public char[] read(Invocation invocation) {
-        return source(invocation)
-                .map(PassphraseOption::firstLine)
-                .orElseGet(() -> prompt(invocation, "Passphrase of the recovery kit: "))
-                .toCharArray();
+        return firstLine(text(invocation));
     }
 
     /** Reads a new kit's passphrase. A typed passphrase must be repeated. */
     public char[] readNew(Invocation invocation) {
-        char[] passphrase = read(invocation);
+        String text = text(invocation);
+        if (text.strip().startsWith("#") && text.strip().lines().count() > 1) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    "the passphrase file starts with a comment ('#'), but its first line must be the passphrase",
+                    "use a file that contains only the passphrase. Keep this file for any kit that was created with"
+                            + " it, because the comment is that kit's passphrase");
+        }
+        char[] passphrase = firstLine(text);
         if (passphrase.length < CHARACTERS_MIN) {
             throw new CtlException(
                     ExitCode.USAGE,
@@ -77,9 +82,19 @@ public final class PassphraseOption {
                 .or(() -> variable.isBlank() ? Optional.empty() : Optional.of(TildeExpander.of(variable)));
     }
 
-    private static String firstLine(Path source) {
+    private String text(Invocation invocation) {
+        return source(invocation)
+                .map(PassphraseOption::readFile)
+                .orElseGet(() -> prompt(invocation, "Passphrase of the recovery kit: "));
+    }
+
+    private static char[] firstLine(String text) {
+        return text.lines().findFirst().orElse("").strip().toCharArray();
+    }
+
+    private static String readFile(Path source) {
         try {
-            return TextFileReader.read(source).lines().findFirst().orElse("").strip();
+            return TextFileReader.read(source);
         } catch (IOException e) {
             // Omit the path, in case it is the passphrase itself.
             throw new CtlException(

@@ -201,6 +201,25 @@ final class KitCommandTest {
     }
 
     @Test
+    void shouldRejectACommentAsANewPassphraseButOpenAnExistingKitWithIt() throws IOException {
+        String comment = "# recovery kit passphrase";
+        String commented = comment + "\nmaple window seven harbor lantern moss\n";
+        Path existing = safe.resolve("existing.kit");
+        Path created = safe.resolve("new.kit");
+        new KitFile(existing).write(kit(authority(2020), BackupKey.generate()), comment.toCharArray());
+
+        assertThat(run(commented, "kit", "import", existing.toString()).code()).isEqualTo(ExitCode.OK);
+        CtlRun refused = run(commented, "kit", "create", created.toString());
+
+        assertThat(refused.code()).isEqualTo(ExitCode.USAGE);
+        assertThat(refused.err()).contains("starts with a comment").doesNotContain("maple", comment);
+        assertThat(created).doesNotExist();
+        assertThat(run("#short\n\n", "kit", "create", created.toString()).err())
+                .as("a single line is not a comment")
+                .contains("at least 12 characters");
+    }
+
+    @Test
     void shouldRejectAShortPassphraseAndNeverReplaceAnotherFile() throws IOException {
         RecoveryKit kit = kit(authority(2020), BackupKey.generate());
         importKit(kit);
