@@ -67,8 +67,8 @@ public final class TokenCommand extends GroupCommand {
                 names = "--out",
                 paramLabel = "FILE",
                 description =
-                        "Write the secret to this file instead of printing it. A new file is readable only by you.")
-        private Path out;
+                        "Write the secret to this file instead of printing it ('-' prints it). A new file is readable only by you.")
+        private Path destination;
 
         @Mixin
         private TokenExpiryOption lifetime;
@@ -83,6 +83,11 @@ public final class TokenCommand extends GroupCommand {
          */
         private record Issued(
                 String name, String secret, Path file, Long expiresMs, List<String> inForce, List<String> behind) {}
+
+        /** Returns the file for the secret, or {@code null} for standard output. */
+        private Path file() {
+            return Path.of("-").equals(destination) ? null : destination;
+        }
 
         /**
          * Confirms the plan and issues a new secret.
@@ -104,6 +109,7 @@ public final class TokenCommand extends GroupCommand {
                 return ExitCode.OK;
             }
             String secret = TokenSecretFormat.random();
+            Path out = file();
             TokenPropagationStatus tokenPropagation;
             try (StagedSecretFile file = out == null ? null : StagedSecretFile.prepare(out, secret)) {
                 tokenPropagation = TokenPropagationStatus.applyAndAwait(
@@ -167,8 +173,8 @@ public final class TokenCommand extends GroupCommand {
             readable.forEach(prefix -> KeyPrefixResolver.warnIfPattern(invocation, prefix));
             writable.forEach(prefix -> KeyPrefixResolver.warnIfPattern(invocation, prefix));
             Long expiryMillis = secret.lifetime.expiryMillis();
-            if (secret.out != null && Files.exists(secret.out)) {
-                throw new CtlException(ExitCode.REFUSED, secret.out + " already exists", "specify another file");
+            if (secret.file() != null && Files.exists(secret.file())) {
+                throw new CtlException(ExitCode.REFUSED, secret.file() + " already exists", "specify another file");
             }
             String permissions = GrantFormat.describe(grants) + ", " + TokenExpiryOption.describeValidity(expiryMillis);
             Plan plan = new Plan(

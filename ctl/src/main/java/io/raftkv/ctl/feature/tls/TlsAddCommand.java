@@ -126,6 +126,10 @@ final class TlsAddCommand extends CtlCommand {
                         "use ASCII, without a scheme or port: --name kv.example.com");
             }
         }
+        if (Path.of("-").equals(out)) {
+            throw new CtlException(
+                    ExitCode.USAGE, "a private key cannot be written to standard output", "specify a file with --out");
+        }
         if (out != null && Files.exists(out)) {
             throw new CtlException(ExitCode.REFUSED, out + " already exists", "specify another file");
         }

@@ -108,7 +108,7 @@ final class AccessMigrationIT {
 
             Path ca = home.resolve("config/raftkvctl/ca/playground/ca.pem");
             Http.trust(ca);
-            token = Optional.of(program.succeed("token", "create", "clients", "--role", "write")
+            token = Optional.of(program.succeed("token", "create", "clients", "--role", "write", "--out", "-")
                     .out()
                     .strip());
             ClientTlsFiles trust = new ClientTlsFiles(Optional.of(ca), Optional.empty(), Optional.empty());
