@@ -37,7 +37,7 @@
     <errorprone.version>2.42.0</errorprone.version>
     <guava.version>33.4.8-jre</guava.version>
     <jackson.version>2.21.8</jackson.version>
-    <jansi.version>3.30.6</jansi.version>
+    <jansi.version>3.30.16</jansi.version>
     <java-jwt.version>4.6.2</java-jwt.version>
     <jmh.version>1.37</jmh.version>
     <jetty.version>12.1.14</jetty.version>
