@@ -170,6 +170,7 @@ final class TlsCommandTest {
         "tls add, either a node or a client",
         "tls add node1 --client billing, either a node or a client",
         "tls add --client billing, requires --out",
+        "tls add --client billing --out -, cannot be written to standard output",
         "tls renew node1 --new-ca, applies to all nodes",
         "tls renew --clients-ready, requires --new-ca",
         "tls add node1 --name https://kv.example.com, without a scheme or port"
