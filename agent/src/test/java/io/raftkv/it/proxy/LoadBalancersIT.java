@@ -129,7 +129,9 @@ final class LoadBalancersIT {
     private String documented(String proxy, String address) throws IOException {
         String text = Files.readString(Path.of("docs/load-balancers.md"))
                 .replaceFirst("(?s).*?```" + proxy + "\n(.*?)```.*", "$1")
-                .replaceFirst(":?8000", address);
+                .replaceFirst(":?8000", address)
+                .replace("parse-resolv-conf", "nameserver unused 127.0.0.1:" + FreePorts.next())
+                .replace(".example.com", "");
         for (TestNode node : cluster.nodes()) {
             text = text.replace(node.id() + ":8080", node.url("").replace("http://", ""));
         }

@@ -18,6 +18,7 @@ final class Haproxy {
                 log stdout format raw local0
                 maxconn 200
             defaults
+                log global
                 mode http
                 option httplog
                 timeout client 1s
@@ -25,17 +26,23 @@ final class Haproxy {
             """;
 
     private final String address = ProgramHost.freeAddress();
+    private final LoopbackDns dns = new LoopbackDns();
     private final RunningProgram process;
 
     Haproxy(ProgramHost host, ProgramCluster cluster) throws Exception {
         Map<String, String> replacements = new HashMap<>();
         replacements.put(ConsulEndpoint.EXAMPLE_ADDRESS, address);
+        replacements.put("127.0.0.1:8499", ProgramHost.freeAddress());
         replacements.put("/etc/haproxy/raftkv-ca.pem", cluster.caFile());
         cluster.nodes()
-                .forEach(node ->
-                        replacements.put(node + ":8080", cluster.url(node).getAuthority()));
+                .forEach(node -> replacements.put(
+                        node + ".example.com:8080",
+                        node + ".test:" + cluster.url(node).getPort()));
+        replacements.put("parse-resolv-conf", "nameserver test " + dns.address());
+        replacements.put("init-addr libc,none", "init-addr none");
         String config = host.write("haproxy.cfg", DEFAULTS + GUIDE.block("haproxy", replacements));
         process = host.start(Map.of(), List.of("/usr/sbin/haproxy"), "-f", config);
+        dns.serveWhile(process.process());
         awaitReady();
     }
 
@@ -49,8 +56,18 @@ final class Haproxy {
         return address;
     }
 
+    LoopbackDns dns() {
+        return dns;
+    }
+
     String log() throws IOException {
         return process.output();
+    }
+
+    /** Waits for a line that matches a regular expression, after an offset in the log. */
+    void awaitLog(int offset, String regex) throws Exception {
+        Pattern line = Pattern.compile(regex);
+        process.await("HAProxy logs '" + regex + "'", () -> line.matcher(log()).find(offset));
     }
 
     /** Waits until each path has had a number of further successful requests. */
