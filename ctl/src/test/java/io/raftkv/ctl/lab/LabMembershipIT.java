@@ -116,6 +116,7 @@ final class LabMembershipIT {
         String shown = operator.end(ExitCode.PARTIAL, "replace", "node2", "node4", "node4", "--wipe", "--yes");
 
         assertThat(shown).contains("remove node2 from the cluster", "the host of node2 is unreachable");
+        assertThat(shown).containsPattern("load balancer .*: add node4, remove node2");
         assertThat(operator.succeed("status")).contains("HEALTHY", "voters 3").doesNotContain("node2");
     }
 

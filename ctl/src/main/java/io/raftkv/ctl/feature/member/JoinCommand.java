@@ -98,6 +98,9 @@ public class JoinCommand extends CtlCommand {
             invocation.warn(response.warning());
         }
         invocation.hostRecords().record(invocation.context().node(id).stream().toList());
+        if (!response.alreadyMember()) {
+            LoadBalancerReminder.print(invocation.output(), List.of(id), List.of());
+        }
         // Wait without holding the lease: catch-up continues automatically and can take hours for a large data set.
         String suffrage = noWait ? response.suffrage() : awaitCaughtUp(invocation);
         invocation.print(CommandReport.of(

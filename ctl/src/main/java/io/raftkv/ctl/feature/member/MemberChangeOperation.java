@@ -127,10 +127,7 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
     }
 
     private Optional<Step> inventoryStep(MemberChangeParameters change) {
-        List<NodeEntry> joining = change.arrivals().stream()
-                .filter(joiningNode -> !joiningNode.comesBack())
-                .map(joiningNode -> joiningNode.place().entry())
-                .toList();
+        List<NodeEntry> joining = change.newEntries();
         List<String> details = new ArrayList<>();
         if (!joining.isEmpty()) {
             details.add("add " + String.join(", ", change.joiningIds()) + " to it");
@@ -216,6 +213,10 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
         change.joiningIds().forEach(id -> report.line(id, " is a member of ", change.cluster()));
         change.leavingIds().forEach(id -> report.line(id, " was removed from ", change.cluster()));
         aside.forEach(path -> report.line("  set aside  ", path));
+        LoadBalancerReminder.print(
+                invocation.output(),
+                change.newEntries().stream().map(NodeEntry::id).toList(),
+                change.leavingIds());
         return report.names(change.joiningIds().isEmpty() ? change.leavingIds() : change.joiningIds());
     }
 }

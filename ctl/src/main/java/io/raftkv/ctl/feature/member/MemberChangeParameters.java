@@ -44,6 +44,14 @@ record MemberChangeParameters(
         return arrivals.stream().map(arrival -> arrival.place().entry()).toList();
     }
 
+    /** Returns the inventory entries of the joining nodes, except members that are rebuilt on the same host. */
+    List<NodeEntry> newEntries() {
+        return arrivals.stream()
+                .filter(arrival -> !arrival.comesBack())
+                .map(arrival -> arrival.place().entry())
+                .toList();
+    }
+
     List<String> leavingIds() {
         return departures.stream().map(LeavingNode::id).toList();
     }

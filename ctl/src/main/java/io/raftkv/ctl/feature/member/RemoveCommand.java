@@ -80,6 +80,7 @@ public class RemoveCommand extends CtlCommand {
         invocation.print(CommandReport.of("NodeRemoved", response)
                 .line(id, " removed  voters " + response.voters(), "  tolerates " + response.tolerates())
                 .name(id));
+        LoadBalancerReminder.print(invocation.output(), List.of(), List.of(id));
         return ExitCode.OK;
     }
 

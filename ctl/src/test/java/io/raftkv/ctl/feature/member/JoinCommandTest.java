@@ -49,6 +49,7 @@ final class JoinCommandTest {
 
         assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.OK);
         assertThat(run.out()).isEqualTo("node4 joined, Voter\n");
+        assertThat(run.err()).containsPattern("load balancer .*: add node4\n");
         assertThat(setup().run("cluster", "nodes", "-o", "name").outLines()).contains("node4");
     }
 

@@ -69,6 +69,7 @@ final class MembershipCommandTest {
 
         assertThat(run.code()).isEqualTo(ExitCode.OK);
         assertThat(run.out()).isEqualTo("node3 removed  voters 2  tolerates 0\n");
+        assertThat(run.err()).containsPattern("load balancer .*: remove node3\n");
     }
 
     @Test
