@@ -59,7 +59,7 @@ public interface AgentInstaller {
     /** Returns an administrator JWT signed with the service's secret. */
     String signToken(String name, Duration ttl);
 
-    /** Describes, for a plan, the host policies that installing this binary overrides. */
+    /** Describes, for a plan, the host policies that installing this binary overrides, and other side effects. */
     default List<String> policyOverrides(String checksum) {
         return List.of();
     }

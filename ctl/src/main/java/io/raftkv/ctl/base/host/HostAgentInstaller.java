@@ -53,7 +53,7 @@ final class HostAgentInstaller implements AgentInstaller {
 
     @Override
     public String stage(AgentPackage agentPackage, Duration timeout) {
-        run("make_place", List.of(), TIMEOUT);
+        run("preflight", List.of(agentPackage.kind().label(), agentPackage.name()), TIMEOUT);
         try {
             host.copy(agentPackage.source(), agentPackage.name(), HostFileSpec.of(INCOMING, "600"), timeout);
         } catch (IOException e) {
@@ -251,7 +251,29 @@ final class HostAgentInstaller implements AgentInstaller {
             """;
 
         private static final String STAGE = """
-            make_place() { mkdir -p "$home"; }
+            preflight() { # preflight KIND NAME: runs before the upload
+                require_fitting "$1" "$2"
+                [ "$1" = deb ] || require_programs "$1" "$2" # apt installs a .deb's dependencies
+                mkdir -p "$home"
+            }
+            require_programs() { # require_programs KIND NAME
+                for tool in tar gzip; do
+                    command -v $tool >/dev/null || refuse "$tool is not installed, but is needed to unpack $2" \\
+                        "install it on the host, then try again: sudo dnf install $tool"
+                done
+                has_java || { [ "$1" = rpm ] && command -v dnf >/dev/null; } ||
+                    refuse "Java 17 or later is not installed" "install it on the host, then try again"
+            }
+            has_java() { # searches the same places as the agent's launcher
+                for java in java /usr/lib/jvm/*/bin/java; do
+                    ! is_supported_java "$java" || return 0
+                done
+                java_home=$(as_service "" printenv JAVA_HOME) && is_supported_java "$java_home/bin/java"
+            }
+            is_supported_java() { # is_supported_java PROGRAM: Java 8 reports version 1.8
+                major=$("$1" -version 2>&1 </dev/null | sed -n 's/^[a-z]* version "\\([0-9]*\\).*/\\1/p')
+                [ "${major:-0}" -ge 17 ]
+            }
             unpack() { # unpack KIND PACKAGE DIRECTORY
                 case $1 in
                     deb) dpkg-deb -x "$2" "$3" ;;
@@ -261,7 +283,6 @@ final class HostAgentInstaller implements AgentInstaller {
                 esac
             }
             take_in() { # take_in KIND NAME: prints the checksum of the uploaded package
-                require_fitting "$1" "$2"
                 rm -rf "$home/part"
                 mkdir -p "$home/part/tree"
                 problems=$(unpack "$1" "$home/incoming" "$home/part/tree" 2>&1) || {
@@ -375,6 +396,10 @@ final class HostAgentInstaller implements AgentInstaller {
         /**
          * Runs the agent in the service's environment, which comes from the unit and from files that only systemd
          * parses correctly.
+         *
+         * <p>SELinux does not let systemd receive an SSH session's pipes or execute a file in {@code /var/lib}. systemd
+         * therefore starts {@code env}, which runs unconfined like the service, and the output passes through files.
+         * The files are in {@code /run} because the output can be a token.
          */
         private static final String INSPECT = """
             environment() { # prints systemd-run options, one per line
@@ -385,11 +410,21 @@ final class HostAgentInstaller implements AgentInstaller {
             as_service() ( # as_service USER COMMAND...
                 user=$1
                 shift
+                output=$(mktemp -d /run/raftkvctl.XXXXXX) || exit
+                trap 'rm -rf "$output"' EXIT
+                trap 'exit 1' HUP INT PIPE TERM
+                # The user can write the files, but cannot replace them with links that root would follow.
+                touch "$output/out" "$output/err" && chown "${user:-root}" "$output"/* && chmod 711 "$output" || exit
+                status=0
                 IFS='
             '
                 set -f
-                systemd-run --quiet --pipe --wait --collect $(environment) --setenv=JAVA_OPTS=-Xmx64m \\
-                    --property=User="$user" "$@" </dev/null
+                systemd-run --quiet --wait --collect $(environment) --setenv=JAVA_OPTS=-Xmx64m \\
+                    --property=User="$user" /usr/bin/env /bin/sh -c 'exec "$@" '">$output/out 2>$output/err" sh "$@" \\
+                    </dev/null || status=$?
+                cat "$output/out"
+                cat "$output/err" >&2
+                exit $status
             )
             complaints() { # complaints PROGRAM FILE [USER]: prints the configuration errors in FILE
                 problems=$(as_service "${3:-}" "$1" --config "$2" --validate 2>&1 >/dev/null) ||
@@ -438,11 +473,12 @@ final class HostAgentInstaller implements AgentInstaller {
                     sleep 1
                 done
             }
-            exceptions() { # exceptions CHECKSUM: prints the host policies that the installation overrides
+            exceptions() { # exceptions CHECKSUM: prints the installation's side effects on the host
                 case $(cat "$home/$1/kind") in
                     deb) [ -z "$(apt-mark showhold raftkv-agent 2>/dev/null)" ] ||
                         echo "the hold on raftkv-agent is lifted for this change and restored afterward" ;;
-                    rpm) echo "rpm does not check the package's signature; its SHA-256 was checked after the copy" ;;
+                    rpm) echo "rpm does not check the package's signature; its SHA-256 was checked after the copy"
+                        has_java || echo "dnf installs Java, because the host has no Java 17 or later" ;;
                 esac
             }
             install_agent() { # install_agent CHECKSUM
@@ -452,6 +488,7 @@ final class HostAgentInstaller implements AgentInstaller {
                     # Record the rollback target, unless this installation is itself a rollback.
                     [ -z "$now" ] || [ "$(cat "$home/previous" 2>/dev/null)" = "$1" ] || echo "$now" >"$home/previous"
                     kind=$(cat "$home/$1/kind")
+                    [ "$kind" != rpm ] || has_java || install_java
                     [ "$kind" = file ] || ! is_single || rm "$single"
                     "install_$kind" "$home/$1" >"$home/log" 2>&1 </dev/null || {
                         tail -n 5 "$home/log" >&2
@@ -482,11 +519,15 @@ final class HostAgentInstaller implements AgentInstaller {
                 rm "$home/raftkv-agent.deb"
                 return $status
             }
+            install_java() {
+                for wanted in java-25-headless '(java-21-headless or java-17-headless)'; do
+                    ! dnf install --assumeyes "$wanted" >"$home/log" 2>&1 </dev/null || return 0
+                done
+                refuse "dnf could not install Java 17 or later: $(tail -n 1 "$home/log")" \\
+                    "install Java on the host, then: raftkvctl op resume"
+            }
             install_rpm() {
                 # Java is the only dependency, and may have been installed without the package manager.
-                [ -n "$(command -v java || ls /usr/lib/jvm 2>/dev/null)" ] ||
-                    dnf install --assumeyes java-25-headless ||
-                        dnf install --assumeyes '(java-21-headless or java-17-headless)'
                 # Some systems reject unsigned packages. The checksum was received over SSH instead.
                 rpm --upgrade --oldpackage --replacepkgs --nodeps --nosignature "$1/package"
             }
