@@ -3,6 +3,7 @@ package io.raftkv.main;
 import io.raftkv.api.AgentExitCode;
 import io.raftkv.config.ValueParsers;
 import io.raftkv.offline.OfflineCommand;
+import io.raftkv.util.DnsCache;
 import io.raftkv.util.InvalidUtf8Detector;
 import java.time.Duration;
 import java.util.List;
@@ -18,6 +19,7 @@ public final class Main {
 
     public static void main(String[] arguments) {
         StartupProperties.apply();
+        DnsCache.configure();
         LogSetup.applyDefaults();
         Optional<String> unreadable = InvalidUtf8Detector.checkArguments(List.of(arguments));
         if (unreadable.isPresent()) {

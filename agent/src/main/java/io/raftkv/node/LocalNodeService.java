@@ -40,7 +40,7 @@ final class LocalNodeService implements NodeService {
     private final ClusterView view;
     private final ServingGate gate;
     private final DivergenceDetector divergenceDetector;
-    private final Supplier<List<HealthProblem>> storageProblems;
+    private final Supplier<List<HealthProblem>> monitoredProblems;
     private final StatsCollector statsCollector;
     private final ManualSnapshotCreator snapshots;
     private final BackupService backups;
@@ -55,7 +55,7 @@ final class LocalNodeService implements NodeService {
             ClusterView view,
             ServingGate gate,
             DivergenceDetector divergenceDetector,
-            Supplier<List<HealthProblem>> storageProblems,
+            Supplier<List<HealthProblem>> monitoredProblems,
             StatsCollector statsCollector,
             ManualSnapshotCreator snapshots,
             BackupService backups,
@@ -68,7 +68,7 @@ final class LocalNodeService implements NodeService {
         this.view = view;
         this.gate = gate;
         this.divergenceDetector = divergenceDetector;
-        this.storageProblems = storageProblems;
+        this.monitoredProblems = monitoredProblems;
         this.statsCollector = statsCollector;
         this.snapshots = snapshots;
         this.backups = backups;
@@ -86,7 +86,7 @@ final class LocalNodeService implements NodeService {
                     new HealthProblem(HealthProblem.NO_LEADER, "no leader: reads and writes wait for an election"));
         }
         divergenceDetector.alarm().ifPresent(problems::add);
-        problems.addAll(storageProblems.get());
+        problems.addAll(monitoredProblems.get());
         // A fenced node's engine may still be shutting down.
         boolean votes = status.role().isVoter()
                 && !gate.isFenced()
@@ -109,6 +109,9 @@ final class LocalNodeService implements NodeService {
             problems.add(
                     new HealthProblem(HealthProblem.CATCHING_UP, "catching up: " + lag + " entries still to apply"));
         }
+        monitoredProblems.get().stream()
+                .filter(problem -> problem.code().equals(HealthProblem.READS_FAILING))
+                .forEach(problems::add);
         if (problems.isEmpty() && view.awaitsPromotion()) {
             problems.add(new HealthProblem(
                     HealthProblem.AWAITING_VOTE,

@@ -21,8 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports a stalled disk and a leader that commits nothing, and makes a leader with a stalled disk step down. It has its own
- * thread and does not log a stall, because any other thread, and the log file, may be waiting for the same disk.
+ * Reports a stalled disk, a leader that commits nothing and a follower that cannot serve reads, and makes a leader with a
+ * stalled disk step down. It has its own thread and does not log a stall, because any other thread, and the log file, may
+ * be waiting for the same disk.
  */
 final class StallMonitor implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(StallMonitor.class);
@@ -35,6 +36,7 @@ final class StallMonitor implements AutoCloseable {
     private final RaftEngine engine;
     private final BooleanSupplier writesWaiting;
     private final Predicate<PeerAddress> reportsStall;
+    private final ReadProbe reads;
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory("raftkv-stall-monitor"));
     private EngineStatus previous;
@@ -48,6 +50,7 @@ final class StallMonitor implements AutoCloseable {
         this.engine = engine;
         this.writesWaiting = writesWaiting;
         this.reportsStall = reportsStall;
+        this.reads = new ReadProbe(engine);
         this.previous = engine.status();
     }
 
@@ -81,6 +84,7 @@ final class StallMonitor implements AutoCloseable {
         }
         wasStalled = stalled;
         previous = current;
+        reads.check(current);
     }
 
     /**
@@ -109,6 +113,7 @@ final class StallMonitor implements AutoCloseable {
                     "this node is the leader, but the waiting writes are not being committed",
                     "check the disks of all voters, and the network between them"));
         }
+        reads.problem().ifPresent(problems::add);
         return problems;
     }
 

@@ -16,6 +16,7 @@ import io.raftkv.ctl.base.output.TimeZoneResolver;
 import io.raftkv.ctl.cli.CtlVersion;
 import io.raftkv.ctl.cli.ExternalCommand;
 import io.raftkv.ctl.cli.RootCommand;
+import io.raftkv.util.DnsCache;
 import io.raftkv.util.ErrorMessages;
 import io.raftkv.util.InvalidUtf8Detector;
 import java.io.IOException;
@@ -57,6 +58,7 @@ public final class RaftkvCtl {
     }
 
     public static void main(String[] arguments) {
+        DnsCache.configure();
         String zone = System.getenv("TZ");
         if (zone != null && System.getProperty("user.timezone", "").isEmpty()) {
             TimeZoneResolver.install(zone, System.err);

@@ -55,6 +55,9 @@ public record HealthProblem(
 
     /** All recent writes that clients sent to this node have failed. */
     public static final String WRITES_FAILING = "WRITES_FAILING";
+    /** The node follows a leader, but cannot serve linearizable reads. */
+    public static final String READS_FAILING = "READS_FAILING";
+
     /** The audit log cannot be written. */
     public static final String AUDIT = "AUDIT";
     /** A changed certificate, key or CA file is unusable, so the previous one remains in use. */

@@ -43,12 +43,14 @@ final class AsyncConnectRpcClient extends BoltRpcClient {
     private final Map<Endpoint, Integer> pendingDials = new ConcurrentHashMap<>();
 
     private final PeerTrafficRecorder traffic = new PeerTrafficRecorder();
+    private final WrongPeerDetector wrongPeers;
     private final ExecutorService dialExecutor = Executors.newCachedThreadPool(DaemonThreads.factory("raft-dial"));
 
     private volatile CommitNotifier commitNotifier = new CommitNotifier(peerId -> {});
 
     AsyncConnectRpcClient(com.alipay.remoting.rpc.RpcClient client) {
         super(client);
+        wrongPeers = new WrongPeerDetector(client);
     }
 
     void reportReplicationTo(CommitNotifier notifier) {
@@ -70,7 +72,8 @@ final class AsyncConnectRpcClient extends BoltRpcClient {
             Endpoint endpoint, Object request, InvokeContext context, InvokeCallback callback, long timeoutMillis)
             throws InterruptedException, RemotingException {
         Object sent = withExtensionFields(request);
-        InvokeCallback counted = traffic.recordRequest(endpoint, sent, track(sent, callback));
+        InvokeCallback counted =
+                traffic.recordRequest(endpoint, sent, wrongPeers.checking(endpoint, track(sent, callback)));
         try {
             // Before it sends entries, the engine makes sure that there is a connection.
             if (request instanceof AppendEntriesRequest || super.checkConnection(endpoint)) {

@@ -1,6 +1,7 @@
 package io.raftkv.ctl.base.client;
 
 import io.raftkv.api.RequestEffect;
+import io.raftkv.util.HostAddresses;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
@@ -40,6 +41,7 @@ final class SocketTransport implements Closeable {
     /** Keyed by URL, because bootstrapping a record's generated {@code hashCode} takes longer than a request. */
     private final Map<String, Deque<HttpConnection>> idle = new HashMap<>();
 
+    private final Map<String, HostAddresses> addressesByHost = new HashMap<>();
     private long fastestResponseNanos = Long.MAX_VALUE;
     private volatile Set<String> deprioritized = Set.of();
     private boolean closed;
@@ -177,6 +179,7 @@ final class SocketTransport implements Closeable {
                 socket.setTcpNoDelay(true);
                 int millis = (int) Math.min(CONNECT_TIMEOUT.toMillis(), deadline.remainingMillis());
                 socket.connect(new InetSocketAddress(address, endpoint.port()), millis);
+                addressesOf(endpoint).add(address);
                 socket.setSoTimeout(deadline.remainingMillis());
                 return new HttpConnection(
                         socket,
@@ -189,6 +192,10 @@ final class SocketTransport implements Closeable {
         throw last;
     }
 
+    private synchronized HostAddresses addressesOf(Endpoint endpoint) {
+        return addressesByHost.computeIfAbsent(endpoint.socketHost(), HostAddresses::new);
+    }
+
     synchronized boolean hasIdleConnection(Endpoint endpoint) {
         Deque<HttpConnection> connections = idle.get(endpoint.toString());
         return connections != null && !connections.isEmpty();
@@ -198,7 +205,7 @@ final class SocketTransport implements Closeable {
         Deque<HttpConnection> connections = idle.get(endpoint.toString());
         while (connections != null && !connections.isEmpty()) {
             HttpConnection connection = connections.pop();
-            if (!connection.isStale()) {
+            if (addressesOf(endpoint).isCurrent(connection.rawSocket.getInetAddress()) && !connection.isStale()) {
                 return connection;
             }
             connection.close();

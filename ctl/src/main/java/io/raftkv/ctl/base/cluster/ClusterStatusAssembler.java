@@ -123,10 +123,7 @@ final class ClusterStatusAssembler {
 
     private List<NodeStatus> nodes(Optional<Long> leaderApplied) {
         Map<String, NodeStatus> collected = new LinkedHashMap<>();
-        for (NodeView member : authoritativeProbe
-                .flatMap(NodeProbeResult::nodes)
-                .map(NodesResponse::nodes)
-                .orElse(List.of())) {
+        for (NodeView member : members()) {
             collected.put(member.id(), status(member, leaderApplied));
         }
         for (NodeEntry entry : context.nodes()) {
@@ -152,7 +149,8 @@ final class ClusterStatusAssembler {
         Optional<NodeProbeResult> probe = Optional.ofNullable(byNode.get(member.id()))
                 .or(() -> probes.stream()
                         .filter(each -> each.endpoint().equals(member.http()))
-                        .findFirst());
+                        .findFirst()
+                        .map(each -> member.suffrage() == null ? each : rejectOtherMember(each)));
         Optional<StatsResponse> stats = probe.flatMap(NodeProbeResult::stats);
         Optional<HealthResponse> health = probe.flatMap(NodeProbeResult::health);
         Long applied = stats.map(each -> each.raft().appliedIndex()).orElse(null);
@@ -188,6 +186,24 @@ final class ClusterStatusAssembler {
                 probe.flatMap(NodeProbeResult::tag).map(ClusterTag::toString).orElse(null),
                 problems,
                 probe.flatMap(NodeProbeResult::refusal).orElse(null));
+    }
+
+    /** Fails a probe that reached another member, whose health must not be attributed to the intended member. */
+    private NodeProbeResult rejectOtherMember(NodeProbeResult probe) {
+        return probe.nodeId()
+                .filter(id -> members().stream().anyMatch(member -> member.id().equals(id)))
+                .map(id -> NodeProbeResult.failed(
+                        probe.endpoint(),
+                        "its URL " + probe.endpoint() + " leads to " + id + ", so its DNS record may be outdated",
+                        null))
+                .orElse(probe);
+    }
+
+    private List<NodeView> members() {
+        return authoritativeProbe
+                .flatMap(NodeProbeResult::nodes)
+                .map(NodesResponse::nodes)
+                .orElse(List.of());
     }
 
     /**

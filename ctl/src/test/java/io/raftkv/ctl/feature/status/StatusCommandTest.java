@@ -41,6 +41,17 @@ final class StatusCommandTest {
     }
 
     @Test
+    void shouldNotReportAMemberAsUpIfItsUrlLeadsToAnotherMember() throws Exception {
+        try (FakeCluster cluster = FakeCluster.of(3)) {
+            cluster.node(2).advertise(cluster.node(3).url());
+
+            CtlRun run = CtlRun.with(home).endpoints(cluster.node(1).url()).run("status");
+
+            assertThat(run.out()).contains("DEGRADED", "NODE_DOWN node2", "leads to node3");
+        }
+    }
+
+    @Test
     void shouldWarnAboutExpiringCertificatesAndTokensAndStayHealthy() throws Exception {
         try (FakeCluster cluster = FakeCluster.of(3)) {
             cluster.node(1).measure(ends(59, 15));
