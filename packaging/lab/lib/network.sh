@@ -19,6 +19,14 @@ plug_in() { # plug_in HOST
     ip -n "$namespace" link set eth0 up
 }
 
+write_hosts_file() { # write_hosts_file HOST: atomically, because the host may be resolving names
+    local file
+    file=$(directory_of "$1")/root/etc/hosts
+    { echo "127.0.0.1 localhost" && cat "$LAB_STATE/hosts"; } >"$file.new"
+    chmod 644 "$file.new"
+    mv "$file.new" "$file"
+}
+
 end_delay() { # end_delay HOST: what "slow" started
     local pid_file
     pid_file=$(directory_of "$1")/wire.pid

@@ -1,5 +1,9 @@
 package io.raftkv.ctl.lab.campaign;
 
+import io.raftkv.api.HealthProblem;
+import io.raftkv.ctl.testing.Await;
+import java.time.Duration;
+import java.util.List;
 import java.util.regex.Pattern;
 
 /** A fault that is present while a procedure runs. */
@@ -108,6 +112,31 @@ enum Condition {
         void repair(Scene scene) throws Exception {
             scene.lab("heal");
         }
+    },
+
+    /** Two members have restarted with each other's IP addresses, and the other hosts' DNS records were updated late. */
+    EXCHANGED(null, null) {
+        @Override
+        void inject(Scene scene) throws Exception {
+            List<String> moved = scene.before().membersExcept(scene.target());
+            scene.lab("exchange", moved.get(0), moved.get(1));
+            for (String host : moved) {
+                String ready = "curl -fs -m 5 --cacert /etc/raftkv/tls/ca.pem https://" + host + ":8080/ready";
+                Await.that(
+                        host + " is ready at its new address",
+                        Duration.ofSeconds(90),
+                        () -> scene.deployment().lab().run("exec", host, ready).status() == 0);
+            }
+            Await.that(
+                    scene.target() + " reports that its outdated addresses prevent reads",
+                    Duration.ofSeconds(60),
+                    () -> scene.workstation().query("raftkvctl status -o json").contains(HealthProblem.READS_FAILING));
+            scene.lab("heal");
+            scene.workstation().require("raftkvctl wait --for=healthy --timeout 30s");
+        }
+
+        @Override
+        void repair(Scene scene) {}
     },
 
     /** The host is off during the procedure. It then boots with its old data, as do all other lost hosts. */
