@@ -2027,7 +2027,7 @@ components:
         text/plain:
           schema: {type: string}
     ConsulKeys:
-      description: The entries, the names with `keys`, or the value with `raw`.
+      description: The entries, the names with `keys`, or the value with `raw`. A large list is streamed.
       headers:
         X-Consul-Index: {$ref: '#/components/headers/ConsulIndex'}
         X-Consul-KnownLeader: {$ref: '#/components/headers/ConsulKnownLeader'}

@@ -363,6 +363,15 @@ public final class Exchange implements Callback {
         });
     }
 
+    /** Responds with an error if a task that sends its own response fails. */
+    public void respondOnFailure(CompletableFuture<?> task) {
+        task.whenComplete((result, failure) -> {
+            if (failure != null) {
+                fail(failure);
+            }
+        });
+    }
+
     /** Sets a response header. Has no effect after the response was sent. */
     public void responseHeader(HttpField field) {
         if (!hasResponded()) {
@@ -413,7 +422,7 @@ public final class Exchange implements Callback {
         if (!context.responseBudget().tryAcquire(reservedBytes)) {
             error(
                     effect() == RouteEffect.READS ? ErrorCode.OVERLOADED : ErrorCode.OUTCOME_UNKNOWN,
-                    "too many large responses are waiting for slow clients",
+                    ResponseWriter.BUDGET_EXHAUSTED,
                     null);
         } else if (requestProgress.claimResponse()) {
             send(status, contentType, content, extraHeader, reservedBytes);
@@ -440,6 +449,12 @@ public final class Exchange implements Callback {
         context.recorder().audit(this, 200, EMPTY).ifPresent(CompletableFuture::join);
         setHeaders(contentType, null);
         return responseWriter.stream();
+    }
+
+    /** Disconnects the client if it stops reading a streamed response, or has not finished within the limit. */
+    void limitStream(Duration limit) {
+        setIdleTimeoutUntilComplete(ResponseWriter.WRITE_TIMEOUT.toMillis());
+        responseWriter.expireAfter(limit);
     }
 
     public void recordStreamedBytes(long bytes) {

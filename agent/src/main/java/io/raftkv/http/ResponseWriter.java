@@ -12,6 +12,8 @@ import org.eclipse.jetty.util.Callback;
  * responses share a memory budget, so that clients that never read cannot exhaust memory.
  */
 final class ResponseWriter {
+    static final String BUDGET_EXHAUSTED = "too many large responses are waiting for slow clients";
+
     /** Smaller responses are not charged to the budget, because a connection has only one at a time. */
     private static final int LARGE_BYTES = 64 << 10;
 
@@ -75,10 +77,14 @@ final class ResponseWriter {
         }
     }
 
-    /** Starts a streaming response. The caller writes it and enforces its timeouts, so it is never overdue here. */
+    /** Starts a streaming response, which the caller writes. It has no deadline until {@link #expireAfter}. */
     Response stream() {
         response.setStatus(200);
         return response;
+    }
+
+    void expireAfter(Duration limit) {
+        writeDeadlineNanos = System.nanoTime() + limit.toNanos();
     }
 
     void recordStreamedBytes(long streamedBytes) {

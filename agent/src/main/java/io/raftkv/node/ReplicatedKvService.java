@@ -124,6 +124,20 @@ final class ReplicatedKvService implements KvService, TransactionService {
     }
 
     @Override
+    public <T> CompletableFuture<T> scan(KeySpaceView view, Function<KeySpaceReader, T> query) {
+        try {
+            return read(() -> query.apply(view), scanners);
+        } catch (ApiException overloaded) {
+            return CompletableFuture.failedFuture(overloaded);
+        }
+    }
+
+    @Override
+    public CompletableFuture<KeySpaceView> openView(ReadConsistency consistency) {
+        return readWhenConsistent(consistency, keySpace::view, readers);
+    }
+
+    @Override
     public CompletableFuture<CommandResult> transact(List<TransactionStep> steps, RequestTrace trace) {
         // Releasing a lock must work on a full disk, or the lock's next holder would wait for the session's end.
         boolean grows = steps.stream().anyMatch(step -> step.type().setsValue() && step.type() != StepType.UNLOCK);
@@ -137,16 +151,20 @@ final class ReplicatedKvService implements KvService, TransactionService {
 
     private <T> CompletableFuture<T> readView(
             ReadConsistency consistency, Function<KeySpaceReader, T> query, Executor pool) {
-        Optional<ApiException> rejection = servingError.get();
-        if (rejection.isPresent()) {
-            return CompletableFuture.failedFuture(rejection.get());
-        }
         Supplier<T> onView = () -> {
             try (KeySpaceView view = keySpace.view()) {
                 return query.apply(view);
             }
         };
-        return awaitConsistency(consistency, new RequestTrace()).thenCompose(ignored -> read(onView, pool));
+        return readWhenConsistent(consistency, onView, pool);
+    }
+
+    private <T> CompletableFuture<T> readWhenConsistent(ReadConsistency consistency, Supplier<T> read, Executor pool) {
+        Optional<ApiException> rejection = servingError.get();
+        if (rejection.isPresent()) {
+            return CompletableFuture.failedFuture(rejection.get());
+        }
+        return awaitConsistency(consistency, new RequestTrace()).thenCompose(ignored -> read(read, pool));
     }
 
     /** Runs a read on the pool, unless it has been queued for longer than the request timeout. */

@@ -4,6 +4,7 @@ import io.raftkv.command.CommandResult;
 import io.raftkv.command.TransactionStep;
 import io.raftkv.node.write.RequestTrace;
 import io.raftkv.statemachine.KeySpaceReader;
+import io.raftkv.statemachine.KeySpaceView;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -15,6 +16,12 @@ public interface TransactionService {
 
     /** Runs a query that may read many keys, on threads that lookups do not wait for. */
     <T> CompletableFuture<T> scan(ReadConsistency consistency, Function<KeySpaceReader, T> query);
+
+    /** Runs a query on the threads for scans. The view must stay open until the future completes. */
+    <T> CompletableFuture<T> scan(KeySpaceView view, Function<KeySpaceReader, T> query);
+
+    /** Opens a view for a series of scans. The caller must close the view. */
+    CompletableFuture<KeySpaceView> openView(ReadConsistency consistency);
 
     /** Proposes a transaction. The Consul API must be enabled. */
     CompletableFuture<CommandResult> transact(List<TransactionStep> steps, RequestTrace trace);

@@ -6,9 +6,13 @@ import io.raftkv.command.StateHeader;
 import io.raftkv.statemachine.KeyRange;
 import io.raftkv.statemachine.KeySpaceException;
 import io.raftkv.statemachine.KeySpaceView;
+import io.raftkv.statemachine.KeyVisitor;
 import io.raftkv.statemachine.ScanVisitor;
 import io.raftkv.statemachine.StoredValue;
+import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
@@ -56,6 +60,44 @@ final class RocksReadView implements KeySpaceView {
 
     @Override
     public void scan(KeyNamespace keyNamespace, KeyRange range, boolean reverse, ScanVisitor visitor) {
+        iterate(keyNamespace, range, iterator -> visit(iterator, reverse, visitor));
+    }
+
+    @Override
+    public void scanKeys(KeyNamespace keyNamespace, KeyRange range, KeyVisitor visitor) {
+        iterate(keyNamespace, range, iterator -> {
+            Optional<Bytes> next = Optional.of(range.start());
+            iterator.seekToFirst();
+            while (next.isPresent() && iterator.isValid()) {
+                Bytes key = Bytes.wrap(iterator.key());
+                if (key.compareTo(next.get()) < 0) {
+                    iterator.seek(next.get().unsafeArray());
+                } else {
+                    next = visitor.visit(key);
+                    iterator.next();
+                }
+            }
+        });
+    }
+
+    /** Copies only each value's revision out of RocksDB. */
+    @Override
+    public long maxRevision(KeyNamespace keyNamespace, KeyRange range) {
+        long[] max = {0};
+        byte[] revision = new byte[Long.BYTES];
+        ByteBuffer buffer = ByteBuffer.wrap(revision);
+        iterate(keyNamespace, range, iterator -> {
+            for (iterator.seekToFirst(); iterator.isValid(); iterator.next()) {
+                if (iterator.value(revision) < revision.length) {
+                    throw new KeySpaceException("a stored value has no revision", null);
+                }
+                max[0] = Math.max(max[0], StoredValue.decodeRevision(buffer));
+            }
+        });
+        return max[0];
+    }
+
+    private void iterate(KeyNamespace keyNamespace, KeyRange range, Consumer<RocksIterator> loop) {
         // Set iterator bounds, or RocksDB would skip over all tombstones beyond the range before reporting its end.
         try (ReadOptions options = options();
                 Slice upper = range.end() == null ? null : new Slice(range.end().unsafeArray());
@@ -67,7 +109,9 @@ final class RocksReadView implements KeySpaceView {
             }
             try (RocksIterator iterator =
                     database.rocks().newIterator(database.handle(ColumnFamily.of(keyNamespace)), options)) {
-                visit(iterator, reverse, visitor);
+                loop.accept(iterator);
+                // isValid() does not distinguish a corrupt block from the end of the range.
+                iterator.status();
             }
         } catch (RocksDBException e) {
             throw new KeySpaceException("scan failed: " + e.getMessage(), e);
@@ -80,7 +124,7 @@ final class RocksReadView implements KeySpaceView {
         return KeyRangeSplitter.split(database.rocks().getLiveFilesMetaData(), count);
     }
 
-    private static void visit(RocksIterator iterator, boolean reverse, ScanVisitor visitor) throws RocksDBException {
+    private static void visit(RocksIterator iterator, boolean reverse, ScanVisitor visitor) {
         if (reverse) {
             iterator.seekToLast();
         } else {
@@ -96,8 +140,6 @@ final class RocksReadView implements KeySpaceView {
                 iterator.next();
             }
         }
-        // isValid() does not distinguish a corrupt block from the end of the range.
-        iterator.status();
     }
 
     private byte[] get(ColumnFamily family, byte[] key) {

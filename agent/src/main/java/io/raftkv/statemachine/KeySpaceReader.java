@@ -26,6 +26,27 @@ public interface KeySpaceReader {
     /** Visits a range's keys in order, descending if {@code reverse} is set, until the visitor returns false. */
     void scan(KeyNamespace keyNamespace, KeyRange range, boolean reverse, ScanVisitor visitor);
 
+    /** Visits a range's keys in ascending order, except those that the visitor skips. */
+    default void scanKeys(KeyNamespace keyNamespace, KeyRange range, KeyVisitor visitor) {
+        Bytes[] next = {range.start()};
+        scan(keyNamespace, range, false, (key, value) -> {
+            if (key.compareTo(next[0]) >= 0) {
+                next[0] = visitor.visit(key).orElse(null);
+            }
+            return next[0] != null;
+        });
+    }
+
+    /** Returns the highest revision of a range's keys, or 0 if the range is empty. */
+    default long maxRevision(KeyNamespace keyNamespace, KeyRange range) {
+        long[] max = {0};
+        scan(keyNamespace, range, false, (key, value) -> {
+            max[0] = Math.max(max[0], value.revision());
+            return true;
+        });
+        return max[0];
+    }
+
     /**
      * Splits all keys into ranges of similar size for parallel scans.
      *

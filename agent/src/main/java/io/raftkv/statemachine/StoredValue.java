@@ -79,6 +79,11 @@ public record StoredValue(
         }
     }
 
+    /** Decodes the revision from the first eight bytes of a stored value. */
+    public static long decodeRevision(ByteBuffer start) {
+        return start.getLong(0) & ~HAS_KIND;
+    }
+
     private static Bytes remainder(ByteBuffer source) {
         return Bytes.wrap(Arrays.copyOfRange(source.array(), source.position(), source.limit()));
     }

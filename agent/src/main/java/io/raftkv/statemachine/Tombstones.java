@@ -25,11 +25,6 @@ public final class Tombstones {
 
     /** Returns the revision of the last deletion below the prefix, or 0 if there is no tombstone. */
     public static long lastDeletionBelow(KeySpaceReader state, Bytes prefix) {
-        long[] newest = {0};
-        state.scan(KeyNamespace.SYSTEM, KeyRange.prefix(recordKey(prefix)), false, (key, tombstone) -> {
-            newest[0] = Math.max(newest[0], tombstone.revision());
-            return true;
-        });
-        return newest[0];
+        return state.maxRevision(KeyNamespace.SYSTEM, KeyRange.prefix(recordKey(prefix)));
     }
 }

@@ -1,31 +1,38 @@
 package io.raftkv.http;
 
+import io.raftkv.command.Bytes;
 import io.raftkv.command.ClockReading;
 import io.raftkv.command.Command;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.command.CommandResult;
 import io.raftkv.command.LogPosition;
+import io.raftkv.command.StepType;
 import io.raftkv.command.TransactionStep;
 import io.raftkv.node.ReadConsistency;
 import io.raftkv.node.TransactionService;
 import io.raftkv.node.write.RequestTrace;
 import io.raftkv.statemachine.ConsulRecord;
 import io.raftkv.statemachine.KeySpaceReader;
+import io.raftkv.statemachine.KeySpaceView;
 import io.raftkv.statemachine.KvStateMachine;
 import io.raftkv.statemachine.MemoryKeySpace;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Transactions and views over the real state machine, which fail or wait together with a {@link FakeKv}. */
-final class FakeTransactions implements TransactionService {
+public final class FakeTransactions implements TransactionService {
     private final MemoryKeySpace state = new MemoryKeySpace();
     private final KvStateMachine machine = new KvStateMachine(state);
     private final FakeKv kv;
     private long logIndex;
 
-    FakeTransactions(FakeKv kv) {
+    /** Delays or fails a scan after its view has been opened. */
+    public volatile Supplier<CompletableFuture<?>> beforeScan = () -> CompletableFuture.completedFuture(null);
+
+    public FakeTransactions(FakeKv kv) {
         this.kv = kv;
     }
 
@@ -33,7 +40,7 @@ final class FakeTransactions implements TransactionService {
         return ConsulRecord.read(state);
     }
 
-    synchronized CommandResult apply(Command command) {
+    public synchronized CommandResult apply(Command command) {
         List<Command> commands = List.of(command);
         ClockReading clock = CommandGroup.needClock(commands) ? new ClockReading(1, 0) : null;
         return machine.apply(new LogPosition(1, ++logIndex), new CommandGroup(0, clock, commands))
@@ -41,20 +48,44 @@ final class FakeTransactions implements TransactionService {
                 .get(0);
     }
 
-    private synchronized KeySpaceReader view() {
-        return state.copy();
+    public void set(String key, String value) {
+        apply(new Command.Transaction(List.of(new TransactionStep(
+                StepType.SET, Bytes.utf8(key), Bytes.utf8(value), 0, 0, TransactionStep.NO_SESSION))));
+    }
+
+    public int openViews() {
+        return state.openViews();
+    }
+
+    private synchronized KeySpaceView view() {
+        return state.view();
+    }
+
+    @Override
+    public CompletableFuture<KeySpaceView> openView(ReadConsistency consistency) {
+        return consistency == ReadConsistency.STALE
+                ? CompletableFuture.completedFuture(view())
+                : kv.before.get().thenApply(caughtUp -> view());
     }
 
     @Override
     public <T> CompletableFuture<T> lookUp(ReadConsistency consistency, Function<KeySpaceReader, T> query) {
-        return consistency == ReadConsistency.STALE
-                ? CompletableFuture.completedFuture(view()).thenApply(query)
-                : kv.before.get().thenApply(caughtUp -> query.apply(view()));
+        return openView(consistency).thenApply(view -> {
+            try (view) {
+                return query.apply(view);
+            }
+        });
     }
 
     @Override
     public <T> CompletableFuture<T> scan(ReadConsistency consistency, Function<KeySpaceReader, T> query) {
-        return lookUp(consistency, query);
+        return openView(consistency)
+                .thenCompose(view -> scan(view, query).whenComplete((result, failure) -> view.close()));
+    }
+
+    @Override
+    public <T> CompletableFuture<T> scan(KeySpaceView view, Function<KeySpaceReader, T> query) {
+        return beforeScan.get().thenApply(ready -> query.apply(view));
     }
 
     @Override

@@ -128,7 +128,8 @@ public final class RawClient implements AutoCloseable {
         return this;
     }
 
-    private byte[] chunks() throws IOException {
+    /** Reads a chunked body, and throws if the connection ends before the terminating chunk. */
+    public byte[] chunks() throws IOException {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         int size;
         do {

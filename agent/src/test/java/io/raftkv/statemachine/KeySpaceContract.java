@@ -9,6 +9,7 @@ import io.raftkv.command.StateHash;
 import io.raftkv.command.StateHeader;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -117,6 +118,40 @@ public abstract class KeySpaceContract {
         });
 
         assertThat(seen).containsExactly("a", "b");
+    }
+
+    @Test
+    void shouldSkipToTheKeyThatTheVisitorReturns() {
+        List.of("a", "a1", "a2", "b", "c", "c1", "d").forEach(this::put);
+        List<String> seen = new ArrayList<>();
+
+        try (KeySpaceView view = keySpace.view()) {
+            view.scanKeys(KeyNamespace.DATA, new KeyRange(bytes("a"), bytes("d")), key -> {
+                seen.add(key.toUtf8());
+                return Optional.of(key.endOfPrefix());
+            });
+            view.scanKeys(KeyNamespace.DATA, KeyRange.ALL, key -> {
+                seen.add("stopped at " + key.toUtf8());
+                return Optional.empty();
+            });
+        }
+
+        assertThat(seen).containsExactly("a", "b", "c", "stopped at a");
+    }
+
+    @Test
+    void shouldFindHighestRevisionOfRange() {
+        ChangeSet changeSet = new ChangeSet();
+        changeSet.put(KeyNamespace.DATA, bytes("a1"), new StoredValue(7, bytes("v"), KeyExpiry.withSession(2)));
+        changeSet.put(KeyNamespace.DATA, bytes("a2"), new StoredValue(3, Bytes.EMPTY));
+        changeSet.put(KeyNamespace.DATA, bytes("b"), new StoredValue(9, bytes("v")));
+        keySpace.commit(changeSet, StateHeader.EMPTY);
+
+        try (KeySpaceView view = keySpace.view()) {
+            assertThat(List.of("", "a", "a2", "c"))
+                    .map(prefix -> view.maxRevision(KeyNamespace.DATA, KeyRange.prefix(bytes(prefix))))
+                    .containsExactly(9L, 7L, 3L, 0L);
+        }
     }
 
     @Test

@@ -7,12 +7,14 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** A key space in maps: what the real one is compared with. For one thread. */
 public final class MemoryKeySpace implements KeySpace {
     private final Map<KeyNamespace, NavigableMap<Bytes, StoredValue>> values = new EnumMap<>(KeyNamespace.class);
     private final Map<String, Bytes> locals = new TreeMap<>();
     private StateHeader header = StateHeader.EMPTY;
+    private final AtomicInteger openViews = new AtomicInteger();
     private int commits;
 
     public MemoryKeySpace() {
@@ -24,6 +26,10 @@ public final class MemoryKeySpace implements KeySpace {
     /** How many commits there were. */
     public int commits() {
         return commits;
+    }
+
+    public int openViews() {
+        return openViews.get();
     }
 
     /** An independent copy of this instant, that can be written to: what a snapshot is to the real one. */
@@ -82,6 +88,7 @@ public final class MemoryKeySpace implements KeySpace {
     @Override
     public KeySpaceView view() {
         MemoryKeySpace instant = copy();
+        openViews.incrementAndGet();
         return new KeySpaceView() {
             @Override
             public StoredValue get(KeyNamespace keyNamespace, Bytes key) {
@@ -104,7 +111,9 @@ public final class MemoryKeySpace implements KeySpace {
             }
 
             @Override
-            public void close() {}
+            public void close() {
+                openViews.decrementAndGet();
+            }
         };
     }
 

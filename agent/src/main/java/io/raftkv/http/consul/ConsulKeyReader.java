@@ -35,6 +35,8 @@ record ConsulKeyReader(
         Optional<WatchHub> watches,
         WatchWriteScheduler writeScheduler,
         ConsulResponses responses,
+        ListResponder lists,
+        SharedScans sharedScans,
         int keySizeBytesMax) {
     private static final HttpField FILTERED = new PreEncodedHttpField("X-Consul-Results-Filtered-By-ACLs", "true");
 
@@ -59,13 +61,34 @@ record ConsulKeyReader(
         if (!parts.contains(prefix)) {
             exchange.responseHeader(FILTERED);
         }
-        serve(
-                exchange,
-                KeyRange.prefix(prefix),
-                Exchange.JSON,
-                consistency -> keys.recordList(() -> views.scan(
-                        consistency,
-                        view -> new PrefixListing(prefix, separator, responses).read(view, parts, knownIndex))));
+        ReadConsistency consistency = ConsulRequests.consistency(exchange);
+        Duration wait = ConsulRequests.waitTime(exchange);
+        Listing listing = new PrefixListing(prefix, parts, separator, responses);
+        if (!exchange.isParked()) {
+            sendList(exchange, listing, consistency);
+            return;
+        }
+        Consumer<ListHead> responder = head -> {
+            if (head.chunk().isLast()) {
+                lists.respondWhole(exchange, head);
+            } else {
+                // The shared scan's view is closed. A later local view is at least as recent.
+                sendList(exchange, listing, ReadConsistency.STALE);
+            }
+        };
+        new BlockingRead<ListHead>(
+                        exchange,
+                        hub(),
+                        writeScheduler,
+                        KeyRange.prefix(prefix),
+                        required -> keys.recordList(() -> sharedScans.head(listing, required)),
+                        head -> head.index().isUnchangedSince(knownIndex),
+                        responder)
+                .begin(wait);
+    }
+
+    private void sendList(Exchange exchange, Listing listing, ReadConsistency consistency) {
+        exchange.respondOnFailure(keys.recordList(() -> lists.start(exchange, listing, consistency)));
     }
 
     private void getOne(Exchange exchange, Bytes key) {
@@ -98,8 +121,8 @@ record ConsulKeyReader(
         return views.lookUp(ReadConsistency.STALE, view -> {
             Optional<StoredValue> value = Optional.ofNullable(view.get(KeyNamespace.DATA, key));
             long index = value.map(StoredValue::revision)
-                    .orElseGet(() -> Math.max(IndexedRead.floor(view), Tombstones.lastDeletion(view, key)));
-            return IndexedRead.of(view, index, knownIndex, value.map(encoder));
+                    .orElseGet(() -> Math.max(ConsulIndex.floorOf(view), Tombstones.lastDeletion(view, key)));
+            return new IndexedRead(index, ConsulIndex.of(view, index).isUnchangedSince(knownIndex), value.map(encoder));
         });
     }
 
@@ -110,14 +133,19 @@ record ConsulKeyReader(
             Function<ReadConsistency, CompletableFuture<IndexedRead>> reader) {
         ReadConsistency consistency = ConsulRequests.consistency(exchange);
         Duration wait = ConsulRequests.waitTime(exchange);
-        Consumer<IndexedRead> responder = read -> responses.respondToRead(exchange, contentType, read);
+        Consumer<IndexedRead> responder =
+                read -> responses.respondToRead(exchange, contentType, read.index(), read.body());
         if (!exchange.isParked()) {
             exchange.respondWhen(
                     consistency == ReadConsistency.STALE ? readStale(reader) : reader.apply(consistency), responder);
             return;
         }
-        WatchHub hub = watches.orElseThrow(() -> ConsulError.verbatim(AuthorizingKvService.WATCHES_DISABLED));
-        new BlockingRead<>(exchange, hub, writeScheduler, range, reader, IndexedRead::unchanged, responder).begin(wait);
+        new BlockingRead<>(exchange, hub(), writeScheduler, range, reader, IndexedRead::unchanged, responder)
+                .begin(wait);
+    }
+
+    private WatchHub hub() {
+        return watches.orElseThrow(() -> ConsulError.verbatim(AuthorizingKvService.WATCHES_DISABLED));
     }
 
     /**

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.PreEncodedHttpField;
 
@@ -35,13 +36,12 @@ final class ConsulResponses {
     }
 
     /** Sends the index only together with the result, so that a client cannot skip a change after an error. */
-    void respondToRead(Exchange exchange, HttpField contentType, IndexedRead read) {
+    void respondToRead(Exchange exchange, HttpField contentType, long index, Optional<byte[]> body) {
         addLeaderHeaders(exchange);
-        HttpField index = indexHeader(read.index());
-        read.body()
-                .ifPresentOrElse(
-                        body -> exchange.respond(200, contentType, body, index),
-                        () -> exchange.respond(404, null, Exchange.EMPTY, index));
+        HttpField header = indexHeader(index);
+        body.ifPresentOrElse(
+                content -> exchange.respond(200, contentType, content, header),
+                () -> exchange.respond(404, null, Exchange.EMPTY, header));
     }
 
     static HttpField indexHeader(long index) {

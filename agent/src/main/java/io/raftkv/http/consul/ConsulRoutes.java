@@ -44,11 +44,20 @@ public final class ConsulRoutes {
         TransactionService transactions = services.transactions();
         TransactionSubmitter submitter = new TransactionSubmitter(transactions, services.sessions(), keys);
         TransactionParser parser = new TransactionParser(uuids, keySizeBytesMax);
+        ListResponder lists = new ListResponder(transactions, responses);
         agent = new ConsulClusterEndpoints(services, cluster, node);
-        reader = new ConsulKeyReader(keys, transactions, watches, writeScheduler, responses, keySizeBytesMax);
+        reader = new ConsulKeyReader(
+                keys,
+                transactions,
+                watches,
+                writeScheduler,
+                responses,
+                lists,
+                new SharedScans(transactions),
+                keySizeBytesMax);
         writer = new ConsulKeyWriter(parser, submitter, uuids);
         transaction = new ConsulTransactionEndpoint(parser, submitter, transactions, responses);
-        sessions = new ConsulSessionEndpoints(services.sessions(), transactions, cluster, uuids, responses);
+        sessions = new ConsulSessionEndpoints(services.sessions(), transactions, cluster, uuids, lists);
     }
 
     public List<Route> list() {

@@ -19,7 +19,6 @@ import io.raftkv.node.cluster.LeaderTracker;
 import io.raftkv.node.expiry.SessionService;
 import io.raftkv.node.member.ClusterService;
 import io.raftkv.statemachine.KeyRange;
-import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.SessionRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -29,7 +28,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /** Serves {@code /v1/session/}. The leader serves changes and renewals, and any node serves reads. */
 record ConsulSessionEndpoints(
@@ -37,7 +35,7 @@ record ConsulSessionEndpoints(
         TransactionService views,
         ClusterService cluster,
         SessionUuids uuids,
-        ConsulResponses responses) {
+        ListResponder lists) {
     /** Sessions cannot be watched. Delaying a blocking query keeps its client from polling in a tight loop. */
     private static final long BLOCK_MILLIS_MAX = 1000;
 
@@ -115,38 +113,31 @@ record ConsulSessionEndpoints(
         long knownIndex = ConsulRequests.knownIndex(exchange);
         long delayMillis =
                 Math.min(BLOCK_MILLIS_MAX, ConsulRequests.waitTime(exchange).toMillis());
-        Supplier<CompletableFuture<IndexedRead>> reader = () -> views.scan(consistency, view -> {
-            long index = view.header().revision();
-            return new IndexedRead(
-                    index, index <= knownIndex, Optional.of(encode(view, records, filter, exchange.caller())));
+        Listing listing = listing(records, filter, exchange.caller());
+        CompletableFuture<Boolean> unchanged = knownIndex == 0
+                ? CompletableFuture.completedFuture(false)
+                : views.lookUp(consistency, view -> listing.index(view) <= knownIndex);
+        exchange.respondOnFailure(unchanged
+                .thenCompose(waits -> waits ? delay(delayMillis) : CompletableFuture.completedFuture(null))
+                .thenCompose(waited -> lists.start(exchange, listing, consistency)));
+    }
+
+    private static CompletableFuture<Void> delay(long millis) {
+        return new CompletableFuture<Void>().completeOnTimeout(null, millis, TimeUnit.MILLISECONDS);
+    }
+
+    private Listing listing(KeyRange records, Predicate<SessionRecord> filter, Caller caller) {
+        return (view, list) -> view.scan(KeyNamespace.SYSTEM, list.remaining(records), false, (key, stored) -> {
+            SessionRecord session = SessionRecord.decode(stored);
+            if (!session.hasEnded()
+                    && filter.test(session)
+                    && SessionService.canAccess(caller, Role.READ, session.by().toUtf8())) {
+                JsonNode element = toJson(
+                        SessionRecord.idOf(key), session.name().toUtf8(), session.ttlMillis(), session.options());
+                list.add(json -> json.writeTree(element), key.successor());
+            }
+            return !list.isFull();
         });
-        exchange.respondWhen(
-                reader.get()
-                        .thenCompose(first -> first.unchanged()
-                                ? delay(delayMillis).thenCompose(waited -> reader.get())
-                                : CompletableFuture.completedFuture(first)),
-                read -> responses.respondToRead(exchange, Exchange.JSON, read));
-    }
-
-    private static CompletableFuture<?> delay(long millis) {
-        return new CompletableFuture<>().completeOnTimeout(null, millis, TimeUnit.MILLISECONDS);
-    }
-
-    private byte[] encode(KeySpaceReader view, KeyRange records, Predicate<SessionRecord> filter, Caller caller) {
-        try (ListEncoder list = new ListEncoder()) {
-            view.scan(KeyNamespace.SYSTEM, records, false, (key, stored) -> {
-                SessionRecord session = SessionRecord.decode(stored);
-                if (!session.hasEnded()
-                        && filter.test(session)
-                        && SessionService.canAccess(
-                                caller, Role.READ, session.by().toUtf8())) {
-                    list.add(json -> json.writeTree(toJson(
-                            SessionRecord.idOf(key), session.name().toUtf8(), session.ttlMillis(), session.options())));
-                }
-                return true;
-            });
-            return list.finish();
-        }
     }
 
     /** @param options {@code null} for a native session, which is shown with the TTL that would last equally long */

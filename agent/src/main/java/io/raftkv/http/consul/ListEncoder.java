@@ -3,64 +3,73 @@ package io.raftkv.http.consul;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import io.raftkv.api.Json;
-import io.raftkv.http.ConsulError;
+import io.raftkv.command.Bytes;
+import io.raftkv.http.ResponseChunk;
+import io.raftkv.statemachine.KeyRange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.concurrent.Semaphore;
+import java.util.Optional;
 
-/**
- * Encodes a JSON array within a memory limit. Consul's lists have no pages, so a list above the limit fails. Adding an
- * element may block, so only the threads for scans may use this class.
- */
-final class ListEncoder implements AutoCloseable {
-    private static final long BYTES_MAX =
-            Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 16);
-    private static final int SMALL_BYTES_MAX = 256 << 10;
-
-    /**
-     * Admits one large list at a time. The response budget covers only finished lists, and one change can wake enough
-     * queries to start a list on every CPU.
-     */
-    private static final Semaphore LARGE_LIST = new Semaphore(1, true);
+/** Encodes one chunk of a JSON array. Only the last chunk closes the array, so a truncated list is not valid JSON. */
+final class ListEncoder {
+    /** A list below this size is sent in one piece. */
+    private static final int FIRST_CHUNK_BYTES = 256 << 10;
+    /** Later chunks fit into the first chunk's reservation in the response budget, unless an element is large. */
+    private static final int CHUNK_BYTES = FIRST_CHUNK_BYTES / 2;
 
     private final ByteArrayBuilder body = new ByteArrayBuilder();
     private final JsonGenerator json;
-    private boolean large;
+    private final boolean first;
+    private boolean empty;
+    private Bytes position;
 
     @FunctionalInterface
     interface Element {
         void writeTo(JsonGenerator json) throws IOException;
     }
 
-    ListEncoder() {
+    /** Starts a chunk at a key, which is empty for the list's first chunk. */
+    ListEncoder(Bytes from) {
+        position = from;
+        first = from.isEmpty();
+        empty = first;
         try {
-            json = Json.mapper().createGenerator(body);
-            json.writeStartArray();
+            json = Json.mapper().createGenerator(body).setRootValueSeparator(null);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    void add(Element element) {
+    /** Returns the part of a range that the list does not cover yet. */
+    KeyRange remaining(KeyRange range) {
+        return range.intersect(new KeyRange(position, null));
+    }
+
+    /** Adds an element that covers the keys before {@code next}. */
+    void add(Element element, Bytes next) {
+        write(out -> out.writeRaw(empty ? '[' : ','));
         write(element);
-        if (body.size() > BYTES_MAX) {
-            throw ConsulError.verbatim(
-                    "the list is larger than " + (BYTES_MAX >> 20) + " MiB: use a longer prefix, or use raftkvctl");
-        }
-        if (!large && body.size() > SMALL_BYTES_MAX) {
-            LARGE_LIST.acquireUninterruptibly();
-            large = true;
-        }
+        empty = false;
+        position = next;
     }
 
+    /** Returns whether neither this chunk nor an earlier chunk has an element. */
     boolean isEmpty() {
-        return json.getOutputContext().getEntryCount() == 0;
+        return empty;
     }
 
-    byte[] finish() {
-        write(JsonGenerator::writeEndArray);
+    boolean isFull() {
+        return body.size() + json.getOutputBuffered() >= (first ? FIRST_CHUNK_BYTES : CHUNK_BYTES);
+    }
+
+    /** Returns the chunk, which ends the list unless it is full. */
+    ResponseChunk finish() {
+        boolean last = !isFull();
+        if (last) {
+            write(out -> out.writeRaw(empty ? "[]" : "]"));
+        }
         write(JsonGenerator::close);
-        return body.toByteArray();
+        return new ResponseChunk(Bytes.wrap(body.toByteArray()), last ? Optional.empty() : Optional.of(position));
     }
 
     private void write(Element element) {
@@ -68,13 +77,6 @@ final class ListEncoder implements AutoCloseable {
             element.writeTo(json);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        }
-    }
-
-    @Override
-    public void close() {
-        if (large) {
-            LARGE_LIST.release();
         }
     }
 }

@@ -7,27 +7,19 @@ import io.raftkv.command.KeyNamespace;
 import io.raftkv.http.endpoint.AuthorizingKvService;
 import io.raftkv.statemachine.KeyRange;
 import io.raftkv.statemachine.KeySpaceReader;
-import io.raftkv.statemachine.StoredValue;
 import io.raftkv.statemachine.Tombstones;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Collects the entries or key names below a prefix from one view, together with the prefix's index. */
-final class PrefixListing {
-    private final Bytes prefix;
-    private final Optional<String> separator;
-    private final ConsulResponses responses;
-    private long index;
-    private String lastName;
-
-    /** @param separator present to list only names, which end at the separator unless it is an empty string */
-    PrefixListing(Bytes prefix, Optional<String> separator, ConsulResponses responses) {
-        this.prefix = prefix;
-        this.separator = separator;
-        this.responses = responses;
-    }
-
+/**
+ * Lists the entries or key names below a prefix. Equal listings have equal results on the same view.
+ *
+ * @param parts the caller's {@link #readableParts}
+ * @param separator present to list only names, which end at the separator unless it is an empty string
+ */
+record PrefixListing(Bytes prefix, List<Bytes> parts, Optional<String> separator, ConsulResponses responses)
+        implements Listing {
     /** Returns the disjoint prefixes, in key order, that cover the part of a prefix that the caller may read. */
     static List<Bytes> readableParts(Caller caller, Bytes prefix) {
         if (AuthorizingKvService.permits(caller, Role.READ, prefix)) {
@@ -43,39 +35,55 @@ final class PrefixListing {
         return parts;
     }
 
-    IndexedRead read(KeySpaceReader view, List<Bytes> parts, long knownIndex) {
-        index = IndexedRead.floor(view);
-        try (ListEncoder list = new ListEncoder()) {
-            for (Bytes part : parts) {
-                index = Math.max(index, Tombstones.lastDeletionBelow(view, part));
-                view.scan(KeyNamespace.DATA, KeyRange.prefix(part), false, (key, value) -> {
-                    index = Math.max(index, value.revision());
-                    if (ConsulResponses.isListable(key)) {
-                        add(list, key, value);
-                    }
-                    return true;
-                });
+    @Override
+    public long index(KeySpaceReader view) {
+        long index = ConsulIndex.floorOf(view);
+        for (Bytes part : parts) {
+            index = Math.max(index, Tombstones.lastDeletionBelow(view, part));
+            index = Math.max(index, view.maxRevision(KeyNamespace.DATA, KeyRange.prefix(part)));
+        }
+        return index;
+    }
+
+    @Override
+    public boolean allowsEmpty() {
+        return separator.isPresent() && prefix.isEmpty();
+    }
+
+    @Override
+    public void fill(KeySpaceReader view, ListEncoder list) {
+        for (int i = 0; i < parts.size() && !list.isFull(); i++) {
+            KeyRange range = list.remaining(KeyRange.prefix(parts.get(i)));
+            if (separator.isPresent()) {
+                addNames(view, range, separator.get(), list);
+            } else {
+                addEntries(view, range, list);
             }
-            boolean found = !list.isEmpty() || (separator.isPresent() && prefix.isEmpty());
-            return IndexedRead.of(view, index, knownIndex, found ? Optional.of(list.finish()) : Optional.empty());
         }
     }
 
-    private void add(ListEncoder list, Bytes key, StoredValue value) {
-        if (separator.isEmpty()) {
-            list.add(json -> responses.write(json, value.toEntry(key)));
-            return;
-        }
-        // Keys arrive in order, so equal names are adjacent.
-        String name = cut(key.toUtf8(), separator.get());
-        if (!name.equals(lastName)) {
-            list.add(json -> json.writeString(name));
-            lastName = name;
-        }
+    private void addEntries(KeySpaceReader view, KeyRange range, ListEncoder list) {
+        view.scan(KeyNamespace.DATA, range, false, (key, value) -> {
+            if (ConsulResponses.isListable(key)) {
+                list.add(json -> responses.write(json, value.toEntry(key)), key.successor());
+            }
+            return !list.isFull();
+        });
     }
 
-    private String cut(String key, String at) {
-        int found = at.isEmpty() ? -1 : key.indexOf(at, prefix.toUtf8().length());
-        return found < 0 ? key : key.substring(0, found + at.length());
+    /** Visits only the first listable key of each folder. */
+    private void addNames(KeySpaceReader view, KeyRange range, String cutAt, ListEncoder list) {
+        int prefixLength = prefix.toUtf8().length();
+        view.scanKeys(KeyNamespace.DATA, range, key -> {
+            if (!ConsulResponses.isListable(key)) {
+                return Optional.of(key.successor());
+            }
+            String text = key.toUtf8();
+            int cut = cutAt.isEmpty() ? -1 : text.indexOf(cutAt, prefixLength);
+            String name = cut < 0 ? text : text.substring(0, cut + cutAt.length());
+            Bytes next = cut < 0 ? key.successor() : Bytes.utf8(name).endOfPrefix();
+            list.add(json -> json.writeString(name), next);
+            return list.isFull() ? Optional.empty() : Optional.of(next);
+        });
     }
 }

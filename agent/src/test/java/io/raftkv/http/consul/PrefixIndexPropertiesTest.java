@@ -56,8 +56,6 @@ final class PrefixIndexPropertiesTest {
     }
 
     private static long index(KeySpaceReader state, Bytes prefix) {
-        return new PrefixListing(prefix, Optional.of(""), null)
-                .read(state, List.of(prefix), 0)
-                .index();
+        return new PrefixListing(prefix, List.of(prefix), Optional.of(""), null).index(state);
     }
 }

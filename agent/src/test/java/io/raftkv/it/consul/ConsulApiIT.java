@@ -199,7 +199,7 @@ final class ConsulApiIT {
             }
         }
 
-        /** The agents have a heap of 192 MiB, which gives a list limit of 11 MiB. */
+        /** The agents have a heap of 192 MiB, which could not hold these responses. */
         @Test
         void shouldBoundMemoryWhenManyLargeListsWake() throws IOException {
             String key = newKey();
@@ -218,12 +218,14 @@ final class ConsulApiIT {
                 for (RawClient slow : slowClients) {
                     statuses.add(slow.statusLine().split(" ", 3)[1]);
                 }
-                assertThat(statuses).containsOnly("200", "500");
+                assertThat(statuses).contains("200").isSubsetOf("200", "500");
+                for (RawClient slow : slowClients) {
+                    slow.close();
+                }
+                awaitWaiting(0);
 
                 IntStream.range(6, 10).forEach(i -> client().put(key + "/" + i, value));
-                assertThat(client().expect(500, "GET /v1/kv/" + key + "?recurse")
-                                .text())
-                        .startsWith("the list is larger than");
+                assertThat(client().list(key + "/?recurse").size()).isEqualTo(10);
                 client().transact(409, step("get-tree", key));
             } finally {
                 for (RawClient slow : slowClients) {

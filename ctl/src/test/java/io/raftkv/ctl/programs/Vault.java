@@ -103,6 +103,16 @@ final class Vault {
                 .toList();
     }
 
+    /** Creates a token role whose leases have the suffix in their IDs. */
+    void createTokenRole(String role, String pathSuffix) throws IOException {
+        put("auth/token/roles/" + role, Map.of("path_suffix", pathSuffix, "orphan", true));
+    }
+
+    /** Creates a token, and thereby a lease. */
+    void createToken(String role) throws IOException {
+        put("auth/token/create/" + role, Map.of("ttl", "1h", "policies", List.of("default")));
+    }
+
     private void unseal(String key, String token) throws IOException {
         unsealKey = key;
         rootToken = token;

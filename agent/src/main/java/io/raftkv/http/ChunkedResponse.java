@@ -1,0 +1,126 @@
+package io.raftkv.http;
+
+import io.raftkv.api.ApiException;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.auth.AuthException;
+import io.raftkv.command.Bytes;
+import io.raftkv.node.cluster.LeaderTracker;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.eclipse.jetty.http.HttpField;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpHeaderValue;
+import org.eclipse.jetty.http.HttpVersion;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Streams a JSON response of any size. A chunk is produced only after the previous chunk has been written, so a slow
+ * client occupies one chunk of the response budget and no thread. After a failure, the connection is closed without
+ * the terminating chunk, which marks the response as incomplete (RFC 9112, section 8).
+ */
+public final class ChunkedResponse {
+    private static final Logger LOG = LoggerFactory.getLogger(ChunkedResponse.class);
+    /** Limits a client that reads just often enough to avoid the idle timeout. */
+    private static final Duration DURATION_MAX = Duration.ofMinutes(30);
+
+    private final Exchange exchange;
+    private final Function<Bytes, CompletableFuture<ResponseChunk>> source;
+    private final Runnable closeSource;
+
+    // Each step starts the next, so only one thread at a time uses these fields.
+    private Response response;
+    private long reservedBytes;
+    private long sentBytes;
+
+    /**
+     * Creates a response.
+     *
+     * @param source produces the chunk that starts at a key; must neither block nor throw
+     * @param closeSource runs exactly once after {@link #start}, and never while a chunk is being produced
+     */
+    public ChunkedResponse(
+            Exchange exchange, Function<Bytes, CompletableFuture<ResponseChunk>> source, Runnable closeSource) {
+        this.exchange = exchange;
+        this.source = source;
+        this.closeSource = closeSource;
+    }
+
+    /** Starts the response. The extra header is omitted if an error is sent instead. */
+    public void start(ResponseChunk first, HttpField extraHeader) {
+        if (tryReserve(first)) {
+            response = exchange.stream(Exchange.JSON);
+        } else {
+            exchange.error(ErrorCode.OVERLOADED, ResponseWriter.BUDGET_EXHAUSTED, null);
+        }
+        if (response == null) {
+            release();
+            return;
+        }
+        exchange.limitStream(DURATION_MAX);
+        response.getHeaders().put(extraHeader);
+        if (exchange.request().getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_1_1) {
+            // With "Connection: close", Jetty would end the body by closing the connection, just as a failure does.
+            response.getHeaders().put(HttpHeader.TRANSFER_ENCODING, HttpHeaderValue.CHUNKED);
+        }
+        write(first);
+    }
+
+    private void write(ResponseChunk chunk) {
+        Optional<Bytes> next = chunk.next();
+        sentBytes += chunk.content().length();
+        exchange.recordStreamedBytes(sentBytes);
+        response.write(
+                chunk.isLast(),
+                ByteBuffer.wrap(chunk.content().unsafeArray()),
+                Callback.from(() -> next.ifPresentOrElse(this::produce, this::finish), this::abort));
+    }
+
+    private void produce(Bytes from) {
+        source.apply(from).whenComplete((chunk, failure) -> {
+            if (failure != null) {
+                abort(LeaderTracker.unwrap(failure));
+            } else if (!exchange.isStillAuthorized()) {
+                abort(new ApiException(ErrorCode.UNAUTHENTICATED, AuthException.INVALID_TOKEN));
+            } else if (!tryReserve(chunk)) {
+                abort(new ApiException(ErrorCode.OVERLOADED, ResponseWriter.BUDGET_EXHAUSTED));
+            } else {
+                write(chunk);
+            }
+        });
+    }
+
+    /** Grows the reservation to the largest chunk so far. It never shrinks, so that new responses cannot take it. */
+    private boolean tryReserve(ResponseChunk chunk) {
+        long missingBytes = chunk.content().length() - reservedBytes;
+        if (missingBytes > 0 && exchange.context().responseBudget().tryAcquire(missingBytes)) {
+            reservedBytes += missingBytes;
+        }
+        return chunk.content().length() <= reservedBytes;
+    }
+
+    private void finish() {
+        release();
+        exchange.succeeded();
+    }
+
+    private void abort(Throwable failure) {
+        release();
+        LOG.warn(
+                "response interrupted request_id={} bytes={} reason={}",
+                exchange.requestId(),
+                sentBytes,
+                failure.toString());
+        exchange.failed(failure);
+    }
+
+    private void release() {
+        exchange.context().responseBudget().release(reservedBytes);
+        closeSource.run();
+    }
+}
