@@ -1772,7 +1772,7 @@ components:
       description: Whether the node knows a leader.
       schema: {type: boolean}
     ConsulLastContact:
-      description: Always 0.
+      description: With `stale`, the milliseconds since the node was last known to be up to date. Otherwise 0.
       schema: {type: integer, format: int32}
     ConsulFiltered:
       description: Present if the token does not cover the whole prefix.

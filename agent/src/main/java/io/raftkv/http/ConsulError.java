@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
+import io.raftkv.node.cluster.LeaderTracker;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -31,7 +32,7 @@ public record ConsulError(int status, String message) {
                         501, "RaftKV offers only /v1/kv/, /v1/session/, /v1/txn, /v1/status/ and /v1/agent/self");
             case SESSION_LOST -> new ConsulError(500, "invalid session: " + message);
             case CONFLICT -> new ConsulError(500, message);
-            default -> new ConsulError(500, code + ": " + message.replace("?consistency=stale", "?stale"));
+            default -> new ConsulError(500, code + ": " + message);
         };
     }
 
@@ -55,6 +56,20 @@ public record ConsulError(int status, String message) {
         } catch (IOException | IllegalArgumentException fromProxyOrNewerLeader) {
             return Optional.of(new ConsulError(500, text));
         }
+    }
+
+    /** Replaces the native advice to read stale data with advice that fits the request's query. */
+    ConsulError withAdviceFor(QueryParameters query, boolean blocking) {
+        String advice;
+        if (blocking) {
+            advice =
+                    "use ?stale without index to read this node's local state, because a blocking query needs the leader";
+        } else if (query.has("stale")) {
+            advice = "retry later, because even a stale read needs the leader to confirm that a key is missing";
+        } else {
+            advice = "use ?stale to read this node's local state";
+        }
+        return new ConsulError(status, message.replace(LeaderTracker.STALE_READ_ADVICE, advice));
     }
 
     public byte[] body() {

@@ -525,7 +525,8 @@ public final class Exchange implements Callback {
         if (!isConsul() || ForwardingAuthenticator.isPresentIn(request.getHeaders())) {
             return false;
         }
-        Optional<ConsulError> translated = ConsulError.translate(status, content, authorization != null);
+        Optional<ConsulError> translated = ConsulError.translate(status, content, authorization != null)
+                .map(error -> parameters == null ? error : error.withAdviceFor(parameters, parked));
         translated.ifPresent(error -> {
             untranslatedStatus = status;
             setHeaders(ConsulError.TEXT, error.status() == status ? extraHeader : null);

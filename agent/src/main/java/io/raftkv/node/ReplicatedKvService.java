@@ -48,6 +48,7 @@ final class ReplicatedKvService implements KvService, TransactionService {
     private final Executor scanners;
     private final Duration requestTimeout;
     private final ReadBarrier barrier;
+    private final StalenessMeter staleness;
 
     /**
      * @param diskSpaceError supplies the error for writes that need disk space while there is none
@@ -77,6 +78,7 @@ final class ReplicatedKvService implements KvService, TransactionService {
         this.scanners = scanners;
         this.requestTimeout = requestTimeout;
         this.barrier = new ReadBarrier(engine, requestTimeout);
+        this.staleness = new StalenessMeter(barrier::await, System::nanoTime);
     }
 
     @Override
@@ -135,6 +137,11 @@ final class ReplicatedKvService implements KvService, TransactionService {
     @Override
     public CompletableFuture<KeySpaceView> openView(ReadConsistency consistency) {
         return readWhenConsistent(consistency, keySpace::view, readers);
+    }
+
+    @Override
+    public StalenessMeter staleness() {
+        return staleness;
     }
 
     @Override

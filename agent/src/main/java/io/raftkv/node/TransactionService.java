@@ -23,6 +23,9 @@ public interface TransactionService {
     /** Opens a view for a series of scans. The caller must close the view. */
     CompletableFuture<KeySpaceView> openView(ReadConsistency consistency);
 
+    /** Returns the meter for the age of stale reads. */
+    StalenessMeter staleness();
+
     /** Proposes a transaction. The Consul API must be enabled. */
     CompletableFuture<CommandResult> transact(List<TransactionStep> steps, RequestTrace trace);
 }

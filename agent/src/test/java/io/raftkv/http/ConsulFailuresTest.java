@@ -12,6 +12,7 @@ import io.raftkv.command.Bytes;
 import io.raftkv.command.Command;
 import io.raftkv.command.StepType;
 import io.raftkv.command.TransactionStep;
+import io.raftkv.node.cluster.LeaderTracker;
 import io.raftkv.node.cluster.NotLeaderException;
 import java.io.IOException;
 import java.time.Duration;
@@ -103,6 +104,21 @@ final class ConsulFailuresTest {
         server.kv.before = () ->
                 CompletableFuture.completedFuture(server.transactions.apply(new Command.Transaction(List.of(missed))));
         assertThat(client.get("/v1/kv/a?keys&stale").text()).isEqualTo("[\"a\"]");
+    }
+
+    @Test
+    void shouldAdviseOnlyReadsThatWorkWithoutLeader() throws IOException {
+        start();
+        client.put("/v1/kv/a", "v");
+        server.kv.before = () ->
+                CompletableFuture.failedFuture(new ApiException(ErrorCode.TIMEOUT, LeaderTracker.STALE_READ_ADVICE));
+
+        assertError(client.get("/v1/kv/a?keys"), 500, "use ?stale to read");
+        assertError(client.get("/v1/kv/a?keys&stale&index=1"), 500, "use ?stale without index");
+        assertError(client.get("/v1/kv/b?keys&stale"), 500, "retry later");
+        RawClient.Answer advised = client.get("/v1/kv/a?keys&stale");
+        assertThat(advised.status()).isEqualTo(200);
+        assertThat(advised.header("X-Consul-LastContact")).as("an unknown age").isEqualTo("2147483647");
     }
 
     @Test

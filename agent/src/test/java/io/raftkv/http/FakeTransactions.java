@@ -9,6 +9,7 @@ import io.raftkv.command.LogPosition;
 import io.raftkv.command.StepType;
 import io.raftkv.command.TransactionStep;
 import io.raftkv.node.ReadConsistency;
+import io.raftkv.node.StalenessMeter;
 import io.raftkv.node.TransactionService;
 import io.raftkv.node.write.RequestTrace;
 import io.raftkv.statemachine.ConsulRecord;
@@ -27,6 +28,7 @@ public final class FakeTransactions implements TransactionService {
     private final MemoryKeySpace state = new MemoryKeySpace();
     private final KvStateMachine machine = new KvStateMachine(state);
     private final FakeKv kv;
+    private final StalenessMeter staleness = new StalenessMeter(CompletableFuture::new, System::nanoTime);
     private long logIndex;
 
     /** Delays or fails a scan after its view has been opened. */
@@ -86,6 +88,11 @@ public final class FakeTransactions implements TransactionService {
     @Override
     public <T> CompletableFuture<T> scan(KeySpaceView view, Function<KeySpaceReader, T> query) {
         return beforeScan.get().thenApply(ready -> query.apply(view));
+    }
+
+    @Override
+    public StalenessMeter staleness() {
+        return staleness;
     }
 
     @Override

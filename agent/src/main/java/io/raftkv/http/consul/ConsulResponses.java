@@ -6,10 +6,12 @@ import io.raftkv.api.Json;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyEntry;
 import io.raftkv.http.Exchange;
+import io.raftkv.node.TransactionService;
 import io.raftkv.node.member.ClusterService;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.eclipse.jetty.http.HttpField;
@@ -19,15 +21,18 @@ import org.eclipse.jetty.http.PreEncodedHttpField;
 final class ConsulResponses {
     private static final HttpField KNOWN_LEADER = new PreEncodedHttpField("X-Consul-KnownLeader", "true");
     private static final HttpField NO_LEADER = new PreEncodedHttpField("X-Consul-KnownLeader", "false");
-    private static final HttpField LAST_CONTACT = new PreEncodedHttpField("X-Consul-LastContact", "0");
+    private static final String LAST_CONTACT = "X-Consul-LastContact";
+    private static final HttpField UP_TO_DATE = new PreEncodedHttpField(LAST_CONTACT, "0");
     private static final byte[] TRUE = "true".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] FALSE = "false".getBytes(StandardCharsets.US_ASCII);
 
     private final ClusterService cluster;
+    private final TransactionService views;
     private final SessionUuids uuids;
 
-    ConsulResponses(ClusterService cluster, SessionUuids uuids) {
+    ConsulResponses(ClusterService cluster, TransactionService views, SessionUuids uuids) {
         this.cluster = cluster;
+        this.views = views;
         this.uuids = uuids;
     }
 
@@ -49,10 +54,15 @@ final class ConsulResponses {
     }
 
     void addLeaderHeaders(Exchange exchange) {
-        boolean hasLeader = !exchange.parameters().has("stale")
-                || !cluster.leader().leader().isEmpty();
-        exchange.responseHeader(hasLeader ? KNOWN_LEADER : NO_LEADER);
-        exchange.responseHeader(LAST_CONTACT);
+        boolean stale = exchange.parameters().has("stale");
+        exchange.responseHeader(stale && cluster.leader().leader().isEmpty() ? NO_LEADER : KNOWN_LEADER);
+        exchange.responseHeader(stale ? lastContact() : UP_TO_DATE);
+    }
+
+    /** Reports an unknown age as the header's maximum, so that it exceeds the client's {@code max_stale}. */
+    private HttpField lastContact() {
+        long millis = views.staleness().age().map(Duration::toMillis).orElse(Long.MAX_VALUE);
+        return new HttpField(LAST_CONTACT, Long.toString(Math.min(millis, Integer.MAX_VALUE)));
     }
 
     byte[] singleEntry(KeyEntry entry) {

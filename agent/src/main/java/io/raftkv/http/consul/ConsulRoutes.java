@@ -40,8 +40,8 @@ public final class ConsulRoutes {
             WatchWriteScheduler writeScheduler,
             int keySizeBytesMax) {
         SessionUuids uuids = new SessionUuids(() -> node.clusterTag());
-        ConsulResponses responses = new ConsulResponses(cluster, uuids);
         TransactionService transactions = services.transactions();
+        ConsulResponses responses = new ConsulResponses(cluster, transactions, uuids);
         TransactionSubmitter submitter = new TransactionSubmitter(transactions, services.sessions(), keys);
         TransactionParser parser = new TransactionParser(uuids, keySizeBytesMax);
         ListResponder lists = new ListResponder(transactions, responses);

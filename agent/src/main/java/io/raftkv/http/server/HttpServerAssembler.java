@@ -95,6 +95,7 @@ final class HttpServerAssembler {
     private static final long SWEEP_MILLIS = 100;
     private static final long CONNECTION_CHECK_MILLIS = 500;
     private static final long LEADER_POLL_MILLIS = 1000;
+    private static final long STALENESS_PROBE_MILLIS = 500;
 
     private final AgentConfig config;
     private final ConfigEndpoint configuration;
@@ -336,12 +337,20 @@ final class HttpServerAssembler {
         schedulePeriodic(CONNECTION_CHECK_MILLIS, connections::closeIdle);
         schedulePeriodic(WriteFailureDetector.INTERVAL.toMillis(), writeFailureDetector::check);
         schedulePeriodic(LEADER_POLL_MILLIS, new LeaderChangeMonitor(cluster, metrics.raft())::poll);
+        schedulePeriodic(STALENESS_PROBE_MILLIS, this::probeStaleness);
         components.add(() -> {
             timer.shutdownNow();
             if (audit != null) {
                 audit.close();
             }
         });
+    }
+
+    /** Only the Consul API reports staleness, so other clusters skip the probe. */
+    private void probeStaleness() {
+        if (consul.settings().get().isPresent()) {
+            consul.transactions().staleness().probe();
+        }
     }
 
     private void schedulePeriodic(long millis, Runnable task) {

@@ -17,6 +17,8 @@ import java.util.concurrent.TimeoutException;
 
 /** Tracks the leader known to this node and translates engine failures into client errors. */
 public final class LeaderTracker {
+    public static final String STALE_READ_ADVICE = "use ?consistency=stale to read this node's local state";
+
     private final RaftEngine engine;
     private final MemberRecordCache members;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
@@ -67,17 +69,14 @@ public final class LeaderTracker {
         if (cause instanceof ProposalRejectedException rejected) {
             return rejected.reason() == ProposalRejectionReason.NOT_LEADER
                     ? new ApiException(
-                            ErrorCode.NO_LEADER,
-                            "no leader: the read could not be confirmed; use ?consistency=stale to read"
-                                    + " this node's local state")
+                            ErrorCode.NO_LEADER, "no leader: the read could not be confirmed; " + STALE_READ_ADVICE)
                     : rejection(rejected);
         }
         if (cause instanceof TimeoutException || cause instanceof OutcomeUnknownException) {
             return new ApiException(
                     ErrorCode.TIMEOUT,
                     "this node could not confirm in time that it has every acknowledged write: it lags"
-                            + " behind, or a quorum is unreachable. Try another node, or use ?consistency=stale to"
-                            + " read this node's local state");
+                            + " behind, or a quorum is unreachable. Try another node, or " + STALE_READ_ADVICE);
         }
         return cause instanceof ApiException apiError
                 ? apiError

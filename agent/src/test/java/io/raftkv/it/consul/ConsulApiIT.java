@@ -254,6 +254,8 @@ final class ConsulApiIT {
             TestNode joiner = CLUSTER.joining("node4", node);
             keyIsNeverMissingWhileStarting(joiner);
             removedNodeRejectsReads(joiner);
+            Await.that(
+                    "the node has contacted the leader", SOON, () -> lastContactMillis(oldLeader) < Integer.MAX_VALUE);
             stoppingNodeRespondsToWaitingQuery();
             lastNodeServesOnlyStaleValues(oldLeader);
             newEpochKeepsKeysAndRaisesIndexes(oldLeader);
@@ -301,6 +303,7 @@ final class ConsulApiIT {
 
         private void lastNodeServesOnlyStaleValues(TestNode last) {
             CLUSTER.alive().stream().filter(other -> other != last).forEach(TestNode::kill9);
+            long isolatedNanos = System.nanoTime();
             ConsulClient client = clientOf(last);
             Await.that(
                     "no leader is known",
@@ -313,6 +316,7 @@ final class ConsulApiIT {
                     .isEqualTo("false");
             List<CompletableFuture<Answer>> responses = Stream.of(
                             "GET /v1/kv/" + key,
+                            "GET /v1/kv/" + key + "?stale&index=1",
                             "GET /v1/kv/absent?stale",
                             "PUT /v1/kv/a",
                             "PUT /v1/session/renew/unknown")
@@ -321,6 +325,14 @@ final class ConsulApiIT {
                     .toList();
             assertThat(responses)
                     .allSatisfy(response -> assertThat(response.join().text()).startsWith("NO_LEADER"));
+            assertThat(responses.get(1).join().text()).contains("?stale without index");
+            long isolatedMillis =
+                    Duration.ofNanos(System.nanoTime() - isolatedNanos).toMillis();
+            assertThat(lastContactMillis(last)).isBetween(isolatedMillis, Integer.MAX_VALUE - 1L);
+        }
+
+        private long lastContactMillis(TestNode asked) {
+            return Long.parseLong(clientOf(asked).get(key + "?stale").header("X-Consul-LastContact"));
         }
 
         private void newEpochKeepsKeysAndRaisesIndexes(TestNode last) {
