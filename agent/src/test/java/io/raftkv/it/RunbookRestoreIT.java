@@ -21,6 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * The runbook's three restores on live agents, carried out as they stand (test resource {@code runbook/restores.yaml}):
  * afterwards exactly the data of the backup's instant is there on every node, under a new epoch.
  */
+@Tag("release-agent")
 class RunbookRestoreIT {
     private static final Duration SOON = Duration.ofSeconds(90);
 
@@ -37,7 +38,6 @@ class RunbookRestoreIT {
     private JsonNode kept;
 
     @Test
-    @Tag("release-agent")
     void shouldRestoreASingleNode() throws IOException {
         TestNode node = cluster.single();
         try (RunbookProcedures open = procedures.open()) {
@@ -101,7 +101,6 @@ class RunbookRestoreIT {
     }
 
     @Test
-    @Tag("release-agent")
     void shouldRestoreOneNodeAndJoinOthersAfterCompleteClusterLoss() throws IOException {
         List<TestNode> nodes = cluster.voters(3);
         TestNode third = nodes.get(2);

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Checks the clients' history under faults while one of three members runs an earlier release. Each version leads at
  * least once.
  */
+@Tag("release-agent")
 class MixedVersionLinearizabilityIT {
     private static final int FAULTS_PER_LEADER = Campaign.scaled(1, 8);
     private static final Pattern BATCH_SERVED = Pattern.compile("route=\"/cluster/forward\",status=\"2xx\"} [1-9]");
@@ -34,7 +35,6 @@ class MixedVersionLinearizabilityIT {
 
     /** Version 1.1.0 neither accepts forwarded batches nor sends commit notifications. */
     @Test
-    @Tag("release-agent")
     void shouldStayLinearizableWithAReleaseWithoutBatchForwarding() {
         assertLinearizableWhicheverVersionLeads(ReleasedAgent.V1_1_0_WITH_SESSIONS);
     }

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The packages on machines of their own: a cluster that was installed from the .deb, and what an administrator does to
  * it, as the ordinary user {@code deploy} with sudo. Each test leaves a cluster that serves.
  */
+@Tag("release-lab-hosts")
 final class LabPackagesIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final String INSTALL = "sudo apt-get install --yes --allow-downgrades /root/";
@@ -166,7 +167,6 @@ final class LabPackagesIT {
 
     /** As Ansible does it, or apt at night. */
     @Test
-    @Tag("release-lab-hosts")
     void shouldRestartSequentiallyWhenAllNodesAreUpdatedConcurrently() throws Exception {
         List<String> boots = new ArrayList<>();
         List<Callable<String>> updates = new ArrayList<>();
@@ -203,7 +203,6 @@ final class LabPackagesIT {
 
     /** rpm deletes the old files last, and the old jar sorts before the new one. */
     @Test
-    @Tag("release-lab-hosts")
     void shouldRunTheNewVersionAfterAnUpdateWithRpm(@TempDir Path directory) throws Exception {
         Path rpm = Lab.built("raftkv-agent-*.x86_64.rpm");
         lab.require(
@@ -247,7 +246,6 @@ final class LabPackagesIT {
 
     /** As an old runbook says: the new program is one file, and so is the way back. */
     @Test
-    @Tag("release-lab-hosts")
     void shouldPreferStandaloneBinaryOverPackagedBinary() throws Exception {
         lab.require(
                 "push", "node1", Lab.PROJECT.resolve("packaging/target/kvstore").toString(), "/home/deploy");
