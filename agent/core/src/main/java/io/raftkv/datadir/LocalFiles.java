@@ -165,7 +165,7 @@ public class LocalFiles implements FileView {
      * becomes the owner, provided that it exists.
      */
     void copyOwnership(Path dataDirectory, Path tree) throws IOException {
-        Ownership.forDirectory(dataDirectory).applyTo(tree);
+        Ownership.forDirectory(dataDirectory, tree).applyTo(tree);
         Files.setPosixFilePermissions(tree, Ownership.modeFor(dataDirectory));
     }
 
@@ -205,9 +205,10 @@ public class LocalFiles implements FileView {
 
         /**
          * Returns an existing directory's ownership. For a new directory, returns the service account if it exists,
-         * otherwise the parent's ownership.
+         * otherwise the parent's ownership. An unprivileged user keeps the tree in a directory of root's, such as a
+         * container's new volume.
          */
-        static Ownership forDirectory(Path directory) throws IOException {
+        static Ownership forDirectory(Path directory, Path tree) throws IOException {
             if (Files.exists(directory)) {
                 return of(directory);
             }
@@ -217,7 +218,7 @@ public class LocalFiles implements FileView {
                         accounts.lookupPrincipalByName(SERVICE_ACCOUNT),
                         accounts.lookupPrincipalByGroupName(SERVICE_ACCOUNT));
             } catch (UserPrincipalNotFoundException e) {
-                return of(directory.getParent());
+                return of(isOwnedByRoot(directory.getParent()) && !isOwnedByRoot(tree) ? tree : directory.getParent());
             }
         }
 
@@ -226,6 +227,10 @@ public class LocalFiles implements FileView {
             return Files.exists(directory)
                     ? Files.getPosixFilePermissions(directory)
                     : PosixFilePermissions.fromString("rwxr-x---");
+        }
+
+        private static boolean isOwnedByRoot(Path path) throws IOException {
+            return Files.getAttribute(path, "unix:uid").equals(0);
         }
 
         private static Ownership of(Path path) throws IOException {
