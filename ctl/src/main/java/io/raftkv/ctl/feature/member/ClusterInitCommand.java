@@ -6,7 +6,6 @@ import io.raftkv.api.cluster.InitStatus;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.AgentException;
 import io.raftkv.ctl.base.client.Endpoint;
-import io.raftkv.ctl.base.client.RequestSender;
 import io.raftkv.ctl.base.cluster.UnmetCondition;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.journal.Plan;
@@ -18,11 +17,14 @@ import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import java.io.IOException;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -154,7 +156,9 @@ final class ClusterInitCommand extends CtlCommand {
 
     private static void requireTransient(CtlException problem) {
         if (!(problem instanceof AgentException response)) {
-            if (RequestSender.isCertificateRejected(problem)) {
+            // Other handshake failures are expected, because a node restarts its HTTP server after the bootstrap.
+            if (Stream.<Throwable>iterate(problem, Objects::nonNull, Throwable::getCause)
+                    .anyMatch(CertificateException.class::isInstance)) {
                 throw problem;
             }
         } else if (response.errorCode() == ErrorCode.UNKNOWN_PATH) {
