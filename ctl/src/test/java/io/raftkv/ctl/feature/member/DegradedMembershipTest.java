@@ -173,12 +173,12 @@ final class DegradedMembershipTest {
         hosts.program("bin/systemctl", "#!/bin/sh\necho ActiveState=inactive; [ $1 != is-enabled ]\n");
         run(ExitCode.OK, "remove node4 --yes");
         cluster.records()
-                .put("host/node4", new HostRecord("node4:7000", "host4", null, "raftkv", "/srv/kv", null, null));
+                .put("host/node4", new HostRecord("127.0.0.1:7004", "host4", null, "raftkv", "/srv/kv", null, null));
 
         run(ExitCode.OK, "remove node4 --wipe --yes");
 
         cluster.node(4).stopReplicating(HealthProblem.REMOVED);
-        assertThat(run(ExitCode.UNHEALTHY, "doctor --no-hosts")).contains("raftkvctl replace node4");
+        assertThat(run(ExitCode.REFUSED, "replace node4 --dry-run")).contains("firewall");
     }
 
     @Test
