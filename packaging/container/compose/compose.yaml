@@ -51,10 +51,17 @@ services:
     restart: unless-stopped
     command: [raftkvctl, backup, follow, --keep-daily, "7", --yes]
 
-  # Runs the commands in functions.sh.
+  # ctl in functions.sh runs its commands here.
   tools:
     <<: *client
-    profiles: [tools]
+    command: [sleep, infinity]
+
+  # on_volume in functions.sh selects the volume.
+  maintenance:
+    <<: *client
+    profiles: [maintenance]
+    command: [sleep, infinity]
+    volumes: ["backup:/backup", "data-${NODE_ORDINAL:-0}:/var/lib/raftkv"]
 
 volumes:
   data-0:

@@ -4,7 +4,7 @@
 NODE_DOMAIN=
 
 ctl() { # ctl ARGUMENT...
-    docker compose run --rm tools raftkvctl "$@"
+    docker compose exec -T tools raftkvctl "$@"
 }
 
 stop_nodes() {
@@ -12,11 +12,15 @@ stop_nodes() {
 }
 
 start_nodes() {
-    docker compose up --detach raftkv-0 raftkv-1 raftkv-2
+    docker compose up --detach raftkv-0 raftkv-1 raftkv-2 tools
 }
 
 on_volume() { # on_volume NODE COMMAND...
-    docker compose run --rm --volume "data-${1#raftkv-}:/var/lib/raftkv" tools "${@:2}"
+    local result=0
+    NODE_ORDINAL=${1#raftkv-} docker compose up --detach maintenance &&
+        docker compose exec -T maintenance "${@:2}" || result=$?
+    docker compose rm --stop --force maintenance
+    return $result
 }
 
 # Records the image in .env, so that later commands keep using it.
@@ -24,7 +28,7 @@ update_image() { # update_image IMAGE
     local service settings
     settings=$(grep -s -v '^IMAGE=' .env || true; echo "IMAGE=$1")
     echo "$settings" >.env
-    for service in raftkv-2 raftkv-1 raftkv-0 backup; do
+    for service in raftkv-2 raftkv-1 raftkv-0 backup tools; do
         docker compose up --detach "$service" && ctl wait --for=healthy --timeout 5m || return
     done
 }

@@ -88,7 +88,7 @@ final class ContainerHost implements AutoCloseable {
     }
 
     void await(String script) throws InterruptedException {
-        Await.that(script, TIMEOUT, () -> run(script).status() == 0);
+        Await.that(script, TIMEOUT.dividedBy(2), () -> run(script).status() == 0);
     }
 
     Lab.Ended run(String script) throws IOException, InterruptedException {
@@ -134,6 +134,7 @@ final class ContainerHost implements AutoCloseable {
     test -e "$CONTAINERS_CONF"
     for name in $(podman ps --all --format '{{.Names}}'); do podman logs --names --tail 40 "$name" || true; done
     podman rm --all --force --time 0
+    podman rmi --all --force
     """);
         } finally {
             namespaces.getOutputStream().close();

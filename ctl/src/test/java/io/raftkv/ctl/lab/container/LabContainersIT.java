@@ -32,11 +32,12 @@ final class LabContainersIT {
     }
 
     @Test
-    void shouldInitializeOnceAndServe() throws Exception {
+    void shouldInitializeOnceServeAndBackUp() throws Exception {
         cluster.assertServesAllWrites();
         assertInitIsRefused();
         host.require("podman exec raftkv-0 sh -c 'grep -q -e -Xmx256m /proc/$(pgrep java)/cmdline'");
         assertThat(host.require("podman exec raftkv-backup cat /proc/1/comm")).isEqualTo("tini");
+        host.await("ctl restore run latest --data-dir /tmp/new --yes");
     }
 
     @Test
@@ -75,7 +76,7 @@ final class LabContainersIT {
     kubectl start-pod raftkv-2 --ip="$first"
     """);
         for (String node : PodCluster.NODES) {
-            host.await("ctl kv get marker --endpoints https://" + node + ".raftkv:8080");
+            host.await("ctl kv get marker --context raftkv --endpoints https://" + node + ".raftkv:8080");
         }
         cluster.assertServesAllWrites();
     }
@@ -105,13 +106,18 @@ final class LabContainersIT {
 
     private void loseTwoVolumes() throws Exception {
         List<String> replicated = cluster.acknowledged();
-        host.require("ctl kv get marker --endpoints https://raftkv-1.raftkv:8080"); // A linearizable read catches up.
+        host.require(
+                "ctl kv get marker --context raftkv --endpoints https://raftkv-1.raftkv:8080"); // A linearizable read
+        // catches up.
         String clusterId = host.require(PodCluster.get("raftkv-1", "/version") + " | jq -r .cluster_id");
         cluster.loseVolumes(List.of("raftkv-0", "raftkv-2"));
         cluster.allowLossExcept(replicated);
         assertInitIsRefused();
         host.require("CLUSTER_ID=" + clusterId + "\n" + runbook("Recover from quorum loss"));
         cluster.assertServesAllWrites();
+        cluster.awaitBackup();
+        host.require(
+                "OLD_BACKUP=$(ctl backup list --output name | tail -n 1)\n" + runbook("Retire the previous backups"));
     }
 
     private void loseAllVolumes() throws Exception {
@@ -123,7 +129,8 @@ final class LabContainersIT {
     }
 
     private void assertInitIsRefused() throws Exception {
-        Lab.Ended refused = host.run("ctl cluster init --yes --endpoints https://raftkv-0.raftkv:8080");
+        Lab.Ended refused =
+                host.run("ctl cluster init --yes --context raftkv --endpoints https://raftkv-0.raftkv:8080");
         assertThat(refused.output()).contains("already a member");
         assertThat(refused.status()).isEqualTo(6);
     }
