@@ -43,7 +43,10 @@ final class FormerMemberCheck {
                 fenced
                         ? "the node is fenced: it rejects client requests and does not vote"
                         : "the node is not fenced: it may serve stale data, or form a second cluster with other lost nodes",
-                "to add it back: raftkvctl replace " + host.id() + "; or, to retire it: " + stop,
+                fenced
+                        ? "to add it back: raftkvctl replace " + host.id() + "; or, to retire it: " + stop
+                        : "stop it now: " + stop + "; to add it back once it can reach the members: raftkvctl replace "
+                                + host.id(),
                 "replace");
     }
 }

@@ -20,6 +20,9 @@ import java.util.stream.Collectors;
 
 /** Defines the {@code recover quorum} operation, which rebuilds a cluster from one member. */
 public final class RecoverOperation implements OperationKind {
+    private static final String SPLIT_BRAIN_RISK = "SPLIT BRAIN RISK: if a quorum of the old voters returns and cannot"
+            + " reach a survivor, it accepts writes and grants locks. Keep the lost hosts off or isolated from clients";
+
     private final Invocation invocation;
 
     public RecoverOperation(Invocation invocation) {
@@ -127,7 +130,9 @@ public final class RecoverOperation implements OperationKind {
                 + "; their number cannot be determined");
         consequences.addAll(parameters.remarks());
         if (!lost.isEmpty()) {
-            consequences.add(lost + " will be fenced: a node that returns with its old data rejects client requests");
+            consequences.add(
+                    lost + " will be fenced on first contact with a survivor, and will then reject client requests");
+            consequences.add(SPLIT_BRAIN_RISK);
         }
         return consequences;
     }
@@ -163,9 +168,8 @@ public final class RecoverOperation implements OperationKind {
         }
         int voters = parameters.nodes().size();
         int tolerated = new Quorum(voters).faultTolerance();
-        return report.line("  the old data of " + String.join(", ", parameters.lost())
-                        + " is fenced: a node that returns with it rejects client requests (SUPERSEDED); to add such"
-                        + " a node back: "
+        return report.line("  " + SPLIT_BRAIN_RISK)
+                .line("  a lost node is fenced (SUPERSEDED) once it reaches a survivor; to add it back: "
                         + parameters.lost().stream()
                                 .map(id -> "raftkvctl replace " + id)
                                 .collect(Collectors.joining("; ")))
