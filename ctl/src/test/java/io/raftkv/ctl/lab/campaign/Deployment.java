@@ -27,7 +27,8 @@ final class Deployment {
         this.workstation = workstation;
     }
 
-    void create() throws Exception {
+    /** Creates the cluster and the application's token, without clients or backups. */
+    void createCluster() throws Exception {
         for (String host :
                 Stream.concat(HOSTS.stream(), Stream.of(Workstation.HOST)).toList()) {
             // This service runs at idle priority, but only relative to its own host.
@@ -49,6 +50,10 @@ final class Deployment {
         workstation.require(
                 "raftkvctl cluster create node1 node2 node3 --name lab --access secured --package agent.deb --yes");
         workstation.require("raftkvctl token create app --write app/ --write locks/ --out app.token");
+    }
+
+    void create() throws Exception {
+        createCluster();
         workstation.require("raftkvctl repo init /srv/repo --name main --encrypt --key-file /etc/raftkvctl/backup.key");
         installContinuousBackup();
         startClient("writer", "bash writer");
