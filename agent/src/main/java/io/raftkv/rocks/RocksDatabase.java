@@ -30,7 +30,13 @@ final class RocksDatabase implements AutoCloseable {
     private static final long LARGEST_MEMTABLE_BYTES = 64 << 20;
     private static final int BLOCK_BYTES = 8 << 10;
     private static final double BLOOM_BITS_PER_KEY = 10;
-    private static final int DEFAULT_SHARDS = -1;
+    /**
+     * A table's index or filter must fit into one shard of the cache, or every read loads it again. With long keys, an
+     * index can have tens of megabytes, whereas RocksDB's default shards can be as small as 512 KiB.
+     */
+    private static final long SHARD_BYTES_MIN = 32 << 20;
+
+    private static final int SHARDS_MAX = 64;
     /**
      * The cache's high-priority share. Every read needs indexes and filters, which data blocks would otherwise evict.
      */
@@ -54,7 +60,7 @@ final class RocksDatabase implements AutoCloseable {
     private RocksDatabase(Path directory, RocksOptions options, boolean readOnly) throws RocksDBException {
         BloomFilter bloom = register(new BloomFilter(BLOOM_BITS_PER_KEY));
         Cache cache =
-                register(new LRUCache(options.blockCacheBytes(), DEFAULT_SHARDS, false, INDEXES_AND_FILTERS_SHARE));
+                register(new LRUCache(options.blockCacheBytes(), shardBits(options), false, INDEXES_AND_FILTERS_SHARE));
         ColumnFamilyOptions familyOptions = register(familyOptions(options, cache, bloom));
         DBOptions databaseOptions = register(databaseOptions(options));
         List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
@@ -107,6 +113,11 @@ final class RocksDatabase implements AutoCloseable {
         for (int i = nativeObjects.size() - 1; i >= 0; i--) {
             closeQuietly(nativeObjects.get(i));
         }
+    }
+
+    private static int shardBits(RocksOptions options) {
+        long shards = Math.max(1, Math.min(SHARDS_MAX, options.blockCacheBytes() / SHARD_BYTES_MIN));
+        return Long.numberOfTrailingZeros(Long.highestOneBit(shards));
     }
 
     private static ColumnFamilyOptions familyOptions(RocksOptions options, Cache cache, BloomFilter bloom) {
