@@ -1,6 +1,7 @@
 package io.raftkv.http;
 
 import io.raftkv.node.cluster.PeerConnectionPolicy;
+import io.raftkv.node.member.PeerConnectionPool;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -78,6 +79,7 @@ public final class LeaderClient implements AutoCloseable {
         HttpClientTransport transport = new HttpClientTransportOverHTTP(connector);
         // Relay each response on the thread that read it. Otherwise, Jetty would wake another thread every time.
         transport.setInvocationType(InvocationType.NON_BLOCKING);
+        transport.setConnectionPoolFactory(PeerConnectionPool::new);
         HttpClient client = new HttpClient(transport);
         client.setExecutor(executor);
         client.setRequestBufferSize(headBytesMax);

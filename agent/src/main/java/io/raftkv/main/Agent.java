@@ -40,6 +40,7 @@ import io.raftkv.node.cluster.BootIdCodec;
 import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.node.cluster.PeerConnectionPolicy;
 import io.raftkv.node.member.HttpPeerClient;
+import io.raftkv.node.member.PeerConnectionPool;
 import io.raftkv.raft.jraft.JraftEngine;
 import io.raftkv.rocks.RebuildableKeySpace;
 import io.raftkv.rocks.RocksOptions;
@@ -246,6 +247,7 @@ final class Agent {
         ClientConnector connector = new ClientConnector();
         connector.setSslContextFactory(tls.map(JettyTls::client).orElseGet(LazyDefaultClientTls::new));
         HttpClient client = new HttpClient(new HttpClientTransportOverHTTP(connector));
+        client.getHttpClientTransport().setConnectionPoolFactory(PeerConnectionPool::new);
         client.setFollowRedirects(false);
         client.setUserAgentField(null);
         try {
