@@ -79,6 +79,7 @@ final class EffectiveSettingsResolverTest {
                 .containsExactly(
                         "server.names",
                         "raft.join_addr",
+                        "raft.initial_members",
                         "raft.tls.certificate",
                         "raft.tls.key",
                         "raft.tls.ca",
