@@ -3,7 +3,19 @@
 BOOT_SECONDS_MAX=120
 REBOOT_STATUS=133 # of systemd-nspawn, when the host asked for it
 
-supervisor_of() { cat "$(directory_of "$1")/supervisor" 2>/dev/null; }
+start_time_of() { # start_time_of PID: in clock ticks since the machine booted
+    local stat fields
+    read -r stat 2>/dev/null <"/proc/$1/stat" || return 1
+    read -ra fields <<<"${stat##*) }"
+    echo "${fields[19]}"
+}
+
+# Fails if the host is off. The start time is compared because a busy lab reuses a pid within minutes.
+supervisor_of() { # supervisor_of HOST: the pid of the shell that runs its container
+    local pid start_time
+    read -r pid start_time 2>/dev/null <"$(directory_of "$1")/supervisor" || return 1
+    [[ -n $start_time && $(start_time_of "$pid") == "$start_time" ]] && echo "$pid"
+}
 
 first_process_of() { # first_process_of HOST: its process 1, as a pid of this machine
     local supervisor container
@@ -35,7 +47,7 @@ boot_host() { # does not wait
             [[ $? == "$REBOOT_STATUS" ]] || break
         done
     ) >>"$directory/console.log" 2>&1 </dev/null &
-    echo $! >"$directory/supervisor"
+    echo "$! $(start_time_of $!)" >"$directory/supervisor"
     disown
 }
 
@@ -52,7 +64,7 @@ await_host() { # until its systemd has done what it does at boot
                     ;;
             esac
         fi
-        kill -0 "$(supervisor_of "$host")" 2>/dev/null || {
+        supervisor_of "$host" >/dev/null || {
             tail -20 "$(directory_of "$host")/console.log" >&2
             die "$host ended while it booted"
         }
@@ -70,11 +82,10 @@ end_host() { # every process of it at once
 }
 
 await_end_of_host() {
-    local supervisor i
-    supervisor=$(supervisor_of "$1") || return 0
+    local i
     for ((i = 0; i < 400; i++)); do
-        kill -0 "$supervisor" 2>/dev/null || return 0
+        supervisor_of "$1" >/dev/null || return 0
         sleep 0.05
     done
-    die "$1 does not end"
+    die "$1 is still running after 20 s"
 }
