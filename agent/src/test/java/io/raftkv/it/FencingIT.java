@@ -141,6 +141,7 @@ class FencingIT {
     }
 
     @Test
+    @Tag("release-agent")
     void shouldFenceNodesFromPreviousEpoch() throws IOException {
         List<TestNode> nodes = cluster.voters(3);
         assertThat(nodes.get(0).put("a", "1").status()).isEqualTo(201);

@@ -78,6 +78,7 @@ final class DoctorIT {
     }
 
     @Test
+    @Tag("release-ctl")
     void shouldSuggestRemedyForDownOrDrainedNode() throws Exception {
         startPlayground();
         long before = System.currentTimeMillis();
