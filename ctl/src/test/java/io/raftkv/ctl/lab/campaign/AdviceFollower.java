@@ -16,6 +16,7 @@ final class AdviceFollower {
     private final Workstation workstation;
     private final Condition condition;
     private volatile boolean repaired;
+    private Optional<CommandResult> lastSuccess = Optional.empty();
 
     AdviceFollower(Scene scene, Condition condition) {
         this.scene = scene;
@@ -40,6 +41,7 @@ final class AdviceFollower {
 
     /** Follows a failed command's advice. If that advice only leads to a diagnosis, follows the advice of doctor. */
     void follow(CommandResult failure) throws Exception {
+        lastSuccess = Optional.empty();
         Optional<Remedy> remedy = remedyOf(failure);
         if (remedy.isPresent() && apply(remedy.get(), 0)) {
             return;
@@ -50,6 +52,11 @@ final class AdviceFollower {
                 .filter(finding -> finding.node().equals(scene.target())
                         || !scene.deployment().isPoweredOff(finding.node()))
                 .toList());
+    }
+
+    /** Returns the advised command that succeeded in the last call of {@link #follow}, if any. */
+    Optional<CommandResult> lastSuccess() {
+        return lastSuccess;
     }
 
     /** Follows the advice of doctor until it reports no problem. */
@@ -95,6 +102,7 @@ final class AdviceFollower {
         }
         CommandResult result = runConfirmed(command.get());
         if (result.succeeded()) {
+            lastSuccess = Optional.of(result);
             return true;
         }
         // An advised command may discover a deeper cause, such as an unreachable host, but it has to be valid.

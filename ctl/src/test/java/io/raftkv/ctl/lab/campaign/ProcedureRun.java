@@ -80,6 +80,7 @@ final class ProcedureRun {
 
     private void complete(String command, CommandResult first) throws Exception {
         CommandResult result = first;
+        String subcommand = command.replaceFirst("^(\\S+ \\S+ \\S+).*", "$1");
         for (int attempt = 1; !spec.procedure().isComplete(result); attempt++) {
             assertThat(attempt)
                     .as("the advice does not lead to completion: %s", result)
@@ -87,7 +88,7 @@ final class ProcedureRun {
             if (result.succeeded()) {
                 assertThat(result.output())
                         .as("the advice after a partial result")
-                        .contains(command.replaceFirst("^(\\S+ \\S+ \\S+).*", "$1"));
+                        .contains(subcommand);
             } else {
                 assertThat(spec.mustComplete())
                         .as("the procedure has to complete under this condition, but %s", result)
@@ -99,6 +100,13 @@ final class ProcedureRun {
                     requireUnchanged(result);
                 }
                 advice.follow(result);
+                // The advice may be the same procedure with corrected options.
+                if (advice.lastSuccess()
+                        .filter(advised -> advised.command().startsWith(subcommand))
+                        .filter(spec.procedure()::isComplete)
+                        .isPresent()) {
+                    return;
+                }
             }
             result = resumeOrRepeat(command);
         }
