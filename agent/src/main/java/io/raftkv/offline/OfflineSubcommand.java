@@ -7,6 +7,7 @@ import io.raftkv.api.OfflineException;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.node.bootstrap.DataDirectoryReport;
+import io.raftkv.util.ErrorMessages;
 import io.raftkv.wal.WalReport;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -55,7 +56,7 @@ abstract class OfflineSubcommand implements Callable<Integer> {
         } catch (IOException e) {
             return reportFailure(
                     AgentExitCode.FAILURE,
-                    e.toString(),
+                    ErrorMessages.of(e),
                     "if the disk is failing, first copy everything that can still be read");
         } finally {
             command.commandLine().getOut().flush();

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.base.host;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import io.raftkv.api.Json;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -57,7 +59,7 @@ final class HostFailureClassifier {
         if (DISK_FULL.matcher(errors).find()) {
             return problem(
                     HostProblem.HOST_DISK_FULL,
-                    node + ": a disk on the host is full: " + lastLine(errors),
+                    node + ": a disk on the host is full: " + unwrapJsonError(lastLine(errors)),
                     "to see which one, run df -h on the host");
         }
         if (BUS_DENIED.matcher(errors).find()) {
@@ -71,6 +73,15 @@ final class HostFailureClassifier {
 
     private static Optional<HostException> problem(HostProblem problem, String message, String remedy) {
         return Optional.of(new HostException(problem, message, remedy));
+    }
+
+    /** The agent's offline commands report errors as JSON when their output is JSON. */
+    private static String unwrapJsonError(String line) {
+        try {
+            return Json.mapper().readTree(line).path("error").asText(line);
+        } catch (JsonProcessingException plainText) {
+            return line;
+        }
     }
 
     static String lastLine(String errors) {

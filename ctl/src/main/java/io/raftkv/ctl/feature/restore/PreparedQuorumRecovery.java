@@ -79,7 +79,13 @@ final class PreparedQuorumRecovery {
         Plan plan = Plan.of(kind.procedure(parameters, id));
         List<String> remarks = new ArrayList<>(plan.consequences());
         for (String member : parameters.lost()) {
-            String reason = observed.gone().getOrDefault(member, "it is not in the inventory and is unreachable");
+            String reason = observed.gone()
+                    .getOrDefault(
+                            member,
+                            "it is not in the inventory and is unreachable"
+                                    + (observed.isExact()
+                                            ? ""
+                                            : "; an agent that restarted without a leader may still list a removed node"));
             String named = member + ": ";
             remarks.add(member + " is treated as lost: "
                     + (reason.startsWith(named) ? reason.substring(named.length()) : reason));
