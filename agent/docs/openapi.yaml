@@ -811,6 +811,30 @@ paths:
               schema: {$ref: '#/components/schemas/NodeHistory'}
         default: {$ref: '#/components/responses/Error'}
 
+  /admin/events:
+    get:
+      operationId: getEventLog
+      tags: [monitoring]
+      summary: Read the replicated event log
+      security: [{bearer: [monitor]}]
+      parameters:
+        - name: since
+          in: query
+          description: The start of the time range, inclusive, such as `2026-01-02T03:04:05Z`.
+          schema: {type: string}
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: The records, oldest first. Only administrators receive those that contain requests.
+          headers:
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/EventLog'}
+        default: {$ref: '#/components/responses/Error'}
+
   /admin/threads:
     get:
       operationId: getThreads
@@ -2944,6 +2968,33 @@ components:
           type: integer
           format: int32
           description: The number of corrupt records that were skipped.
+
+    EventLog:
+      type: object
+      required: [records, gaps]
+      properties:
+        records: {type: array, items: {$ref: '#/components/schemas/EventRecord'}}
+        gaps: {type: array, items: {$ref: '#/components/schemas/EventLogGap'}}
+
+    EventRecord:
+      description: Contains either an event or a request. See formats/event-log.md.
+      type: object
+      required: [v, cluster_id, node]
+      properties:
+        v: {type: integer, format: int32}
+        cluster_id: {type: string}
+        node: {type: string}
+        event: {$ref: '#/components/schemas/NodeEvent'}
+        request: {$ref: '#/components/schemas/AuditEntry'}
+
+    EventLogGap:
+      description: A period in which a size or rate limit was reached.
+      type: object
+      required: [since_millis, until_millis, reason]
+      properties:
+        since_millis: {type: integer, format: int64}
+        until_millis: {type: integer, format: int64}
+        reason: {type: string}
 
     NodeEvent:
       type: object

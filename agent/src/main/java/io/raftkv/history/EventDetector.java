@@ -14,25 +14,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** Detects events by comparing a node's condition with the previous check, about once a second. Not thread-safe. */
+/** Detects low disk space and unresponsive members by comparing a node's condition with the previous check, about once a second. Not thread-safe. */
 final class EventDetector {
     /**
      * Minimum time that a member must be unreachable, or disk space be sufficient again, before an event is recorded.
      */
     static final Duration DEBOUNCE_PERIOD = Duration.ofSeconds(5);
 
-    private static final Map<String, String> EVENT_BY_PROBLEM = Map.of(
-            HealthProblem.FILES_DELETED, HistoryEvent.FILES_GONE,
-            HealthProblem.FILES_MISSING, HistoryEvent.FILES_GONE,
-            HealthProblem.REPLICAS_DIFFER, HistoryEvent.DATA_DIFFERS,
-            HealthProblem.DIVERGED, HistoryEvent.FENCED,
-            HealthProblem.SUPERSEDED, HistoryEvent.FENCED,
-            HealthProblem.OLD_COPY, HistoryEvent.FENCED,
-            HealthProblem.REPLACED, HistoryEvent.FENCED,
-            HealthProblem.REMOVED, HistoryEvent.FENCED);
-
-    /** Event codes already reported for problems that the node still has. */
-    private final Set<String> reported = new HashSet<>();
     /** Time of each member's last response, or of the first check that found none. Tracked only on the leader. */
     private final Map<String, Instant> lastContact = new HashMap<>();
 
@@ -62,28 +50,12 @@ final class EventDetector {
     List<HistoryEvent> detect(
             Instant now, List<HealthProblem> problems, Supplier<DiskStats> disk, List<PeerStats> followers) {
         List<HistoryEvent> events = new ArrayList<>();
-        checkProblems(problems, now, events);
+
         if (diskLow || problems.stream().anyMatch(problem -> problem.code().equals(HealthProblem.NO_SPACE))) {
             checkDiskSpace(disk.get(), now, events);
         }
         checkMembers(followers, now, events);
         return events;
-    }
-
-    /** Returns whether the node was fenced at the last check. */
-    boolean isFenced() {
-        return reported.contains(HistoryEvent.FENCED);
-    }
-
-    private void checkProblems(List<HealthProblem> problems, Instant now, List<HistoryEvent> events) {
-        Set<String> present = new HashSet<>();
-        for (HealthProblem problem : problems) {
-            String code = EVENT_BY_PROBLEM.get(problem.code());
-            if (code != null && present.add(code) && reported.add(code)) {
-                events.add(HistoryEvent.of(now, code, "problem", problem.code()));
-            }
-        }
-        reported.retainAll(present);
     }
 
     private void checkDiskSpace(DiskStats disk, Instant now, List<HistoryEvent> events) {

@@ -1,5 +1,6 @@
 package io.raftkv.history;
 
+import io.raftkv.api.HealthProblem;
 import io.raftkv.api.cluster.LeaderResponse;
 import io.raftkv.api.history.HistoryEvent;
 import io.raftkv.metrics.HistogramCounts;
@@ -15,14 +16,17 @@ final class EventPoller {
     private static final double MEDIAN = 0.5;
 
     private final MetricsSampler source;
+    private final ProblemSampler problemSource;
+    private final ProblemDetector problemEvents = new ProblemDetector();
     private final EventDetector nodeEvents;
     private final ClusterEventDetector clusterEvents = new ClusterEventDetector();
     private final SlowFsyncDetector slowFsyncs = new SlowFsyncDetector();
     private HistogramCounts previousFsyncs = HistogramCounts.NONE;
 
     /** @param earlier the events of previous processes */
-    EventPoller(MetricsSampler source, List<HistoryEvent> earlier) {
+    EventPoller(MetricsSampler source, ProblemSampler problemSource, List<HistoryEvent> earlier) {
         this.source = source;
+        this.problemSource = problemSource;
         this.nodeEvents = new EventDetector(earlier);
     }
 
@@ -30,12 +34,12 @@ final class EventPoller {
     List<HistoryEvent> poll(Instant now) {
         LeaderResponse leader = source.cluster().leader();
         List<PeerStats> peers = source.cluster().peers();
-        List<HistoryEvent> events = new ArrayList<>(nodeEvents.detect(
-                now,
-                source.node().health().problems(),
-                () -> source.node().stats().disk(),
-                leader.state().equals(MetricsSampler.LEADER) ? peers : List.of()));
-        if (!nodeEvents.isFenced()) {
+        boolean isLeader = leader.state().equals(MetricsSampler.LEADER);
+        List<HealthProblem> problems = problemSource.sample(now, isLeader);
+        List<HistoryEvent> events = new ArrayList<>(problemEvents.detect(now, problems));
+        events.addAll(
+                nodeEvents.detect(now, problems, () -> source.node().stats().disk(), isLeader ? peers : List.of()));
+        if (!problemEvents.isFenced()) {
             events.addAll(clusterEvents.detect(now, !leader.leader().isEmpty(), peers));
         }
         HistogramCounts fsyncs = source.metrics().bucketCounts(MetricsCatalog.WAL_FSYNC);
@@ -44,5 +48,10 @@ final class EventPoller {
                 .ifPresent(events::add);
         previousFsyncs = fsyncs;
         return events;
+    }
+
+    /** Returns the events that must be recorded before the process exits. */
+    List<HistoryEvent> finish() {
+        return problemEvents.finish();
     }
 }

@@ -108,6 +108,15 @@ public final class HistoryFile implements Closeable {
             events.forEach(entry -> numbers.accept(entry.number()));
             lastEvent = Math.max(0, numbers.getMax());
         }
+        events.put(++lastEvent, encode(event));
+    }
+
+    /** Returns the event as it would be read back from the file. Performs no I/O. */
+    HistoryEvent asStored(HistoryEvent event) {
+        return event(new RingBufferEntry(0, encode(event).rewind()));
+    }
+
+    private ByteBuffer encode(HistoryEvent event) {
         StringBuilder text = new StringBuilder(event.code());
         event.details().entrySet().stream()
                 .sorted(Comparator.comparing(detail -> detail.getValue().length()))
@@ -120,7 +129,7 @@ public final class HistoryFile implements Closeable {
                 .newEncoder()
                 .onMalformedInput(CodingErrorAction.REPLACE)
                 .encode(CharBuffer.wrap(text), content, true);
-        events.put(++lastEvent, content);
+        return content;
     }
 
     /** Returns the events in insertion order, which may differ from timestamp order. */

@@ -6,13 +6,17 @@ import io.raftkv.api.history.HistoryMetric;
 import io.raftkv.api.history.HistoryResolution;
 import io.raftkv.api.history.HistoryResponse;
 import io.raftkv.api.history.HistorySample;
+import io.raftkv.node.cluster.NodeIdentity;
+import io.raftkv.node.event.EventLog;
 import io.raftkv.util.DaemonThreads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -23,7 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records a running agent's metrics and events in its {@link HistoryFile}. Thread-safe: a dedicated thread does all the
+ * Records a running agent's metrics and events in its {@link HistoryFile}, and passes the events to the {@link
+ * EventLog}. Thread-safe: a dedicated thread does all the
  * work, so a hung or failing disk never blocks a caller.
  */
 public final class HistoryRecorder {
@@ -31,6 +36,7 @@ public final class HistoryRecorder {
 
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
     private static final String BOOT = "boot";
+    private static final String MEMBER_KEY = "member_key";
     private static final Set<String> LIFECYCLE_EVENTS = Set.of(
             HistoryEvent.STARTED,
             HistoryEvent.STOPPED,
@@ -54,6 +60,7 @@ public final class HistoryRecorder {
     private IOException openFailure;
     private MetricsSampler metricsSampler;
     private EventPoller eventPoller;
+    private EventLog eventLog;
     private SampleAggregator sampleRollup;
     private boolean warned;
     private boolean ended;
@@ -81,7 +88,7 @@ public final class HistoryRecorder {
      */
     public void recordEvent(String code, Object... details) {
         HistoryEvent event = HistoryEvent.of(Instant.now(), code, details);
-        later(() -> historyFile.add(event));
+        later(() -> add(event));
     }
 
     /**
@@ -90,24 +97,29 @@ public final class HistoryRecorder {
      *
      * @param since the time at which the node began to participate in the cluster
      */
-    public void recordStart(Instant since, MetricsSampler source, String version, long epoch) {
+    public void recordStart(
+            Instant since, NodeIdentity self, MetricsSampler source, ProblemSampler problems, EventLog replicated) {
         Instant now = Instant.now();
         long nanos = System.nanoTime();
         startThread(() -> {
+            eventLog = replicated;
             List<HistoryEvent> earlier = open();
-            historyFile.add(HistoryEvent.of(
+            eventLog.resubmit(eventsOf(self, earlier));
+            add(HistoryEvent.of(
                     since,
                     HistoryEvent.STARTED,
                     "version",
-                    version,
+                    self.version(),
                     "epoch",
-                    epoch,
+                    self.epoch(),
+                    MEMBER_KEY,
+                    memberKey(self),
                     BOOT,
                     bootId(),
                     HistoryFile.DATA_DIRECTORY,
                     dataDirectory.toAbsolutePath().normalize()));
             sampleRollup = new SampleAggregator(historyFile, now, MetricsReading.atStart(nanos));
-            eventPoller = new EventPoller(source, earlier);
+            eventPoller = new EventPoller(source, problems, earlier);
             metricsSampler = source;
         });
     }
@@ -134,9 +146,15 @@ public final class HistoryRecorder {
         }
     }
 
-    /** Records a requested shutdown, after the agent has served its last request. */
-    public void recordStop(String reason) {
-        end(HistoryEvent.of(Instant.now(), HistoryEvent.STOPPED, "reason", reason), FINAL_RECORD_TIMEOUT);
+    /**
+     * Records a requested shutdown, after the agent has served its last request.
+     *
+     * @param operation the operation that holds the lease
+     */
+    public void recordStop(String reason, Optional<String> operation) {
+        Map<String, String> details = new HashMap<>(Map.of("reason", reason));
+        operation.ifPresent(description -> details.put("operation", description));
+        end(new HistoryEvent(System.currentTimeMillis(), HistoryEvent.STOPPED, details), FINAL_RECORD_TIMEOUT);
     }
 
     /** Records that the agent is about to exit because of a failure. */
@@ -182,7 +200,12 @@ public final class HistoryRecorder {
     private void end(HistoryEvent last, Duration timeout) {
         later(() -> {
             ended = true;
-            historyFile.add(last);
+            add(last);
+            if (eventPoller != null) {
+                for (HistoryEvent event : eventPoller.finish()) {
+                    add(event);
+                }
+            }
             writeMinute();
         });
         awaitEnd(timeout);
@@ -235,12 +258,38 @@ public final class HistoryRecorder {
     private void poll() throws IOException {
         if (metricsSampler != null) {
             for (HistoryEvent event : eventPoller.poll(Instant.now())) {
-                historyFile.add(event);
+                add(event);
             }
             if (sampleRollup.isMinuteOver(Instant.now())) {
                 writeMinute();
             }
         }
+    }
+
+    /** Queues the event for replication before writing it, because the event may be about this disk. */
+    private void add(HistoryEvent event) throws IOException {
+        HistoryEvent stored = historyFile.asStored(event);
+        eventLog.record(stored);
+        historyFile.add(stored);
+    }
+
+    /** Returns the events since the node first started as this member. The host may have been in another cluster before. */
+    private static List<HistoryEvent> eventsOf(NodeIdentity self, List<HistoryEvent> all) {
+        int first = all.size();
+        for (int i = all.size() - 1; i >= 0; i--) {
+            if (all.get(i).code().equals(HistoryEvent.STARTED)) {
+                if (!memberKey(self).equals(all.get(i).details().get(MEMBER_KEY))) {
+                    break;
+                }
+                first = i;
+            }
+        }
+        return all.subList(first, all.size());
+    }
+
+    /** Returns a hash of the cluster ID and the node ID, which would take too much of an event's 256 bytes. */
+    private static String memberKey(NodeIdentity self) {
+        return Integer.toHexString((self.clusterId() + "/" + self.nodeId()).hashCode());
     }
 
     private void writeMinute() throws IOException {
@@ -267,6 +316,7 @@ public final class HistoryRecorder {
             boolean rebooted = !bootId().equals(start.get().details().get(BOOT));
             historyFile.add(
                     HistoryEvent.of(lastActivityTime(start.get().time()), HistoryEvent.VANISHED, "rebooted", rebooted));
+            return historyFile.events();
         }
         return earlier;
     }

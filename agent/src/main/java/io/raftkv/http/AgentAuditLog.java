@@ -6,19 +6,23 @@ import io.raftkv.api.Json;
 import io.raftkv.api.Role;
 import io.raftkv.api.access.AuditEntry;
 import io.raftkv.api.access.AuditSummary;
+import io.raftkv.api.event.EventRecords;
 import io.raftkv.audit.RotatingAuditWriter;
 import io.raftkv.config.AuditConfig;
 import io.raftkv.metrics.Metrics;
 import io.raftkv.metrics.MetricsCatalog;
+import io.raftkv.node.event.EventLog;
 import io.raftkv.node.write.RequestPhase;
 import io.raftkv.util.ErrorMessages;
 import io.raftkv.util.SystemdSandboxDiagnostics;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,7 +34,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Records administrative requests and rejected credentials. Each line is written before the response is sent. Mass
- * deletions and the requests of a continuous backup are counted in memory and written later as an {@link AuditSummary}.
+ * deletions, mass overwrites and the requests of a continuous backup are counted in memory and written later as an {@link AuditSummary}.
  *
  * <p>If a line cannot be written, the request still proceeds, because the usual cause is a full disk that the operator
  * is trying to fix. The line goes to the agent's log instead, and a metric and the health check report the problem
@@ -49,11 +53,13 @@ public final class AgentAuditLog {
     private final AuditThread thread;
     private final String nodeId;
     private final ForwardingAuthenticator mark;
+    private final EventLog eventLog;
     private final LongSupplier nanoTime;
     /** Keyed by error code and address, so that a noisy client cannot suppress another client's only error. */
     private final Map<String, RejectionBudget> budgets = new ConcurrentHashMap<>();
 
-    private final DeletionAggregator deletions = new DeletionAggregator();
+    private final ChangeAggregator deletions = new ChangeAggregator();
+    private final ChangeAggregator overwrites = new ChangeAggregator();
     private final RepeatedRequestAggregator backupRequests = new RepeatedRequestAggregator();
     private final LongAdder written;
     private final LongAdder lost;
@@ -63,10 +69,16 @@ public final class AgentAuditLog {
 
     /** @param mark authenticates forwarding members */
     public AgentAuditLog(
-            AuditConfig config, String nodeId, ForwardingAuthenticator mark, Metrics metrics, LongSupplier nanoTime) {
+            AuditConfig config,
+            String nodeId,
+            ForwardingAuthenticator mark,
+            EventLog eventLog,
+            Metrics metrics,
+            LongSupplier nanoTime) {
         this.files = new RotatingAuditWriter(config.dir(), config.maxSizeBytes(), config.keep());
         this.nodeId = nodeId;
         this.mark = mark;
+        this.eventLog = eventLog;
         this.nanoTime = nanoTime;
         this.written = metrics.counter(MetricsCatalog.AUDIT_ENTRIES);
         this.lost = metrics.counter(MetricsCatalog.AUDIT_ERRORS);
@@ -83,7 +95,10 @@ public final class AgentAuditLog {
     /** Queues the line for a response that is about to be sent. Returns empty if the request needs none. */
     Optional<CompletableFuture<Void>> recordResponse(Exchange exchange, int status, byte[] content) {
         if (exchange.trace().deletedKeys() > 0) {
-            countDeletion(exchange);
+            count(exchange, deletions, exchange.trace().deletedKeys(), 0);
+        }
+        if (exchange.trace().overwrites() > 0) {
+            count(exchange, overwrites, 0, exchange.trace().overwrites());
         }
         if (!AuditedRoutes.isAudited(exchange.route(), status)
                 && !exchange.trace().hasUpgradedFormats()) {
@@ -111,19 +126,16 @@ public final class AgentAuditLog {
                 unseen -> new RejectionBudget(nanoTime));
     }
 
-    /** Counts the deleted keys as a success, because a request that fails partway has still deleted them. */
-    private void countDeletion(Exchange exchange) {
+    /** Counts the changes as a success, because a request that fails partway has still made them. */
+    private void count(Exchange exchange, ChangeAggregator aggregator, long deleted, long overwritten) {
         String forwardedFor =
                 ForwardedBy.of(exchange.request().getHeaders(), mark).address();
         Instant now = Instant.now();
-        deletions.add(
+        aggregator.add(
                 new AuditedClient(
                         exchange.caller().name(), forwardedFor != null ? forwardedFor : exchange.remoteAddress()),
                 new AuditSummary(
-                        now.minusNanos(System.nanoTime() - exchange.startNanos()),
-                        now,
-                        1,
-                        exchange.trace().deletedKeys()),
+                        now.minusNanos(System.nanoTime() - exchange.startNanos()), now, 1, deleted, overwritten),
                 () -> entry(exchange, 200, null, 0));
     }
 
@@ -134,8 +146,11 @@ public final class AgentAuditLog {
 
     private void appendSummaries(boolean all) {
         Instant now = Instant.now();
-        deletions.drain(now, all).forEach(entry -> append(Json.text(entry)));
-        backupRequests.drain(now, all).forEach(entry -> append(Json.text(entry)));
+        List<AuditEntry> due = new ArrayList<>(deletions.drain(now, all));
+        due.addAll(overwrites.drain(now, all));
+        due.addAll(backupRequests.drain(now, all));
+        due.forEach(eventLog::record);
+        due.forEach(entry -> append(Json.text(entry)));
     }
 
     private AuditEntry entry(Exchange exchange, int status, String code, int suppressed) {
@@ -180,6 +195,7 @@ public final class AgentAuditLog {
     }
 
     private CompletableFuture<Void> write(AuditEntry entry) {
+        eventLog.record(entry);
         String line = Json.text(entry);
         return thread.submit(() -> append(line), () -> {
             lost.increment();
@@ -303,6 +319,8 @@ public final class AgentAuditLog {
     /** Determines which requests are recorded in the audit log. */
     static final class AuditedRoutes {
         private static final String LEASE = "/admin/lease";
+        private static final Set<String> BETWEEN_MEMBERS =
+                Set.of(RoutePaths.HELLO, RoutePaths.FORWARD, EventRecords.SUBMIT_PATH);
 
         private AuditedRoutes() {}
 
@@ -325,9 +343,7 @@ public final class AgentAuditLog {
             return switch (route.method()) {
                 case "GET", "HEAD" -> exportsData(route);
                 case "PUT" -> !route.template().equals(LEASE) || status >= 400;
-                default ->
-                    !route.template().equals(RoutePaths.HELLO)
-                            && !route.template().equals(RoutePaths.FORWARD);
+                default -> !BETWEEN_MEMBERS.contains(route.template());
             };
         }
 

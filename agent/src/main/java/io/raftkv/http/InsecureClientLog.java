@@ -2,6 +2,7 @@ package io.raftkv.http;
 
 import io.raftkv.api.access.InsecureRequestSummary;
 import io.raftkv.api.access.SecurityGap;
+import io.raftkv.api.event.EventRecords;
 import io.raftkv.auth.Caller;
 import io.raftkv.auth.CallerKind;
 import io.raftkv.config.AgentConfig;
@@ -41,7 +42,7 @@ public final class InsecureClientLog implements SslHandshakeListener {
     private final LongSupplier nanoClock;
     private final long startNanos;
     private final Map<ClientKey, RequestCounter> counters = new ConcurrentHashMap<>();
-    /** The addresses that have sent a hello. */
+    /** The addresses that have sent a hello or events. */
     private final Set<InetAddress> agents = ConcurrentHashMap.newKeySet();
 
     /**
@@ -83,7 +84,8 @@ public final class InsecureClientLog implements SslHandshakeListener {
             return;
         }
         InetAddress address = addressOf(exchange.connection().getRemoteSocketAddress());
-        if (exchange.route().template().equals(RoutePaths.HELLO)) {
+        if (exchange.route().template().equals(RoutePaths.HELLO)
+                || exchange.route().template().equals(EventRecords.SUBMIT_PATH)) {
             if (address != null && agents.size() < AGENTS_MAX) {
                 agents.add(address);
             }

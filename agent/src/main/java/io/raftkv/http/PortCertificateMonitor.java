@@ -18,6 +18,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
@@ -105,6 +107,13 @@ public final class PortCertificateMonitor implements AutoCloseable {
                 .map(port -> port.current().firstToExpire())
                 .min(CertificateChain.BY_EXPIRY)
                 .orElseThrow();
+    }
+
+    /** Returns the earliest expiry of a certificate in use, or empty without TLS. */
+    public Optional<Instant> firstExpiry() {
+        return reloaders.stream()
+                .map(port -> port.current().firstToExpire().getNotAfter().toInstant())
+                .min(Comparator.naturalOrder());
     }
 
     public List<CertificateInUse> inUse() {

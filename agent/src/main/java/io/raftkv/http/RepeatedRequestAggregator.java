@@ -35,7 +35,7 @@ final class RepeatedRequestAggregator {
         if (repeated) {
             pending.put(
                     series,
-                    PendingAuditSummary.add(pending.get(series), new AuditSummary(now, now, 1, 0), () -> request));
+                    PendingAuditSummary.add(pending.get(series), new AuditSummary(now, now, 1, 0, 0), () -> request));
         }
         return repeated;
     }

@@ -14,6 +14,7 @@ import io.raftkv.disk.FsyncFailedException;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.history.HistoryRecorder;
 import io.raftkv.history.MetricsSampler;
+import io.raftkv.history.ProblemSampler;
 import io.raftkv.http.JettyTls;
 import io.raftkv.http.LazyDefaultClientTls;
 import io.raftkv.http.PortCertificateMonitor;
@@ -39,6 +40,7 @@ import io.raftkv.node.bootstrap.StoredIdentity;
 import io.raftkv.node.cluster.BootIdCodec;
 import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.node.cluster.PeerConnectionPolicy;
+import io.raftkv.node.member.EpochOrigin;
 import io.raftkv.node.member.HttpPeerClient;
 import io.raftkv.node.member.PeerConnectionPool;
 import io.raftkv.raft.jraft.JraftEngine;
@@ -168,15 +170,17 @@ final class Agent {
                         node.tokens(),
                         node.status(),
                         node.watches(),
-                        historyRecorder),
+                        historyRecorder,
+                        node.eventLog()),
                 authenticator(config, node.access()),
                 certificates,
                 metrics);
         historyRecorder.recordStart(
                 raftStartTime,
+                self,
                 new MetricsSampler(node.status(), node.cluster(), metrics),
-                build.version(),
-                self.epoch());
+                new ProblemSampler(http::problems, certificates::firstExpiry, node.backupPositions()::recent),
+                node.eventLog());
         log.info(
                 "agent started node_id={} http_port={} raft_address={} cluster={} epoch={} version={} engine={}",
                 self.nodeId(),
@@ -204,10 +208,13 @@ final class Agent {
      */
     void stop(String reason, Duration timeout) {
         long startNanos = System.nanoTime();
+        // The lease is read twice, because it may expire during the shutdown or reach a follower only then.
+        Optional<String> operation = node.runningOperation();
         node.yieldLeadership();
         node.drain();
         http.close();
-        historyRecorder.recordStop(reason);
+        historyRecorder.recordStop(reason, operation.or(node::runningOperation));
+        node.eventLog().flush();
         node.takeFinalSnapshot(timeout.minusNanos(System.nanoTime() - startNanos));
         node.close();
         certificates.close();
@@ -322,6 +329,20 @@ final class Agent {
         @Override
         public void leadershipChanged(boolean now, long term) {
             historyRecorder.recordEvent(now ? HistoryEvent.LEADER_WON : HistoryEvent.LEADER_LOST, "term", term);
+        }
+
+        @Override
+        public void epochOpening(EpochOrigin origin, boolean eventsPreserved) {
+            historyRecorder.recordEvent(
+                    origin.restored() ? HistoryEvent.RESTORED : HistoryEvent.QUORUM_RECOVERED,
+                    "new_epoch",
+                    origin.epoch(),
+                    "state_ms",
+                    origin.stampMillis(),
+                    "events_preserved",
+                    eventsPreserved,
+                    "members",
+                    String.join(",", origin.members()) + ",");
         }
 
         @Override

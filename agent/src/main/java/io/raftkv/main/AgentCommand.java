@@ -9,6 +9,7 @@ import io.raftkv.config.EnvironmentFileReader;
 import io.raftkv.config.InvalidConfigException;
 import io.raftkv.config.LoadedConfig;
 import io.raftkv.config.PortTlsFilesResolver;
+import io.raftkv.history.HistoryRecorder;
 import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -123,6 +124,12 @@ final class AgentCommand implements Callable<Integer> {
             loaded = validate ? ConfigLoader.check(sources()) : ConfigLoader.load(sources());
         } catch (InvalidConfigException e) {
             e.problems().forEach(problem -> err.println("raftkv-agent: " + problem));
+            if (!validate && !printSettings) {
+                // The problems quote the configuration, which callers with the monitor role may not read.
+                historyDirectory()
+                        .ifPresent(cache -> new HistoryRecorder(cache, Optional.of(cache))
+                                .recordStartFailure(AgentExitCode.FAILURE, "the configuration is invalid"));
+            }
             return AgentExitCode.FAILURE.value();
         }
         if (validate) {
@@ -144,11 +151,15 @@ final class AgentCommand implements Callable<Integer> {
                     "raftkv-agent: --throwaway needs raft.enabled: false, because members of a cluster contact each other");
             return AgentExitCode.FAILURE.value();
         }
-        // A training run or test copy may be a child of the service and must not write to the service's history.
-        Optional<Path> cache = throwaway || rehearsed != null ? Optional.empty() : SystemdNotifier.cacheDirectory();
-        AgentProcess process = new AgentProcess(loaded, throwaway, cache, BuildInfo.load());
+
+        AgentProcess process = new AgentProcess(loaded, throwaway, historyDirectory(), BuildInfo.load());
         int outcome = process.run(err);
         return outcome == AgentProcess.RUNNING && rehearsed != null ? process.runTraining(rehearsed, err) : outcome;
+    }
+
+    /** A training run or test copy may be a child of the service and must not write to the service's history. */
+    private Optional<Path> historyDirectory() {
+        return throwaway || rehearsed != null ? Optional.empty() : SystemdNotifier.cacheDirectory();
     }
 
     private AgentExitCode finishValidation(LoadedConfig loaded, PrintWriter err) {

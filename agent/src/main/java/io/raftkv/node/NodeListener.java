@@ -1,5 +1,6 @@
 package io.raftkv.node;
 
+import io.raftkv.node.member.EpochOrigin;
 import io.raftkv.raft.ProposerListener;
 
 /**
@@ -30,4 +31,11 @@ public interface NodeListener extends ProposerListener {
 
     /** Called when a snapshot from the leader has replaced the entire state. */
     default void snapshotInstalled() {}
+
+    /**
+     * Called when this node is about to open the epoch of a restore or a quorum recovery.
+     *
+     * @param eventsPreserved whether the restore saved the event log of the cluster that it replaced
+     */
+    default void epochOpening(EpochOrigin origin, boolean eventsPreserved) {}
 }

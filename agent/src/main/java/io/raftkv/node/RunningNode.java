@@ -28,6 +28,8 @@ import io.raftkv.node.cluster.RaftRecordService;
 import io.raftkv.node.cluster.RecordService;
 import io.raftkv.node.cluster.ServingGate;
 import io.raftkv.node.cluster.TtlFeatureGate;
+import io.raftkv.node.event.EventBacklog;
+import io.raftkv.node.event.RaftEventLog;
 import io.raftkv.node.expiry.ExpiryScheduler;
 import io.raftkv.node.expiry.ExpiryTracker;
 import io.raftkv.node.expiry.RaftSessionService;
@@ -108,6 +110,7 @@ public final class RunningNode implements AutoCloseable {
     private final OperationLeaseCache leaseRecord = new OperationLeaseCache();
     private final ClusterRecordCache recordCache = new ClusterRecordCache();
     private final RecordService records;
+    private final RaftEventLog eventLog;
     private final MatchIndexCache matchIndexStore = new MatchIndexCache();
     private final PeerHelloCache peers = new PeerHelloCache(System::nanoTime);
     private final DiskReserveGuard reserve;
@@ -254,6 +257,15 @@ public final class RunningNode implements AutoCloseable {
         transfer = new LeadershipTransferProcedure(engine, view, leaderTracker, contactWindow, timeout);
         BooleanSupplier upToDate = () -> events.leadsIn(engine.status().term());
         MembershipWriter changes = new MembershipWriter(engine, writer, leaderTracker, upToDate, timeout);
+        EventBacklog backlog = new EventBacklog(parts.disk(), config.storage().dataDir(), config.audit());
+        boolean eventsPreserved = backlog.preserved().isPresent();
+        eventLog = new RaftEventLog(
+                self.clusterId(),
+                self.nodeId(),
+                parts.state(),
+                backlog,
+                new EventLogNodeAdapter(
+                        self, engine, gate, leaderTracker, directory, writer, client, this::diskSpaceError));
         EpochInitializer epoch = new EpochInitializer(
                 self,
                 engine,
@@ -261,6 +273,7 @@ public final class RunningNode implements AutoCloseable {
                 directory,
                 leaseRecord,
                 () -> access.forNewEpoch(carried.tokens()),
+                origin -> listener.epochOpening(origin, eventsPreserved),
                 timeout);
         JoinProcedure joining = new JoinProcedure(
                 self,
@@ -443,6 +456,7 @@ public final class RunningNode implements AutoCloseable {
         if (!parts.throwaway()) {
             expiry.start();
             reclaimer.start();
+            eventLog.start();
         }
     }
 
@@ -473,6 +487,15 @@ public final class RunningNode implements AutoCloseable {
 
     public RecordService records() {
         return records;
+    }
+
+    public RaftEventLog eventLog() {
+        return eventLog;
+    }
+
+    /** Returns the description of the operation that holds the lease, as far as this node knows. */
+    public Optional<String> runningOperation() {
+        return leases.activeOperation();
     }
 
     public BackupPositionService backupPositions() {
@@ -547,6 +570,7 @@ public final class RunningNode implements AutoCloseable {
     public void close() {
         watches.ifPresent(WatchHub::close);
         expiry.close();
+        eventLog.close();
         maintenanceTasks.close();
         stalls.close();
         reclaimer.close();

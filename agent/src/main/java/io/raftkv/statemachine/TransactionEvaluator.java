@@ -28,6 +28,7 @@ public final class TransactionEvaluator {
     private final SortedMap<Integer, StepFailure> failures = new TreeMap<>();
     private int stepIndex;
     private int deletes;
+    private int overwrites;
     private int prefixKeys;
     private long resultBytes;
     private boolean keysLeft;
@@ -57,7 +58,7 @@ public final class TransactionEvaluator {
             return new CommandResult.Aborted(failures);
         }
         writes.forEach(write -> writer.accept(write.key(), write.value()));
-        return new CommandResult.Committed(entries, writes.size() - deletes, deletes, keysLeft);
+        return new CommandResult.Committed(entries, writes.size() - deletes, overwrites, deletes, keysLeft);
     }
 
     private void evaluate(TransactionStep step) {
@@ -161,6 +162,7 @@ public final class TransactionEvaluator {
                     lockCount);
             pending.put(KeyNamespace.DATA, step.key(), next);
             writes.add(new Write(step.key(), next));
+            overwrites += current == null ? 0 : 1;
         }
         entries.add(next.toEntry(step.key()).withoutValue());
     }

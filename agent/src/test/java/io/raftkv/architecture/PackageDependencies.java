@@ -47,7 +47,8 @@ final class PackageDependencies {
                             "disk",
                             "api",
                             "config",
-                            "auth")),
+                            "auth",
+                            "audit")),
             entry(
                     "offline",
                     Set.of(

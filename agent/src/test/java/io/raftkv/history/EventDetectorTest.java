@@ -63,11 +63,11 @@ final class EventDetectorTest {
 
     @Test
     void shouldReportDeletedFilesOnceEvenIfNodeLeavesLater() {
-        List<HistoryEvent> events = minute(second -> eventDetector.detect(
+        ProblemDetector detector = new ProblemDetector();
+        List<HistoryEvent> events = minute(second -> detector.detect(
                 at(second),
-                List.of(new HealthProblem(second < 9 ? HealthProblem.FILES_MISSING : HealthProblem.FILES_DELETED, "")),
-                () -> null,
-                List.of()));
+                List.of(new HealthProblem(
+                        second < 9 ? HealthProblem.FILES_MISSING : HealthProblem.FILES_DELETED, ""))));
 
         assertThat(events).extracting(HistoryEvent::code).containsExactly(HistoryEvent.FILES_GONE);
     }
@@ -112,6 +112,40 @@ final class EventDetectorTest {
                         HistoryEvent.of(at(10), HistoryEvent.NO_LEADER, "silent", "node3,"),
                         HistoryEvent.of(at(30), HistoryEvent.LEADER_FOUND),
                         HistoryEvent.of(at(50), HistoryEvent.MEMBER_REMOVED, "member", "node3"));
+    }
+
+    @Test
+    void shouldRecordTheStartAndEndOfAProblemWithItsCode() {
+        ProblemDetector detector = new ProblemDetector();
+
+        assertThat(minute(second -> detector.detect(at(second), stalled(second >= 10 && second < 40 && second != 20))))
+                .containsExactly(
+                        HistoryEvent.of(at(10), HistoryEvent.PROBLEM_BEGAN, "problem", "DISK_STALLED"),
+                        HistoryEvent.of(at(40), HistoryEvent.PROBLEM_ENDED, "problem", "DISK_STALLED"));
+    }
+
+    @Test
+    void shouldNotFillTheHistoryWithAFlappingProblem() {
+        ProblemDetector detector = new ProblemDetector();
+
+        assertThat(IntStream.range(0, 7200)
+                        .mapToObj(second -> detector.detect(at(second), stalled(second % 30 < 10)))
+                        .flatMap(List::stream))
+                .hasSize(9);
+        assertThat(detector.finish()).extracting(HistoryEvent::time).containsExactly(at(7180));
+    }
+
+    @Test
+    void shouldRecordWhenACertificateExpires() {
+        ProblemSampler sampler = new ProblemSampler(List::of, () -> Optional.of(at(30)), List::of);
+        ProblemDetector detector = new ProblemDetector();
+
+        assertThat(minute(second -> detector.detect(at(second), sampler.sample(at(second), false))))
+                .containsExactly(HistoryEvent.of(at(31), HistoryEvent.PROBLEM_BEGAN, "problem", "CERTIFICATE_EXPIRED"));
+    }
+
+    private static List<HealthProblem> stalled(boolean isStalled) {
+        return isStalled ? List.of(new HealthProblem(HealthProblem.DISK_STALLED, "")) : List.of();
     }
 
     private List<HistoryEvent> room(int second, long free) {

@@ -44,6 +44,7 @@ final class AccessControlTest {
             Map.entry("GET /admin/wal", Role.BACKUP),
             Map.entry("GET /admin/audit", Role.ADMIN),
             Map.entry("GET /admin/history", Role.MONITOR),
+            Map.entry("GET /admin/events", Role.MONITOR),
             Map.entry("GET /admin/threads", Role.ADMIN),
             Map.entry("GET /admin/log-level", Role.ADMIN),
             Map.entry("PUT /admin/log-level", Role.ADMIN),

@@ -14,7 +14,7 @@ final class AuditAggregationTest {
     private static final Instant START = Instant.parse("2026-01-02T03:00:00Z");
     private static final int DAY_SECONDS = 86_400;
 
-    private final DeletionAggregator deletions = new DeletionAggregator();
+    private final ChangeAggregator deletions = new ChangeAggregator();
     private final List<AuditEntry> written = new ArrayList<>();
 
     private static Instant at(int second) {
@@ -46,7 +46,7 @@ final class AuditAggregationTest {
     private void delete(String principal, int second, int keys) {
         deletions.add(
                 new AuditedClient(principal, "192.0.2.7"),
-                new AuditSummary(at(second), at(second), 1, keys),
+                new AuditSummary(at(second), at(second), 1, keys, 0),
                 () -> request(principal));
     }
 
@@ -73,7 +73,7 @@ final class AuditAggregationTest {
     void shouldRecordAWholeBurstSoonAfterItEndsButNoSingleDeletions() {
         run(170, second -> second % 20 == 0 || (second > 100 && second < 164) ? 1 : 0);
 
-        assertThat(total()).isEqualTo(new AuditSummary(at(100), at(163), 64, 64));
+        assertThat(total()).isEqualTo(new AuditSummary(at(100), at(163), 64, 64, 0));
     }
 
     @Test
@@ -88,7 +88,7 @@ final class AuditAggregationTest {
 
     @Test
     void shouldCountClientsBeyondTheLimitWithoutBlamingOneOfThem() {
-        for (int i = 0; i < DeletionAggregator.CLIENTS_MAX + 50; i++) {
+        for (int i = 0; i < ChangeAggregator.CLIENTS_MAX + 50; i++) {
             delete("app" + i, 0, 1);
         }
         written.addAll(deletions.drain(at(9), false));

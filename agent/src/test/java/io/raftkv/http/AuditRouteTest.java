@@ -6,6 +6,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.Json;
 import io.raftkv.api.access.AuditEntry;
 import io.raftkv.api.cluster.LeaderResponse;
+import io.raftkv.api.event.EventRecord;
+import io.raftkv.api.event.EventRecords;
+import io.raftkv.api.history.HistoryEvent;
 import io.raftkv.audit.RotatingAuditWriter;
 import io.raftkv.auth.Tokens;
 import io.raftkv.command.Bytes;
@@ -20,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -362,5 +366,45 @@ final class AuditRouteTest {
 
     private static Path file(TestServer server) {
         return server.audit.dir().resolve(RotatingAuditWriter.NAME);
+    }
+
+    @Test
+    void shouldAttributeMassOverwritesButNotNewKeys() throws IOException {
+        TestServer server = start(new TestServer());
+        for (int i = 0; i < 32; i++) {
+            send(server, "PUT", "/keys/k" + i % 20, "value");
+        }
+        send(server, "GET", "/admin/audit", null);
+
+        AuditEntry entry = only(server);
+        assertThat(entry.target()).containsEntry("overwrites", "12");
+        assertThat(server.eventLog.records).extracting(EventRecord::request).containsExactly(entry);
+    }
+
+    @Test
+    void shouldAcceptEventsOnlyFromMembersAndShowRequestsOnlyToAdministrators() throws IOException {
+        TestServer server = new TestServer();
+        server.authenticator = Tokens.authenticator("the-token-of-the-cluster");
+        start(server);
+        String admin = "Authorization: Bearer " + Tokens.of("admin");
+        String member = "Authorization: Bearer the-token-of-the-cluster";
+        String records = Json.text(new EventRecords(List.of(
+                EventRecord.of(FakeEventLog.CLUSTER, "node2", HistoryEvent.of(Instant.EPOCH, HistoryEvent.STOPPED)))));
+
+        try (RawClient client = server.client()) {
+            client.post("/cluster/remove", REMOVE, admin);
+            assertThat(client.post("/cluster/events", records, admin).status()).isEqualTo(403);
+            assertThat(client.post("/cluster/events", "{\"records\":[{}]}", member)
+                            .status())
+                    .isEqualTo(400);
+            assertThat(client.post("/cluster/events", records, member).status()).isEqualTo(204);
+
+            assertThat(server.eventLog.records).hasSize(2);
+            assertThat(client.get("/admin/events", admin).text()).contains("STOPPED", "/cluster/remove");
+            assertThat(client.get("/admin/events", "Authorization: Bearer " + Tokens.of("read"))
+                            .text())
+                    .contains("STOPPED")
+                    .doesNotContain("/cluster/remove");
+        }
     }
 }

@@ -6,6 +6,7 @@ import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
+import io.raftkv.api.event.EventRecord;
 import io.raftkv.api.history.HistoryEvent;
 import io.raftkv.api.history.HistoryMetric;
 import io.raftkv.api.history.HistoryResolution;
@@ -21,6 +22,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -121,6 +123,22 @@ final class HistoryRouteTest {
             assertThat(client.put("/keys/a", "1").status()).isEqualTo(201);
             assertThat(client.get("/admin/history").text())
                     .contains("node history is unavailable", directory.toString());
+        }
+    }
+
+    @Test
+    void shouldResubmitEarlierEventsExceptThoseFromAnotherCluster() throws IOException {
+        TestServer inFormerCluster = new TestServer();
+        inFormerCluster.history = Optional.of(directory);
+        inFormerCluster.clusterId = new UUID(0, 2);
+        inFormerCluster.start().close();
+        start().close();
+
+        try (TestServer server = start();
+                RawClient client = server.client()) {
+            List<HistoryEvent> events = history(client).events();
+
+            assertThat(server.eventLog.records).extracting(EventRecord::event).isEqualTo(events.subList(2, 5));
         }
     }
 

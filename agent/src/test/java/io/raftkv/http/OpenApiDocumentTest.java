@@ -29,6 +29,7 @@ import io.raftkv.api.cluster.RemoveRequest;
 import io.raftkv.api.cluster.RemoveResponse;
 import io.raftkv.api.cluster.TransferRequest;
 import io.raftkv.api.cluster.TransferResponse;
+import io.raftkv.api.event.EventRecords;
 import io.raftkv.api.history.HistoryResponse;
 import io.raftkv.api.kv.BatchRequest;
 import io.raftkv.api.kv.BatchResponse;
@@ -53,7 +54,8 @@ import org.junit.jupiter.api.Test;
 /** Compares {@code docs/openapi.yaml} with the route table, the error codes and the API's records. */
 final class OpenApiDocumentTest {
     private static final OpenApiDocument DOCUMENT = new OpenApiDocument();
-    private static final Set<String> MEMBER_ONLY_PATHS = Set.of(RoutePaths.HELLO, RoutePaths.FORWARD);
+    private static final Set<String> MEMBER_ONLY_PATHS =
+            Set.of(RoutePaths.HELLO, RoutePaths.FORWARD, EventRecords.SUBMIT_PATH);
 
     /** The top-level schemas that correspond to a record. Nested records are found through their fields. */
     private static final Map<String, Class<?>> RECORDS = Map.ofEntries(

@@ -20,10 +20,12 @@ import io.raftkv.config.WalConfig;
 import io.raftkv.config.WatchConfig;
 import io.raftkv.history.HistoryRecorder;
 import io.raftkv.history.MetricsSampler;
+import io.raftkv.history.ProblemSampler;
 import io.raftkv.http.server.EndpointServices;
 import io.raftkv.http.server.HttpServer;
 import io.raftkv.metrics.Metrics;
 import io.raftkv.node.ConsulServices;
+import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.node.expiry.SteppedExpiry;
 import io.raftkv.node.watch.WatchHub;
 import io.raftkv.node.watch.WatchLimits;
@@ -36,9 +38,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 
 /** A real server on a free loopback port, over fakes; built by changing what a test cares about. */
 public final class TestServer implements AutoCloseable {
+    final FakeEventLog eventLog = new FakeEventLog();
+    UUID clusterId = FakeEventLog.CLUSTER;
+
     public final FakeKv kv = new FakeKv();
     final SteppedExpiry sessions = new SteppedExpiry();
     final FakeTransactions transactions = new FakeTransactions(kv);
@@ -90,12 +96,18 @@ public final class TestServer implements AutoCloseable {
                         tokens,
                         node,
                         kv.watches,
-                        historyRecorder),
+                        historyRecorder,
+                        eventLog),
                 authenticator,
                 certificates,
                 metrics);
         if (history.isPresent()) {
-            historyRecorder.recordStart(Instant.now(), new MetricsSampler(node, cluster, metrics), "1.2.0", 1);
+            historyRecorder.recordStart(
+                    Instant.now(),
+                    new NodeIdentity("node1", null, null, clusterId, 1, null, 0, "1.2.0"),
+                    new MetricsSampler(node, cluster, metrics),
+                    new ProblemSampler(server::problems, certificates::firstExpiry, List::of),
+                    eventLog);
         }
         return this;
     }
@@ -176,7 +188,7 @@ public final class TestServer implements AutoCloseable {
     public void close() {
         if (server != null) {
             server.close();
-            historyRecorder.recordStop("the test is over");
+            historyRecorder.recordStop("the test is over", Optional.empty());
             kv.watches.ifPresent(WatchHub::close);
             certificates.close();
         }

@@ -171,7 +171,8 @@ public final class SteppedNode {
                 new LeadershipTransferProcedure(engine, view, leaderTracker, NO_TIME, LONG);
         BooleanSupplier upToDate = () -> events.leadsIn(engine.status().term());
         MembershipWriter changes = new MembershipWriter(engine, writer, leaderTracker, upToDate, LONG);
-        epoch = new EpochInitializer(self, engine, keySpace, directory, new OperationLeaseCache(), List::of, LONG);
+        epoch = new EpochInitializer(
+                self, engine, keySpace, directory, new OperationLeaseCache(), List::of, origin -> {}, LONG);
         joining = new JoinProcedure(self, true, directory, changes, new FakeAgents(Optional.empty(), false), Map::of);
         removal = new RemoveProcedure(self, directory, changes, transfer);
         PromoteProcedure promotion = new PromoteProcedure(directory, changes);

@@ -164,9 +164,9 @@ final class ConsulCommandsTest {
         assertThat(failures(step(DELETE_PREFIX, "k"))).containsValue(StepFailure.TOO_LARGE);
         assertThat(failures(step(GET_PREFIX, "k"))).containsValue(StepFailure.TOO_LARGE);
         assertThat(transact(step(DELETE_PREFIX_PART, "k")))
-                .isEqualTo(new CommandResult.Committed(List.of(), 0, limit, true));
+                .isEqualTo(new CommandResult.Committed(List.of(), 0, 0, limit, true));
         assertThat(transact(step(DELETE_PREFIX_PART, "k")))
-                .isEqualTo(new CommandResult.Committed(List.of(), 0, 1, false));
+                .isEqualTo(new CommandResult.Committed(List.of(), 0, 0, 1, false));
     }
 
     @Test

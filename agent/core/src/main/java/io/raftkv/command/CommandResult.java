@@ -52,9 +52,11 @@ public sealed interface CommandResult {
      * All steps of a transaction succeeded.
      *
      * @param entries the results of the steps, in order
+     * @param overwrites the number of puts to existing keys
      * @param keysLeft whether a {@link StepType#DELETE_PREFIX_PART} must be repeated
      */
-    record Committed(List<KeyEntry> entries, int puts, int deletes, boolean keysLeft) implements CommandResult {}
+    record Committed(List<KeyEntry> entries, int puts, int overwrites, int deletes, boolean keysLeft)
+            implements CommandResult {}
 
     /**
      * A transaction changed nothing.

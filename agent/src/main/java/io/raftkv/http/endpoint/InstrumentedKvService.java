@@ -93,6 +93,7 @@ public final class InstrumentedKvService implements KvService {
                     usage.puts().add(committed.puts());
                     usage.deletes().add(committed.deletes());
                     trace.addDeletedKeys(committed.deletes());
+                    trace.addOverwrites(committed.overwrites());
                 }
                 recordOperation(operation, outcome(operation, outcome), start);
                 record(trace);
@@ -124,6 +125,7 @@ public final class InstrumentedKvService implements KvService {
         for (int i = 0; i < mutations.size(); i++) {
             if (mutations.get(i) instanceof Mutation.Put) {
                 usage.puts().increment();
+                trace.addOverwrites(written.mutations().get(i).existed() ? 1 : 0);
             } else if (written.mutations().get(i).existed()) {
                 usage.deletes().increment();
                 trace.addDeletedKeys(1);

@@ -4,6 +4,7 @@ import static io.raftkv.http.EndpointExecutionMode.IN_POOL;
 import static io.raftkv.http.EndpointExecutionMode.PROBE;
 
 import io.raftkv.api.Role;
+import io.raftkv.api.event.EventRecords;
 import io.raftkv.config.AuthConfig;
 import io.raftkv.http.Route;
 import io.raftkv.http.RouteHandler;
@@ -172,6 +173,18 @@ public final class Routes {
         return List.of(Route.of("GET", "/admin/audit", Role.ADMIN, audit::list)
                 .withParameters("limit", "since", "until")
                 .withExecution(IN_POOL));
+    }
+
+    public static List<Route> eventLog(EventLogEndpoints events) {
+        return List.of(
+                Route.of("GET", "/admin/events", Role.MONITOR, events::list)
+                        .withParameters("since")
+                        .withExecution(IN_POOL),
+                Route.of("POST", EventRecords.SUBMIT_PATH, Role.ADMIN, events::append)
+                        .orClusterMember()
+                        .withBody()
+                        .withExecution(IN_POOL)
+                        .writing());
     }
 
     public static List<Route> diagnostics(HistoryEndpoint history, RouteHandler threads) {

@@ -7,6 +7,7 @@ import io.raftkv.node.KvService;
 import io.raftkv.node.NodeService;
 import io.raftkv.node.cluster.LeaseService;
 import io.raftkv.node.cluster.RecordService;
+import io.raftkv.node.event.EventLog;
 import io.raftkv.node.expiry.SessionService;
 import io.raftkv.node.member.ClusterService;
 import io.raftkv.node.token.TokenService;
@@ -29,4 +30,5 @@ public record EndpointServices(
         TokenService tokens,
         NodeService node,
         Optional<WatchHub> watches,
-        HistoryRecorder historyRecorder) {}
+        HistoryRecorder historyRecorder,
+        EventLog eventLog) {}

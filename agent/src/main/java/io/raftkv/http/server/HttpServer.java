@@ -1,5 +1,6 @@
 package io.raftkv.http.server;
 
+import io.raftkv.api.HealthProblem;
 import io.raftkv.auth.Authenticator;
 import io.raftkv.config.LoadedConfig;
 import io.raftkv.http.PortCertificateMonitor;
@@ -18,12 +19,12 @@ public final class HttpServer implements AutoCloseable {
 
     private final Server server;
     private final ServerConnector connector;
-    private final List<AutoCloseable> components;
+    private final HttpServerAssembler assembly;
 
-    private HttpServer(Server server, ServerConnector connector, List<AutoCloseable> components) {
+    private HttpServer(Server server, ServerConnector connector, HttpServerAssembler assembly) {
         this.server = server;
         this.connector = connector;
-        this.components = components;
+        this.assembly = assembly;
     }
 
     /**
@@ -46,16 +47,21 @@ public final class HttpServer implements AutoCloseable {
             pool.start();
             ServerConnector connector = assembly.assemble(server, pool, authenticator);
             server.start();
-            HttpServer started = new HttpServer(server, connector, assembly.components());
+            HttpServer started = new HttpServer(server, connector, assembly);
             LOG.info(
                     "http listening port={} tls={}",
                     started.port(),
                     certificates.http().isPresent());
             return started;
         } catch (Exception e) {
-            new HttpServer(server, null, assembly.components()).close();
+            new HttpServer(server, null, assembly).close();
             throw e instanceof IOException io ? io : new IOException("cannot start the HTTP interface: " + e, e);
         }
+    }
+
+    /** Returns the problems that {@code /health} reports. */
+    public List<HealthProblem> problems() {
+        return assembly.health().problems();
     }
 
     /** Returns the bound port. */
@@ -71,7 +77,7 @@ public final class HttpServer implements AutoCloseable {
         } catch (Exception e) {
             LOG.warn("http did not stop cleanly cause={}", e.toString());
         }
-        for (AutoCloseable component : components) {
+        for (AutoCloseable component : assembly.components()) {
             try {
                 component.close();
             } catch (Exception e) {

@@ -39,6 +39,7 @@ import io.raftkv.http.endpoint.BatchEndpoint;
 import io.raftkv.http.endpoint.ClusterEndpoints;
 import io.raftkv.http.endpoint.ConfigEndpoint;
 import io.raftkv.http.endpoint.DrainEndpoints;
+import io.raftkv.http.endpoint.EventLogEndpoints;
 import io.raftkv.http.endpoint.HealthCheckRunner;
 import io.raftkv.http.endpoint.HistoryEndpoint;
 import io.raftkv.http.endpoint.InstrumentedKvService;
@@ -111,6 +112,7 @@ final class HttpServerAssembler {
     private final TokenEndpoints tokens;
     private final NodeService node;
     private final HistoryEndpoint history;
+    private final EventLogEndpoints events;
     private final PortCertificateMonitor certificates;
     private final Metrics metrics;
     private final List<AutoCloseable> components = new ArrayList<>();
@@ -143,6 +145,7 @@ final class HttpServerAssembler {
         this.tokens = new TokenEndpoints(services.tokens());
         this.node = services.node();
         this.history = new HistoryEndpoint(services.historyRecorder());
+        this.events = new EventLogEndpoints(services.eventLog());
         this.certificates = certificates;
         this.metrics = metrics;
         this.inFlight = new InFlightRequests(config.limits().requestTimeout(), streamsMax);
@@ -153,7 +156,7 @@ final class HttpServerAssembler {
         this.mark = ForwardingAuthenticator.of(config.auth().clusterTokens());
         this.insecureClients = new InsecureClientLog(config, System::nanoTime);
         this.audit = config.audit().enabled()
-                ? new AgentAuditLog(config.audit(), node.nodeId(), mark, metrics, System::nanoTime)
+                ? new AgentAuditLog(config.audit(), node.nodeId(), mark, services.eventLog(), metrics, System::nanoTime)
                 : null;
     }
 
@@ -268,6 +271,7 @@ final class HttpServerAssembler {
         components.add(backup);
         routes.addAll(Routes.backup(backup));
         routes.addAll(Routes.audit(new AuditEndpoint(node.nodeId(), audit)));
+        routes.addAll(Routes.eventLog(events));
         routes.addAll(Routes.diagnostics(history, NodeEndpoints::threads));
         routes.addAll(Routes.node(
                 new NodeEndpoints(node, health, readiness, metrics.snapshots()),
@@ -284,7 +288,7 @@ final class HttpServerAssembler {
     }
 
     /** Returns the node's health, combined with any audit log, write and certificate problems. */
-    private HealthResponse health() {
+    HealthResponse health() {
         HealthResponse nodeHealth = node.health();
         List<HealthProblem> problems = new ArrayList<>(nodeHealth.problems());
         if (audit != null) {

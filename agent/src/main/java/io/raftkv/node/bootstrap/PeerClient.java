@@ -3,6 +3,7 @@ package io.raftkv.node.bootstrap;
 import io.raftkv.api.cluster.InitStatus;
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.api.cluster.PeerHello;
+import io.raftkv.api.event.EventRecords;
 import io.raftkv.api.node.VersionResponse;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -35,6 +36,11 @@ public interface PeerClient {
 
     /** Fetches a waiting node's status, which is empty if the node is already a member. Sends no credentials. */
     default CompletableFuture<Optional<InitStatus>> initStatus(String baseUrl) {
+        return CompletableFuture.failedFuture(new IllegalStateException("no peers are contacted"));
+    }
+
+    /** Sends records for the event log. The future completes when the leader has committed them. */
+    default CompletableFuture<Void> submitEvents(String baseUrl, EventRecords records) {
         return CompletableFuture.failedFuture(new IllegalStateException("no peers are contacted"));
     }
 }

@@ -6,6 +6,7 @@ import io.raftkv.api.cluster.LeaseRequest;
 import io.raftkv.api.cluster.LeaseResponse;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -74,6 +75,13 @@ public final class OperationLeaseService implements LeaseService {
         }
         observeRenewal();
         return stored.value().toResponse().expiringIn(remainingMillis(stored.value()));
+    }
+
+    /** Returns the operation that holds an unexpired lease. A follower measures the TTL from when it applied the renewal. */
+    public Optional<String> activeOperation() {
+        return Optional.of(record.current())
+                .filter(this::isActive)
+                .map(lease -> lease.value().operation());
     }
 
     @Override

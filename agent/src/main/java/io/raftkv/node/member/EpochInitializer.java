@@ -11,15 +11,18 @@ import io.raftkv.node.cluster.MemberRecord;
 import io.raftkv.node.cluster.MemberRecordCache;
 import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.node.cluster.OperationLeaseCache;
+import io.raftkv.node.cluster.VersionedRecord;
 import io.raftkv.node.token.ReplicatedTokenStore;
 import io.raftkv.raft.RaftEngine;
 import io.raftkv.statemachine.KeySpaceReader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,7 +41,9 @@ public final class EpochInitializer {
     private final MemberRecordCache directory;
     private final OperationLeaseCache lease;
     private final Supplier<List<Mutation>> tokenChanges;
+    private final Consumer<EpochOrigin> originListener;
     private final Duration timeout;
+    private boolean originReported;
 
     /** @param tokenChanges see {@link ReplicatedTokenStore#forNewEpoch} */
     public EpochInitializer(
@@ -48,6 +53,7 @@ public final class EpochInitializer {
             MemberRecordCache directory,
             OperationLeaseCache lease,
             Supplier<List<Mutation>> tokenChanges,
+            Consumer<EpochOrigin> originListener,
             Duration timeout) {
         this.self = self;
         this.engine = engine;
@@ -55,6 +61,7 @@ public final class EpochInitializer {
         this.directory = directory;
         this.lease = lease;
         this.tokenChanges = tokenChanges;
+        this.originListener = originListener;
         this.timeout = timeout;
     }
 
@@ -67,6 +74,7 @@ public final class EpochInitializer {
         if (isOpen()) {
             return;
         }
+        reportOrigin();
         try {
             engine.propose(new CommandGroup(System.currentTimeMillis(), commands()))
                     .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
@@ -77,6 +85,19 @@ public final class EpochInitializer {
             throw new ApiException(ErrorCode.NOT_READY, "this node is stopping");
         }
         log.info("epoch opened cluster={} epoch={} founder={}", self.clusterId(), self.epoch(), self.nodeId());
+    }
+
+    /** Reports a restore or a quorum recovery. A new cluster and a sole member that has moved are neither. */
+    private void reportOrigin() {
+        Map<String, VersionedRecord<MemberRecord>> members =
+                directory.contents().members();
+        boolean restored = members.values().stream()
+                .noneMatch(member -> self.instanceId().equals(member.value().instanceId()));
+        if (!originReported && members.size() > (restored ? 0 : 1)) {
+            originReported = true;
+            originListener.accept(new EpochOrigin(
+                    self.epoch(), restored, state.header().stampMillis(), List.copyOf(members.keySet())));
+        }
     }
 
     /** Returns the commands in the epoch's first entry. */

@@ -6,6 +6,7 @@ import io.raftkv.api.cluster.InitStatus;
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.api.cluster.JoinResponse;
 import io.raftkv.api.cluster.PeerHello;
+import io.raftkv.api.event.EventRecords;
 import io.raftkv.api.node.VersionResponse;
 import io.raftkv.node.bootstrap.JoinOutcome;
 import io.raftkv.node.bootstrap.PeerClient;
@@ -70,6 +71,12 @@ public final class HttpPeerClient implements PeerClient {
                     case 404 -> Optional.empty();
                     default -> fail(response);
                 });
+    }
+
+    @Override
+    public CompletableFuture<Void> submitEvents(String baseUrl, EventRecords records) {
+        return post(calls.resolveRecordedUrl(baseUrl) + EventRecords.SUBMIT_PATH, records, HELLO_TIMEOUT)
+                .thenApply(response -> response.status == 204 ? null : fail(response));
     }
 
     private static JoinOutcome toJoinResult(RawResponse response) {

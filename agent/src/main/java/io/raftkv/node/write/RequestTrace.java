@@ -14,6 +14,7 @@ public final class RequestTrace implements ProposalTimingListener {
     private boolean cacheHit;
     private boolean formatsUpgraded;
     private long deletedKeys;
+    private long overwrites;
 
     public RequestTrace() {
         Arrays.fill(nanos, -1);
@@ -64,6 +65,15 @@ public final class RequestTrace implements ProposalTimingListener {
 
     public long deletedKeys() {
         return deletedKeys;
+    }
+
+    /** Counts the request's writes to existing keys, for the audit log. */
+    public void addOverwrites(int count) {
+        overwrites += count;
+    }
+
+    public long overwrites() {
+        return overwrites;
     }
 
     /** Visits the phases that occurred, in order. */

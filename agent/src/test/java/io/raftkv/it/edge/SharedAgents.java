@@ -31,8 +31,9 @@ final class SharedAgents implements BeforeAllCallback, AfterTestExecutionCallbac
             }
             CLUSTER.open("edge-");
             // Otherwise the leader would write a record of its own every second, and the tests count changes.
-            CLUSTER.equip(
-                    node -> node.setEnvironment("JAVA_OPTS", TestNode.JAVA_OPTS + " -Draftkv.reachMillis=86400000"));
+            CLUSTER.equip(node -> node.setEnvironment(
+                    "JAVA_OPTS",
+                    TestNode.JAVA_OPTS + " -Draftkv.reachMillis=86400000 -Draftkv.eventLogMillis=86400000"));
             Runtime.getRuntime().addShutdownHook(new Thread(SharedAgents::stop));
             try {
                 CLUSTER.voters(3);

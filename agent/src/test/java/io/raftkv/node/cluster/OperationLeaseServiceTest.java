@@ -202,8 +202,8 @@ class OperationLeaseServiceTest {
                 "instance",
                 1,
                 "1.0.0");
-        EpochInitializer opening =
-                new EpochInitializer(self, engine, engine.keySpace, new MemberRecordCache(), record, List::of, TIME);
+        EpochInitializer opening = new EpochInitializer(
+                self, engine, engine.keySpace, new MemberRecordCache(), record, List::of, origin -> {}, TIME);
         engine.propose(new CommandGroup(1, opening.commands()));
 
         assertThat(leases.current().held()).isFalse();

@@ -14,11 +14,15 @@ import java.util.TreeMap;
  *
  * @param first the arrival time of the first request
  * @param last the time of the last response
- * @param deletedKeys the number of deleted keys, or 0 for the requests of a continuous backup
+ * @param deletedKeys the number of deleted keys, if the entry summarizes deletions
+ * @param overwrites the number of writes to existing keys, if the entry summarizes overwrites
  */
-public record AuditSummary(Instant first, Instant last, long requests, long deletedKeys) {
-    /** The longest pause between two deletions that belong to the same burst. */
+public record AuditSummary(Instant first, Instant last, long requests, long deletedKeys, long overwrites) {
+    /** The longest pause between two changes that belong to the same burst. */
     public static final Duration BURST_PAUSE_MAX = Duration.ofSeconds(5);
+
+    /** Longer bursts are split, which limits what a crash can lose. */
+    public static final Duration BURST_LENGTH_MAX = Duration.ofMinutes(1);
 
     /** Returns the entry's totals, or empty if the entry represents a single request. */
     public static Optional<AuditSummary> of(AuditEntry entry) {
@@ -31,10 +35,21 @@ public record AuditSummary(Instant first, Instant last, long requests, long dele
                     Instant.parse(target.getOrDefault("first", "")),
                     Instant.parse(target.getOrDefault("last", "")),
                     Long.parseLong(target.get("requests")),
-                    Long.parseLong(target.getOrDefault("deleted_keys", "0"))));
+                    Long.parseLong(target.getOrDefault("deleted_keys", "0")),
+                    Long.parseLong(target.getOrDefault("overwrites", "0"))));
         } catch (DateTimeParseException | NumberFormatException malformed) {
             return Optional.empty();
         }
+    }
+
+    /** Returns the number of deletions and overwrites, which is 0 for the requests of a continuous backup. */
+    public long changes() {
+        return deletedKeys + overwrites;
+    }
+
+    /** Returns whether the totals are short enough to be those of a single burst. */
+    public boolean isBurst() {
+        return Duration.between(first, last).compareTo(BURST_LENGTH_MAX.plus(BURST_PAUSE_MAX)) <= 0;
     }
 
     public AuditSummary plus(AuditSummary other) {
@@ -42,12 +57,13 @@ public record AuditSummary(Instant first, Instant last, long requests, long dele
                 first.isBefore(other.first) ? first : other.first,
                 last.isAfter(other.last) ? last : other.last,
                 requests + other.requests,
-                deletedKeys + other.deletedKeys);
+                deletedKeys + other.deletedKeys,
+                overwrites + other.overwrites);
     }
 
     /** Converts the times from the clock of a node that is ahead by the given offset. */
     public AuditSummary withoutClockOffset(Duration ahead) {
-        return new AuditSummary(first.minus(ahead), last.minus(ahead), requests, deletedKeys);
+        return new AuditSummary(first.minus(ahead), last.minus(ahead), requests, deletedKeys, overwrites);
     }
 
     /**
@@ -61,6 +77,9 @@ public record AuditSummary(Instant first, Instant last, long requests, long dele
                 Map.of("first", format(first), "last", format(last), "requests", Long.toString(requests)));
         if (deletedKeys > 0) {
             target.put("deleted_keys", Long.toString(deletedKeys));
+        }
+        if (overwrites > 0) {
+            target.put("overwrites", Long.toString(overwrites));
         }
         return new AuditEntry(
                 request.v(),

@@ -2,6 +2,7 @@ package io.raftkv.api.history;
 
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -11,9 +12,9 @@ import java.util.Map;
  * @param details the details documented for the code, any of which may be missing
  */
 public record HistoryEvent(long timeMillis, String code, Map<String, String> details) {
-    /** The node began serving. Details: {@code version}, {@code epoch}, {@code data_dir}. */
+    /** The node began serving. Details: {@code version}, {@code epoch}, {@code member_key}, {@code data_dir}. */
     public static final String STARTED = "STARTED";
-    /** The node was stopped on request. Details: {@code reason}, the signal. */
+    /** The node was stopped on request. Details: {@code reason}, the signal, and the {@code operation} that held the lease. */
     public static final String STOPPED = "STOPPED";
     /** The node exited because of a failure. Details: {@code exit_code}, {@code reason}. */
     public static final String FAILED = "FAILED";
@@ -66,6 +67,30 @@ public record HistoryEvent(long timeMillis, String code, Map<String, String> det
     /** The node was fenced and rejects requests. Details: {@code problem}, the code that {@code /health} reports. */
     public static final String FENCED = "FENCED";
 
+    /**
+     * The node has a problem for which there is no more specific event. Details: {@code problem}, which is a code of
+     * {@code /health}, {@link #CERTIFICATE_EXPIRED} or {@link #BACKUP_BEHIND}.
+     */
+    public static final String PROBLEM_BEGAN = "PROBLEM_BEGAN";
+
+    /** The node no longer reports a {@code problem}. */
+    public static final String PROBLEM_ENDED = "PROBLEM_ENDED";
+
+    /**
+     * The node opened a new epoch from a backup. Details: {@code new_epoch}, {@code events_preserved}, and the restored
+     * state's time ({@code state_ms}) and {@code members}.
+     */
+    public static final String RESTORED = "RESTORED";
+
+    /** The node opened a new epoch from its own data, without the other members. The details are those of {@link #RESTORED}. */
+    public static final String QUORUM_RECOVERED = "QUORUM_RECOVERED";
+
+    /** The problem that a certificate in use has expired. */
+    public static final String CERTIFICATE_EXPIRED = "CERTIFICATE_EXPIRED";
+
+    /** The leader's problem that a continuous backup has stalled. Details: {@code repository}, and whether uploads are {@code failing}. */
+    public static final String BACKUP_BEHIND = "BACKUP_BEHIND";
+
     public HistoryEvent {
         details = Map.copyOf(details);
     }
@@ -85,5 +110,11 @@ public record HistoryEvent(long timeMillis, String code, Map<String, String> det
 
     public Instant time() {
         return Instant.ofEpochMilli(timeMillis);
+    }
+
+    /** Returns the node IDs in a detail, each of which is followed by a comma. A truncated ID is omitted. */
+    public List<String> nodeIds(String detail) {
+        List<String> ids = List.of(details.getOrDefault(detail, "").split(",", -1));
+        return ids.subList(0, ids.size() - 1);
     }
 }

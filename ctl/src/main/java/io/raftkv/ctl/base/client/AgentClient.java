@@ -23,6 +23,7 @@ import io.raftkv.api.cluster.RemoveRequest;
 import io.raftkv.api.cluster.RemoveResponse;
 import io.raftkv.api.cluster.TransferRequest;
 import io.raftkv.api.cluster.TransferResponse;
+import io.raftkv.api.event.EventLogResponse;
 import io.raftkv.api.history.HistoryResolution;
 import io.raftkv.api.history.HistoryResponse;
 import io.raftkv.api.kv.BatchResponse;
@@ -322,6 +323,11 @@ public final class AgentClient implements Closeable {
         return get(
                 "/admin/history?step=" + historyResolution + "&since=" + since + "&until=" + until,
                 HistoryResponse.class);
+    }
+
+    /** Returns the responding agent's replica of the event log, or empty if its version is older than 1.3. */
+    public Optional<EventLogResponse> events(Instant since) {
+        return RecordClient.ifSupported(() -> get("/admin/events?since=" + since, EventLogResponse.class));
     }
 
     /** Returns the responding agent's thread dump. Versions 1.0 and 1.1 do not support this route. */

@@ -2,6 +2,7 @@ package io.raftkv.ctl.feature.audit;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.access.AuditEntry;
+import io.raftkv.api.event.EventRecord;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.output.Cell;
@@ -19,6 +20,7 @@ import io.raftkv.ctl.feature.audit.AuditCommand.AuditListCommand;
 import io.raftkv.ctl.service.audit.AuditRow;
 import io.raftkv.ctl.service.audit.NodeAuditLogReader;
 import io.raftkv.ctl.service.audit.UserAuditLog;
+import io.raftkv.ctl.service.history.ClusterEventLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -44,8 +46,9 @@ public final class AuditCommand extends GroupCommand {
             name = "list",
             description = {
                 "List audit events, newest first.",
-                "The events come from your audit log on this machine and from the audit logs of all nodes.",
-                "Exits with code 3 if a node did not respond. Its events are then missing from the list."
+                "The events come from your audit log on this machine, the audit logs of all nodes, and the"
+                        + " cluster's event log, which also covers former members.",
+                "Exits with code 3 if a node did not respond. The list may then lack some of its events."
             },
             footer = {"raftkvctl audit list --since 24h", "raftkvctl audit list --node node1 --limit 50 -o json"})
     static final class AuditListCommand extends CtlCommand {
@@ -131,8 +134,13 @@ public final class AuditCommand extends GroupCommand {
 
         private List<AuditEntry> agents(Invocation invocation, TimeRange timeRange, List<String> missing) {
             ClusterStatus status = invocation.clusterProbe().collectWithRetry();
+            ClusterEventLog eventLog = ClusterEventLog.read(invocation::agentOf, status, timeRange.since());
             if (nodes != null) {
-                nodes.forEach(status::require);
+                nodes.stream()
+                        .filter(id -> eventLog.records().stream()
+                                .map(EventRecord::node)
+                                .noneMatch(id::equals))
+                        .forEach(status::require);
             }
             Instant end = until == null ? null : timeRange.until();
             List<AuditEntry> entries = new ArrayList<>();
@@ -148,10 +156,20 @@ public final class AuditCommand extends GroupCommand {
                         throw e;
                     }
                     missing.add(node.id());
-                    invocation.warn(node.id() + " is missing from this list: " + e.getMessage());
+                    invocation.warn(node.id()
+                            + (eventLog.records().isEmpty()
+                                    ? " is missing from this list: "
+                                    : " is listed only with its entries in the event log: ")
+                            + e.getMessage());
                 }
             }
-            return entries;
+            eventLog.failure()
+                    .ifPresent(reason -> invocation.warn("former members are missing from this list: " + reason));
+            eventLog.describeGaps(timeRange, ZoneId.systemDefault())
+                    .forEach(gap -> invocation.info("event log: " + gap));
+            return eventLog.addRequestsTo(entries, timeRange).stream()
+                    .filter(entry -> nodes == null || nodes.contains(entry.node()))
+                    .toList();
         }
 
         private static Table table(List<AuditRow> rows) {

@@ -79,6 +79,8 @@ final class DailyChecks extends MaintenanceChecks {
             item.summary(ReportValueFormat.count(faults, "node or cluster failure"));
         }
         reportEvent(item, ReportEventKind.FAULT);
+        reportEvent(item, ReportEventKind.COLD_RESTORE);
+        noteEvents(item, ReportEventKind.DEGRADED);
         item.unchecked(reportData.lostRecords());
         // A node records a crash only when it restarts.
         item.unchecked(reportData.histories().found().stream()
@@ -91,7 +93,7 @@ final class DailyChecks extends MaintenanceChecks {
             return item.build();
         }
         ClusterMetricsHistory current = reportData.current();
-        item.summary(failures(current));
+        item.summary(failures(current) + (reportData.lostRecords().isEmpty() ? "" : " counted by the current members"));
         reportData.previousPeriod().ifPresent(before -> item.trend(failures(before) + " in the previous period"));
         ClusterMetricsHistory hours =
                 reportData.hours().from(HistoryResolution.HOUR.startOf(lookbackStart(ChecklistItem.ERRORS)));

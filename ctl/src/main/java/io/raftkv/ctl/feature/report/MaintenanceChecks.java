@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -66,6 +67,16 @@ abstract class MaintenanceChecks {
                     all.size() == 1 ? "" : " " + ReportValueFormat.number(all.size()) + " times, most recently";
             reportEvent(item, last, description + frequency + " on " + reportData.minute(last), timelineCommand(last));
         });
+    }
+
+    /** Notes each distinct event of the report period, without making the item due. */
+    void noteEvents(ChecklistResultBuilder item, ReportEventKind kind) {
+        reportData.events(reportData.period().since()).stream()
+                .filter(event -> event.kind() == kind)
+                .collect(Collectors.toMap(
+                        ReportEvent::words, ReportEvent::time, (earlier, later) -> later, TreeMap::new))
+                .forEach((description, last) -> item.note(
+                        description + ", most recently on " + reportData.minute(last), timelineCommand(last)));
     }
 
     /** Records any gaps in the node history, and returns whether the period has any history. */

@@ -2,7 +2,7 @@ package io.raftkv.ctl.feature.report;
 
 import io.raftkv.api.history.HistoryMetric;
 import io.raftkv.api.history.HistoryResolution;
-import io.raftkv.ctl.service.audit.MassDeletion;
+import io.raftkv.ctl.service.audit.MassChange;
 import io.raftkv.ctl.service.history.CapacityForecast;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,12 +30,7 @@ final class MonthlyChecks extends MaintenanceChecks {
     /** Matches the threshold of the {@code DrillTooOld} alert. */
     private static final Duration DRILL_AGE_MAX = Duration.ofDays(35);
 
-    /** Deletions that continue for longer than this are treated as the client's normal workload. */
-    private static final Duration BURST_LENGTH_MAX = Duration.ofMinutes(30);
-
     private static final Duration PLANNING_HORIZON = Duration.ofDays(180);
-    private static final Map<String, String> MEMBERSHIP =
-            Map.of("POST /cluster/join", "a node joined", "POST /cluster/remove", "a node was removed");
 
     MonthlyChecks(ReportData reportData) {
         super(reportData);
@@ -120,21 +115,25 @@ final class MonthlyChecks extends MaintenanceChecks {
             item.summary(
                     "repeated incremental backups by " + ReportValueFormat.truncatedList(aggregated.backupClients()));
         }
-        List<MassDeletion> deletions = aggregated.deletions().stream()
-                .filter(deletion ->
-                        reportData.period().contains(deletion.totals().first())
-                                && deletion.totals().deletedKeys() >= MassDeletion.LARGE_KEYS_MIN
-                                && deletion.length().compareTo(BURST_LENGTH_MAX) < 0)
+        reportLargest(item, MassChange::isDeletion, "mass deletion");
+        reportLargest(item, Predicate.not(MassChange::isDeletion), "mass overwrite");
+    }
+
+    private void reportLargest(ChecklistResultBuilder item, Predicate<MassChange> kind, String noun) {
+        List<MassChange> bursts = reportData.aggregatedRequests().massChanges().stream()
+                .filter(kind)
+                .filter(burst -> reportData.period().contains(burst.totals().first())
+                        && burst.totals().changes() >= MassChange.LARGE_KEYS_MIN
+                        && !burst.isSteady())
                 .toList();
-        deletions.stream()
-                .max(Comparator.comparingLong(deletion -> deletion.totals().deletedKeys()))
+        bursts.stream()
+                .max(Comparator.comparingLong(burst -> burst.totals().changes()))
                 .ifPresent(largest -> item.note(
                         largest.describe() + " on "
                                 + reportData.minute(largest.totals().first())
-                                + (deletions.size() == 1
+                                + (bursts.size() == 1
                                         ? ""
-                                        : ", the largest of "
-                                                + ReportValueFormat.count(deletions.size(), "mass deletion")),
+                                        : ", the largest of " + ReportValueFormat.count(bursts.size(), noun)),
                         timelineCommand(largest.totals().first())));
     }
 
@@ -201,10 +200,8 @@ final class MonthlyChecks extends MaintenanceChecks {
         item.unchecked(reportData.histories().gaps());
         item.unchecked(reportData.requests().gaps());
         item.unchecked(reportData.commands().gaps());
-        List<MaintenanceCause> changes = new ArrayList<>();
-        reportData.requests().found().stream()
-                .filter(request -> request.succeeded() && MEMBERSHIP.containsKey(request.route()))
-                .forEach(request -> changes.add(new MaintenanceCause(request.time(), MEMBERSHIP.get(request.route()))));
+        List<MaintenanceCause> changes =
+                new ArrayList<>(reportData.aggregatedRequests().membershipChanges());
         reportData.events(Instant.EPOCH).stream()
                 .filter(each -> each.kind() == ReportEventKind.UPGRADE)
                 .forEach(each -> changes.add(new MaintenanceCause(each.time(), "a node's version changed")));

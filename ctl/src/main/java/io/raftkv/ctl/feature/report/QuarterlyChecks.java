@@ -167,7 +167,7 @@ final class QuarterlyChecks extends MaintenanceChecks {
         reportData.commands().found().stream()
                 .filter(command -> command.ours()
                         && CompletedCommand.RECOVERIES.contains(command.name())
-                        && !endedQuorumLoss(command))
+                        && !isRecordedByNodes(command))
                 .forEach(command -> incidents.add(
                         new MaintenanceCause(command.time(), "the cluster was recovered with " + command.name())));
         scheduleTriggered(item, "incident", incidents, "update your runbooks with the lessons learned");
@@ -177,9 +177,8 @@ final class QuarterlyChecks extends MaintenanceChecks {
     }
 
     /** Returns whether the command belongs to an incident that the node history already contains. */
-    private boolean endedQuorumLoss(CompletedCommand command) {
-        return reportData.quorumLosses().stream()
-                .anyMatch(loss ->
-                        Duration.between(loss.until(), command.time()).abs().toHours() == 0);
+    private boolean isRecordedByNodes(CompletedCommand command) {
+        return reportData.recoveries().stream()
+                .anyMatch(time -> Duration.between(time, command.time()).abs().toHours() == 0);
     }
 }

@@ -30,6 +30,7 @@ import io.raftkv.ctl.service.audit.NodeAuditLogReader;
 import io.raftkv.ctl.service.audit.UserAuditLog;
 import io.raftkv.ctl.service.credentials.SecurityMode;
 import io.raftkv.ctl.service.diagnosis.StalledBackup;
+import io.raftkv.ctl.service.history.ClusterEventLog;
 import io.raftkv.ctl.service.history.FiredAlert;
 import io.raftkv.ctl.service.history.HistoryClient;
 import io.raftkv.ctl.service.history.NodeHistory;
@@ -94,12 +95,16 @@ final class ReportCollector {
             Map<ChecklistItem, SignOff> signOffs) {
         HistoryClient historyClient = invocation.history(status, hosts);
         PartialResult<NodeHistory> hours = histories(historyClient, status.nodes(), HistoryResolution.HOUR, earliest);
-        PartialResult<AuditEntry> audit = auditEntries();
+        PartialResult<AuditEntry> localAudit = auditEntries();
+        ClusterEventLog eventLog = ClusterEventLog.read(invocation::agentOf, status, earliest);
+        PartialResult<AuditEntry> audit =
+                localAudit.withValues(eventLog.addRequestsTo(localAudit.found(), new TimeRange(earliest, Instant.MAX)));
         return new ReportData(
                 period,
                 ZoneId.systemDefault(),
                 status,
                 hours,
+                eventLog,
                 detail(historyClient, hours.found()),
                 prometheus
                         .map(this::alerts)

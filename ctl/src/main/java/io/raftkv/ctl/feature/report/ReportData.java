@@ -7,6 +7,8 @@ import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.TimeRange;
 import io.raftkv.ctl.service.diagnosis.StalledBackup;
 import io.raftkv.ctl.service.history.CapacityForecast;
+import io.raftkv.ctl.service.history.ClusterEventLog;
+import io.raftkv.ctl.service.history.ClusterRebuild;
 import io.raftkv.ctl.service.history.FiredAlert;
 import io.raftkv.ctl.service.history.LeaderlessPeriod;
 import io.raftkv.ctl.service.history.LostHistory;
@@ -39,6 +41,7 @@ record ReportData(
         ZoneId zone,
         ClusterStatus status,
         PartialResult<NodeHistory> histories,
+        ClusterEventLog eventLog,
         ClusterMetricsHistory detail,
         PartialResult<FiredAlert> alerts,
         PartialResult<ReportedAuditEntry> requests,
@@ -104,33 +107,44 @@ record ReportData(
         return last != null && last.time().isAfter(intervalStart) ? last.time() : intervalStart;
     }
 
-    /** Returns the events of all nodes, oldest first. */
+    /** Returns the events of the current and former members, oldest first. */
     List<ReportEvent> events(Instant since) {
-        return Stream.concat(
-                        histories.found().stream().flatMap(nodeHistory -> ReportEvent.of(nodeHistory).stream()),
-                        quorumLosses().stream()
-                                .map(loss -> new ReportEvent(
-                                        loss.since(), loss.node(), ReportEventKind.FAULT, loss.describe())))
+        return ReportEvent.of(allHistories()).stream()
                 .filter(each -> !each.time().isBefore(since))
                 .sorted(Comparator.comparing(ReportEvent::time))
                 .toList();
     }
 
-    List<LeaderlessPeriod> quorumLosses() {
-        return LeaderlessPeriod.of(histories.found()).stream()
-                .filter(LeaderlessPeriod::quorumLost)
+    /** Returns the times at which the nodes recorded a restore or the end of a quorum loss. */
+    List<Instant> recoveries() {
+        return Stream.concat(
+                        LeaderlessPeriod.of(allHistories()).stream()
+                                .filter(LeaderlessPeriod::quorumLost)
+                                .map(LeaderlessPeriod::until),
+                        ClusterRebuild.of(allHistories()).stream().map(ClusterRebuild::time))
                 .toList();
     }
 
-    /** Describes the records of this period that were lost with former members. */
+    private List<NodeHistory> allHistories() {
+        return eventLog.addEventsTo(histories.found());
+    }
+
+    /** Describes the records of this period that were lost with former members or are missing from the event log. */
     List<String> lostRecords() {
         SortedMap<String, PartialResult<Void>> nodes = new TreeMap<>();
-        LostHistory.of(histories.found(), period.since())
+        LostHistory.of(allHistories(), period.since())
                 .forEach(lost -> nodes.put(
                         lost.node(),
-                        PartialResult.absent("history and audit log before " + minute(lost.until()) + " are missing ("
-                                + lost.reason() + ")")));
-        return PartialResult.ofNodes(nodes).gaps();
+                        PartialResult.absent((lost.eventsKept()
+                                        ? "records outside the event log from before " + minute(lost.until())
+                                                + " may be"
+                                        : "history and audit log before " + minute(lost.until()) + " are")
+                                + " missing (" + lost.reason() + ")")));
+        Stream<String> eventLogGaps = Stream.concat(
+                eventLog.failure().map(ReportValueFormat::redact).stream(),
+                eventLog.describeGaps(period, zone).stream());
+        return Stream.concat(PartialResult.ofNodes(nodes).gaps().stream(), eventLogGaps.map(gap -> "event log: " + gap))
+                .toList();
     }
 
     /** Returns a forecast for each node that has any history. */
@@ -157,16 +171,17 @@ record ReportData(
     /** Returns whether a source that should have responded failed. */
     boolean isIncomplete() {
         return Stream.of(
-                        histories,
-                        alerts,
-                        requests,
-                        commands,
-                        snapshots,
-                        security,
-                        tokens,
-                        repositories,
-                        stalledBackups)
-                .anyMatch(PartialResult::failed);
+                                histories,
+                                alerts,
+                                requests,
+                                commands,
+                                snapshots,
+                                security,
+                                tokens,
+                                repositories,
+                                stalledBackups)
+                        .anyMatch(PartialResult::failed)
+                || eventLog.failure().isPresent();
     }
 
     String day(Instant time) {

@@ -1,10 +1,19 @@
 package io.raftkv.ctl.feature.report;
 
 import io.raftkv.api.history.HistoryEvent;
+import io.raftkv.ctl.service.history.ClusterRebuild;
+import io.raftkv.ctl.service.history.Departure;
+import io.raftkv.ctl.service.history.LeaderlessPeriod;
 import io.raftkv.ctl.service.history.NodeHistory;
+import io.raftkv.ctl.service.history.RecordedProblem;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
@@ -14,12 +23,87 @@ import java.util.function.BiConsumer;
  */
 record ReportEvent(Instant time, String node, ReportEventKind kind, String words) {
 
-    static List<ReportEvent> of(NodeHistory nodeHistory) {
+    /** The events that show whether a member is in service. */
+    private static final Set<String> STATE_EVENTS = Set.of(
+            HistoryEvent.STARTED,
+            HistoryEvent.STOPPED,
+            HistoryEvent.FAILED,
+            HistoryEvent.VANISHED,
+            HistoryEvent.FENCED,
+            HistoryEvent.FILES_GONE,
+            HistoryEvent.MEMBER_SILENT,
+            HistoryEvent.MEMBER_BACK);
+
+    private static final Set<String> HEALTHY_EVENTS =
+            Set.of(HistoryEvent.STARTED, HistoryEvent.MEMBER_BACK, HistoryEvent.PROBLEM_ENDED);
+
+    /** Returns the events of all nodes and of the whole cluster, in no particular order. */
+    static List<ReportEvent> of(List<NodeHistory> histories) {
+        List<ReportEvent> all = new ArrayList<>();
+        histories.forEach(history -> all.addAll(of(history)));
+        List<LeaderlessPeriod> losses = LeaderlessPeriod.of(histories).stream()
+                .filter(LeaderlessPeriod::quorumLost)
+                .toList();
+        losses.forEach(
+                loss -> all.add(new ReportEvent(loss.since(), loss.node(), ReportEventKind.FAULT, loss.describe())));
+        ClusterRebuild.of(histories).stream()
+                .filter(rebuild -> losses.stream().noneMatch(rebuild::ends))
+                .forEach(rebuild ->
+                        all.add(new ReportEvent(rebuild.time(), rebuild.node(), kindOf(rebuild), rebuild.describe())));
+        Departure.of(histories).stream()
+                .filter(Departure::removed)
+                .flatMap(removal -> lossBefore(removal, histories).stream())
+                .distinct()
+                .forEach(all::add);
+        return all;
+    }
+
+    private static ReportEventKind kindOf(ClusterRebuild rebuild) {
+        if (!rebuild.isRestore()) {
+            return ReportEventKind.FAULT;
+        }
+        return rebuild.eventsPreserved() ? ReportEventKind.RESTORE : ReportEventKind.COLD_RESTORE;
+    }
+
+    private static ReportEventKind kindOf(RecordedProblem problem) {
+        if (problem.isAboutBackup()) {
+            return ReportEventKind.BACKUP;
+        }
+        return problem.disablesNode() ? ReportEventKind.FAULT : ReportEventKind.DEGRADED;
+    }
+
+    /** Detects a member that died and was removed. A crash is recorded at the next start, which such a member never has. */
+    private static Optional<ReportEvent> lossBefore(Departure removal, List<NodeHistory> histories) {
+        NavigableMap<Instant, String> states = new TreeMap<>();
+        for (NodeHistory history : histories) {
+            history.events().stream()
+                    .filter(event ->
+                            STATE_EVENTS.contains(event.code()) || new RecordedProblem(event.details()).disablesNode())
+                    .filter(event ->
+                            event.details().getOrDefault("member", history.id()).equals(removal.node()))
+                    .forEach(event -> states.put(history.localTime(event), event.code()));
+        }
+        Optional<Instant> silentSince = Optional.empty();
+        for (Map.Entry<Instant, String> state :
+                states.headMap(removal.time(), false).descendingMap().entrySet()) {
+            if (!state.getValue().equals(HistoryEvent.MEMBER_SILENT)) {
+                return silentSince
+                        .filter(time -> HEALTHY_EVENTS.contains(state.getValue()))
+                        .map(time -> new ReportEvent(
+                                time, removal.node(), ReportEventKind.FAULT, removal.node() + " stopped responding"));
+            }
+            silentSince = Optional.of(state.getKey());
+        }
+        return Optional.empty();
+    }
+
+    private static List<ReportEvent> of(NodeHistory nodeHistory) {
         List<ReportEvent> all = new ArrayList<>();
         String version = null;
         for (HistoryEvent event : nodeHistory.events()) {
             BiConsumer<ReportEventKind, String> add = (kind, words) -> all.add(new ReportEvent(
                     event.time().minus(nodeHistory.clockAhead()), nodeHistory.id(), kind, nodeHistory.id() + words));
+            RecordedProblem problem = new RecordedProblem(event.details());
             switch (event.code()) {
                 case HistoryEvent.STARTED -> {
                     String before = version;
@@ -36,7 +120,17 @@ record ReportEvent(Instant time, String node, ReportEventKind kind, String words
                 case HistoryEvent.NOT_STARTED -> add.accept(ReportEventKind.FAULT, " could not start");
                 case HistoryEvent.FILES_GONE -> add.accept(ReportEventKind.FAULT, " lost data files while running");
                 case HistoryEvent.DATA_DIFFERS -> add.accept(ReportEventKind.FAULT, " detected replica divergence");
-                case HistoryEvent.FENCED -> add.accept(ReportEventKind.FAULT, " was fenced");
+                case HistoryEvent.FENCED -> {
+                    if (!problem.isRemoval()) {
+                        add.accept(ReportEventKind.FAULT, " was fenced");
+                    }
+                }
+                case HistoryEvent.PROBLEM_BEGAN ->
+                    all.add(new ReportEvent(
+                            nodeHistory.localTime(event),
+                            nodeHistory.id(),
+                            kindOf(problem),
+                            problem.describe(nodeHistory.id())));
                 case HistoryEvent.DISK_SPACE_LOW -> add.accept(ReportEventKind.ROOM, " ran out of disk space");
                 case HistoryEvent.FSYNC_SLOW -> add.accept(ReportEventKind.SLOW_DISK, " had a slow disk");
                 case HistoryEvent.SNAPSHOT_FAILED -> add.accept(ReportEventKind.SNAPSHOT, " could not take a snapshot");
@@ -49,9 +143,9 @@ record ReportEvent(Instant time, String node, ReportEventKind kind, String words
     }
 
     boolean isTrouble() {
-        return kind == ReportEventKind.FAULT
-                || kind == ReportEventKind.ROOM
-                || kind == ReportEventKind.SLOW_DISK
-                || kind == ReportEventKind.SNAPSHOT;
+        return switch (kind) {
+            case FAULT, ROOM, SLOW_DISK, SNAPSHOT, BACKUP, RESTORE, COLD_RESTORE -> true;
+            case START, UPGRADE, LEADER, DEGRADED -> false;
+        };
     }
 }

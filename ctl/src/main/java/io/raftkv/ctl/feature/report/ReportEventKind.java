@@ -8,5 +8,12 @@ enum ReportEventKind {
     FAULT,
     ROOM,
     SLOW_DISK,
-    SNAPSHOT
+    SNAPSHOT,
+    BACKUP,
+    /** A problem that left the node in service, or was the symptom of another failure. */
+    DEGRADED,
+    /** A restore of a running cluster. */
+    RESTORE,
+    /** A restore of a cluster of which no node was running, as after a total loss. */
+    COLD_RESTORE
 }

@@ -8,8 +8,6 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /** Runs the weekly checks: latency, backups and snapshots. */
 final class WeeklyChecks extends MaintenanceChecks {
@@ -37,13 +35,7 @@ final class WeeklyChecks extends MaintenanceChecks {
             return item.build();
         }
         item.unchecked(reportData.lostRecords());
-        reportData.events(reportData.period().since()).stream()
-                .filter(event -> event.kind() == ReportEventKind.SLOW_DISK)
-                .collect(Collectors.toMap(ReportEvent::node, event -> event, (earlier, later) -> later, TreeMap::new))
-                .values()
-                .forEach(last -> item.note(
-                        last.words() + ", most recently on " + reportData.minute(last.time()),
-                        timelineCommand(last.time())));
+        noteEvents(item, ReportEventKind.SLOW_DISK);
         ClusterMetricsHistory current = reportData.current();
         long requests = current.sum(ClusterMetricsHistory.REQUESTS);
         item.summary(ReportValueFormat.count(requests, "request"));
@@ -105,6 +97,7 @@ final class WeeklyChecks extends MaintenanceChecks {
         reportData.repositories().found().forEach(clusterBackupSummary -> backups(item, clusterBackupSummary));
         item.unchecked(reportData.stalledBackups().gaps());
         reportData.stalledBackups().found().forEach(backup -> item.due(backup.describe(), StalledBackup.REMEDY));
+        noteEvents(item, ReportEventKind.BACKUP);
         String kit = ReportValueFormat.redact(reportData.kit().description());
         switch (reportData.kit().state()) {
             case CURRENT -> item.summary(kit);
@@ -164,7 +157,7 @@ final class WeeklyChecks extends MaintenanceChecks {
         item.unchecked(reportData.snapshots().gaps());
         if (hasHistory(item)) {
             long taken = reportData.current().sum(List.of(HistoryMetric.SNAPSHOTS));
-            item.summary(ReportValueFormat.count(taken, "snapshot") + " taken");
+            item.summary(ReportValueFormat.count(taken, "snapshot") + " taken by the current members in this period");
             reportData
                     .previousPeriod()
                     .ifPresent(before ->
@@ -176,7 +169,7 @@ final class WeeklyChecks extends MaintenanceChecks {
                 .max(Comparator.comparingLong(NodeSnapshotSummary::logEntries))
                 .ifPresent(furthest -> item.summary(furthest.node()
                         + furthest.newest()
-                                .map(time -> " took its latest snapshot " + reportData.ago(time))
+                                .map(time -> " has a snapshot from " + reportData.ago(time))
                                 .orElse(" has no snapshot yet")
                         + " (log entries not covered: " + ReportValueFormat.number(furthest.logEntries()) + ")"));
         List<ReportEvent> problems = reportData.events(Instant.EPOCH).stream()

@@ -29,7 +29,9 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Defines the {@code restore} operation, for one data directory or a whole cluster. */
@@ -106,7 +108,11 @@ public final class RestoreOperation implements OperationKind {
         Optional<Step> configure = Optional.ofNullable(parameters.bootstrapConfig())
                 .map(file -> new EnableBootstrapStep(
                         new RemoteFile(invocation.hosts().host(first), file)));
-        return restore.ofCluster(nodes, new TokenPreserver(invocation, nodes)::writeTo, configure);
+        String clusterId =
+                Objects.toString(parameters.newClusterId(), parameters.point().clusterId());
+        Consumer<Path> preserveEvents = new EventLogPreserver(invocation, nodes, clusterId)::writeTo;
+        return restore.ofCluster(
+                nodes, preserveEvents.andThen(new TokenPreserver(invocation, nodes)::writeTo), configure);
     }
 
     /** Downloads remote archives again on resume, because local copies are deleted when their process exits. */

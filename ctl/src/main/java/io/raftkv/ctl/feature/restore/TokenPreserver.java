@@ -1,16 +1,11 @@
 package io.raftkv.ctl.feature.restore;
 
-import io.raftkv.api.Json;
 import io.raftkv.api.access.TokenApi;
 import io.raftkv.api.access.TokensResponse;
 import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.cluster.Parallel;
-import io.raftkv.ctl.base.host.Host;
-import io.raftkv.ctl.base.host.RemoteFile;
-import io.raftkv.ctl.base.host.RemoteFilePermissions;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Optional;
@@ -51,18 +46,8 @@ record TokenPreserver(Invocation invocation, NodeGroup nodes) {
      * @param unpacked the bootstrap node's future data directory
      */
     void writeTo(Path unpacked) {
-        newest().ifPresent(newest -> {
-            Host host = invocation
-                    .hosts()
-                    .host(NodeArgument.entry(
-                            invocation.context(), nodes.bootstrapNode().id()));
-            String owner =
-                    new RemoteFile(host, unpacked.toString()).permissions().owner();
-            new RemoteFile(
-                            host,
-                            unpacked.resolve(TokenApi.PRESERVED_TOKENS_FILE).toString())
-                    .write(Json.bytes(newest), new RemoteFilePermissions("600", owner));
-        });
+        newest().ifPresent(newest ->
+                new UnpackedDirectory(invocation, nodes, unpacked).writeJson(TokenApi.PRESERVED_TOKENS_FILE, newest));
     }
 
     private Optional<TokensResponse> newest() {

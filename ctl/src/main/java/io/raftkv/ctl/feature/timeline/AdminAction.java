@@ -10,6 +10,7 @@ import io.raftkv.ctl.service.audit.CommandAuditEntry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,6 +29,7 @@ final class AdminAction {
     private static final String TRANSFER = "POST /cluster/transfer";
     private static final String DRAIN = "POST /admin/drain";
     private static final String JOIN = "POST /cluster/join";
+    private static final String REMOVE = "POST /cluster/remove";
 
     /** Allows for the delay between a response and the event that it caused, and for residual clock skew. */
     private static final Duration TOLERANCE = Duration.ofSeconds(2);
@@ -47,7 +49,7 @@ final class AdminAction {
             Map.entry(DRAIN, "drain"),
             Map.entry("POST /admin/undrain", "undrain"),
             Map.entry(JOIN, "join"),
-            Map.entry("POST /cluster/remove", "remove"),
+            Map.entry(REMOVE, "remove"),
             Map.entry("POST /cluster/promote", "promote"),
             Map.entry("POST /admin/tokens", "token create"),
             Map.entry("PUT /admin/tokens", "token rotate"),
@@ -71,6 +73,8 @@ final class AdminAction {
     private final boolean routine;
     private final List<Outage> restarts = new ArrayList<>();
     private final List<LeadershipChange> transfers = new ArrayList<>();
+    private final Set<String> leasePurposes = new HashSet<>();
+    private final Set<String> stoppedNodes = new LinkedHashSet<>();
     private final Set<String> joinedNodes = new LinkedHashSet<>();
     private Instant until;
     private boolean isDisruptive;
@@ -223,7 +227,12 @@ final class AdminAction {
         if (operation != null && request.operation() != null) {
             operations.add(request.operation());
         }
-        isDisruptive |= request.action().equals(TRANSFER) || request.action().equals(DRAIN);
+        if (request.action().equals(ACQUIRE_LEASE)
+                && request.status() < FIRST_ERROR_STATUS
+                && request.target() != null) {
+            leasePurposes.add(request.target().getOrDefault("operation", ""));
+        }
+        isDisruptive |= Set.of(TRANSFER, DRAIN, REMOVE).contains(request.action()) || !leasePurposes.isEmpty();
     }
 
     /**
@@ -268,8 +277,17 @@ final class AdminAction {
         return time != null && !time.isBefore(since.minus(TOLERANCE)) && !time.isAfter(until.plus(TOLERANCE));
     }
 
-    void addEffect(Outage restart) {
-        restarts.add(restart);
+    /** Returns whether this action acquired the lease for an operation, whose description may have been truncated. */
+    boolean heldLeaseFor(String recorded) {
+        return leasePurposes.stream().anyMatch(purpose -> purpose.startsWith(recorded));
+    }
+
+    void addEffect(Outage outage) {
+        if (outage.hasStarted()) {
+            restarts.add(outage);
+        } else {
+            stoppedNodes.add(outage.node());
+        }
     }
 
     void addEffect(LeadershipChange transfer) {
@@ -296,6 +314,9 @@ final class AdminAction {
                 .add(restart.node()));
         for (Map.Entry<String, Set<String>> group : nodesByChange.entrySet()) {
             entry = entry.append("; " + verb + String.join(", ", group.getValue()) + group.getKey());
+        }
+        if (!stoppedNodes.isEmpty()) {
+            entry = entry.append("; stopped " + String.join(", ", stoppedNodes));
         }
         if (!joinedNodes.isEmpty()) {
             entry = entry.append("; " + String.join(", ", joinedNodes) + " joined");

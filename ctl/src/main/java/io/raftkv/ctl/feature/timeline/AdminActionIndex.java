@@ -56,7 +56,7 @@ final class AdminActionIndex {
             }
             Optional<AuditSummary> summary = AuditSummary.of(request.entry());
             if (summary.isPresent()) {
-                summary.filter(totals -> totals.deletedKeys() == 0)
+                summary.filter(totals -> totals.changes() == 0)
                         .map(totals -> totals.withoutClockOffset(
                                 sources.clockAhead(request.entry().node())))
                         .ifPresent(totals -> requestEntries.add(AdminAction.repeated(request.entry(), totals)));
@@ -195,6 +195,19 @@ final class AdminActionIndex {
     /** Returns the action that restarted nodes or transferred leadership throughout the given period, if any. */
     Optional<AdminAction> disruptive(Instant since, Instant until) {
         return latest(disruptive, since, action -> action.covers(since) && action.covers(until));
+    }
+
+    /** Returns the action that a planned outage was part of. The times decide only if the node recorded no operation. */
+    Optional<AdminAction> causeOf(Outage outage) {
+        if (!outage.isGraceful()) {
+            return Optional.empty();
+        }
+        return latest(
+                disruptive,
+                outage.since(),
+                action -> action.covers(outage.since())
+                        && action.covers(outage.until())
+                        && outage.operation().map(action::heldLeaseFor).orElse(true));
     }
 
     List<TimelineEntry> entries() {

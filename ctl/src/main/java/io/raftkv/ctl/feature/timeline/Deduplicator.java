@@ -90,9 +90,7 @@ final class Deduplicator {
         int count = group.stream().mapToInt(TimelineEntry::count).sum();
         String text = first.gist() + ", " + TimelineEntry.pluralize(count, "time");
         if (amount > group.size()) {
-            text += " ("
-                    + TimelineEntry.pluralize(amount, first.kind() == TimelineCategory.DELETION ? "key" : "request")
-                    + " in total)";
+            text += " (" + TimelineEntry.pluralize(amount, first.kind().unit()) + " in total)";
         } else if (first.weight() != TimelineSeverity.ROUTINE && !last.text().equals(last.gist())) {
             text += "; most recent: " + last.text();
         }

@@ -2,7 +2,9 @@ package io.raftkv.ctl.feature.timeline;
 
 import io.raftkv.api.history.HistoryEvent;
 import io.raftkv.ctl.base.output.HumanSize;
+import io.raftkv.ctl.service.history.Departure;
 import io.raftkv.ctl.service.history.NodeHistory;
+import io.raftkv.ctl.service.history.RecordedProblem;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -12,6 +14,14 @@ import java.util.TreeMap;
 
 /** A node's {@link HistoryEvent}, with its time adjusted to the local clock. */
 record NodeEvent(Instant time, String node, String code, Map<String, String> details) {
+    /** The code of a {@link Departure}, which the other members record. The node's open periods end there. */
+    static final String DEPARTED = "DEPARTED";
+
+    static NodeEvent of(Departure departure) {
+        return new NodeEvent(
+                departure.time(), departure.node(), DEPARTED, Map.of("removed", String.valueOf(departure.removed())));
+    }
+
     /** Returns the events from all histories, oldest first. */
     static List<NodeEvent> of(List<NodeHistory> histories) {
         return histories.stream()
@@ -34,12 +44,39 @@ record NodeEvent(Instant time, String node, String code, Map<String, String> det
         return Optional.ofNullable(details.get(name));
     }
 
+    RecordedProblem problem() {
+        return new RecordedProblem(details);
+    }
+
+    /** Returns whether the node learned of its own removal, or another member recorded that removal. */
+    boolean isRemoval() {
+        return is(DEPARTED)
+                ? Boolean.parseBoolean(details.get("removed"))
+                : is(HistoryEvent.FENCED) && problem().isRemoval();
+    }
+
     String member() {
         return detail("member").orElse("a member");
     }
 
     /** Converts this event to a standalone timeline entry. */
     TimelineEntry entry() {
+        if (is(HistoryEvent.PROBLEM_BEGAN)) {
+            return TimelineEntry.at(
+                    time,
+                    TimelineCategory.NODE,
+                    problem().disablesNode() ? TimelineSeverity.FAILURE : TimelineSeverity.WARNING,
+                    problem().isAboutBackup() ? null : node,
+                    problem().describe(node));
+        }
+        if (isRemoval()) {
+            return TimelineEntry.at(
+                    time,
+                    TimelineCategory.NODE,
+                    TimelineSeverity.NOTICE,
+                    node,
+                    node + " learned that it had been removed");
+        }
         TimelineCategory timelineCategory = is(HistoryEvent.LEADER_WON) || is(HistoryEvent.LEADER_LOST)
                 ? TimelineCategory.LEADER
                 : TimelineCategory.NODE;
@@ -62,6 +99,7 @@ record NodeEvent(Instant time, String node, String code, Map<String, String> det
                     HistoryEvent.MEMBER_REMOVED,
                     HistoryEvent.LEADER_FOUND,
                     HistoryEvent.FSYNC_NORMAL,
+                    HistoryEvent.PROBLEM_ENDED,
                     HistoryEvent.SNAPSHOT_INSTALLED -> TimelineSeverity.NOTICE;
             case HistoryEvent.FAILED,
                     HistoryEvent.VANISHED,
@@ -98,6 +136,7 @@ record NodeEvent(Instant time, String node, String code, Map<String, String> det
             case HistoryEvent.LEADER_FOUND -> "had a leader again";
             case HistoryEvent.FSYNC_SLOW -> "had a slow disk";
             case HistoryEvent.FSYNC_NORMAL -> "had normal fsync latency again";
+            case HistoryEvent.PROBLEM_ENDED -> "no longer reported " + problem().code();
             default -> "reported " + code;
         };
     }
@@ -109,7 +148,8 @@ record NodeEvent(Instant time, String node, String code, Map<String, String> det
                 formatDetail(": %s", "reason") + formatDetail(" (exit %s)", "exit_code");
             case HistoryEvent.VANISHED -> "true".equals(details.get("rebooted")) ? "" : " (killed or crashed)";
             case HistoryEvent.LEADER_WON, HistoryEvent.LEADER_LOST -> formatDetail(" (term %s)", "term");
-            case HistoryEvent.STOPPED,
+            case HistoryEvent.STOPPED -> formatDetail(" during '%s'", "operation");
+            case HistoryEvent.PROBLEM_ENDED,
                     HistoryEvent.MEMBER_SILENT,
                     HistoryEvent.MEMBER_BACK,
                     HistoryEvent.FILES_GONE,

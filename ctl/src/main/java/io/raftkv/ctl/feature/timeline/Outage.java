@@ -43,6 +43,7 @@ final class Outage {
     private NodeEvent failedStart;
     private NodeEvent start;
     private NodeEvent previousStart;
+    private NodeEvent departure;
     /** Whether the leader had never reached the node, as is the case before a new member's first start. */
     private boolean neverReached;
     /** Whether the node was still unresponsive when its process exited. */
@@ -101,9 +102,23 @@ final class Outage {
         return until;
     }
 
-    /** Returns whether the outage ended with a start and involved no known failure. */
+    /** Returns whether the outage has ended and involved no known failure. */
     boolean isGraceful() {
-        return start != null && failedStart == null && (end == null || end.is(HistoryEvent.STOPPED));
+        return until != null && failedStart == null && (end == null ? start != null : end.is(HistoryEvent.STOPPED));
+    }
+
+    /** Returns the operation that held the lease when the node was stopped. Agents before version 1.3 do not record it. */
+    Optional<String> operation() {
+        return Optional.ofNullable(end).flatMap(event -> event.detail("operation"));
+    }
+
+    boolean hasStarted() {
+        return start != null;
+    }
+
+    /** Returns whether the only evidence is that a leader got no response. */
+    boolean isSilenceOnly() {
+        return silence != null && end == null && failedStart == null;
     }
 
     boolean wasRunning() {
@@ -156,13 +171,25 @@ final class Outage {
                         TimelineSeverity.FAILURE,
                         node,
                         node + (neverReached ? " did not respond to the leader" : " stopped responding to the leader"))
-                : TimelineEntry.at(since, TimelineCategory.NODE, causeEntry.weight(), node, causeEntry.gist())
+                : TimelineEntry.at(
+                                since,
+                                TimelineCategory.NODE,
+                                failedStart == null ? causeEntry.weight() : TimelineSeverity.FAILURE,
+                                node,
+                                causeEntry.gist())
                         .withText(causeEntry.text());
         if (silence == null) {
             entry = entry.append(cause.timeCaveat());
         }
         if (failedStart != null && !cause.is(HistoryEvent.NOT_STARTED)) {
             entry = entry.append("; " + failedStart.entry().text());
+        }
+        if (departure != null) {
+            return entry.append(
+                            departure.isRemoval()
+                                    ? "; it was removed from the cluster"
+                                    : "; the cluster was recovered without it")
+                    .withEnd(until);
         }
         if (until == null && !down) {
             // The node was removed, or only an older agent saw it recover.
@@ -182,6 +209,10 @@ final class Outage {
         private final List<Outage> outages = new ArrayList<>();
         private final Map<String, Outage> ongoing = new HashMap<>();
         private final Map<String, NodeEvent> lastStart = new HashMap<>();
+
+        /** The removals of the nodes that have not started since. */
+        private final Map<String, NodeEvent> removed = new HashMap<>();
+
         private final Set<String> members;
         private NodeEvent elected;
 
@@ -201,6 +232,7 @@ final class Outage {
                     onResponsive(event.node(), event.time());
                     elected = event;
                 }
+                case NodeEvent.DEPARTED -> onDeparture(event);
                 default -> {}
             }
         }
@@ -237,9 +269,26 @@ final class Outage {
             }
             Outage outage = open(event.node(), event);
             outage.end = Objects.requireNonNullElse(outage.end, event);
+            if (removed.containsKey(event.node())) {
+                outage.departure = removed.get(event.node());
+                ongoing.remove(event.node()).until = event.time();
+            }
+        }
+
+        /** A node that was stopped for a restore or recovery is started again by it, so its outage continues. */
+        private void onDeparture(NodeEvent event) {
+            if (event.isRemoval()) {
+                removed.put(event.node(), event);
+            }
+            Outage outage = ongoing.get(event.node());
+            if (outage != null && (event.isRemoval() || outage.end == null || !outage.end.is(HistoryEvent.STOPPED))) {
+                outage.departure = event;
+                ongoing.remove(event.node()).until = event.time();
+            }
         }
 
         private void onStart(NodeEvent event) {
+            removed.remove(event.node());
             Outage outage = open(event.node(), event);
             outage.start = event;
             outage.previousStart = lastStart.put(event.node(), event);

@@ -4,8 +4,11 @@ import io.raftkv.api.history.HistoryEvent;
 import io.raftkv.api.history.HistoryMetric;
 import io.raftkv.api.history.HistoryResolution;
 import io.raftkv.api.history.HistorySample;
+import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.TimeRange;
-import io.raftkv.ctl.service.audit.MassDeletion;
+import io.raftkv.ctl.service.audit.MassChange;
+import io.raftkv.ctl.service.history.ClusterRebuild;
+import io.raftkv.ctl.service.history.Departure;
 import io.raftkv.ctl.service.history.FiredAlert;
 import io.raftkv.ctl.service.history.LeaderlessPeriod;
 import io.raftkv.ctl.service.history.LostHistory;
@@ -24,6 +27,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Builds the chronological list of events in a time range, as a pure function of its {@link TimelineSources}. */
 final class TimelineBuilder {
@@ -41,6 +45,11 @@ final class TimelineBuilder {
             HistoryEvent.LEADER_FOUND,
             HistoryEvent.FSYNC_SLOW,
             HistoryEvent.FSYNC_NORMAL,
+            HistoryEvent.DISK_SPACE_LOW,
+            HistoryEvent.DISK_SPACE_RECOVERED,
+            HistoryEvent.PROBLEM_BEGAN,
+            HistoryEvent.PROBLEM_ENDED,
+            NodeEvent.DEPARTED,
             HistoryEvent.LEADER_WON,
             HistoryEvent.LEADER_LOST);
 
@@ -54,18 +63,33 @@ final class TimelineBuilder {
 
     /** Returns the timeline with related and repeated events merged. */
     static List<TimelineEntry> grouped(TimelineSources sources, TimeRange timeRange) {
-        List<NodeEvent> events = eventsWithInferredExits(sources);
+        List<NodeHistory> histories = sources.allHistories();
+        List<NodeEvent> events = Stream.concat(
+                        eventsWithInferredExits(sources).stream(),
+                        Departure.of(histories).stream().map(NodeEvent::of))
+                .sorted(Comparator.comparing(NodeEvent::time))
+                .toList();
+        List<ProblemPeriod> problems = ProblemPeriod.of(events);
         AdminActionIndex adminActionIndex = new AdminActionIndex(sources, true);
-        List<LostHistory> lost = LostHistory.of(sources.hours(), Instant.MIN);
+        List<LostHistory> lost = LostHistory.of(histories, Instant.MIN).stream()
+                .filter(history -> !history.eventsKept())
+                .toList();
         List<LeadershipChange> changes = LeadershipChangeDetector.of(events).stream()
                 .flatMap(change -> change.splitAround(lost).stream())
                 .toList();
-        List<TimelineEntry> entries = new ArrayList<>(otherEntries(events));
-        Set<String> members = sources.hours().stream().map(NodeHistory::id).collect(Collectors.toSet());
+        List<TimelineEntry> entries = events.stream()
+                .filter(event -> !LIFECYCLE_EVENTS.contains(event.code()) && !event.isRemoval())
+                .map(NodeEvent::entry)
+                .collect(Collectors.toCollection(ArrayList::new));
+        Set<String> members = histories.stream().map(NodeHistory::id).collect(Collectors.toSet());
         for (Outage outage : Outage.of(events, changes, members)) {
+            if (outage.isSilenceOnly()
+                    && problems.stream()
+                            .anyMatch(problem -> problem.explains(outage.node(), outage.since(), outage.until()))) {
+                continue;
+            }
             adminActionIndex
-                    .disruptive(outage.since(), outage.until())
-                    .filter(action -> outage.isGraceful())
+                    .causeOf(outage)
                     .ifPresentOrElse(
                             action -> action.addEffect(outage),
                             () -> entries.add(outage.entry(sources.down().contains(outage.node()))));
@@ -81,7 +105,9 @@ final class TimelineBuilder {
                             action -> action.addEffect(change),
                             () -> entries.addAll(change.entries(allNodesReported && change.isComplete(lost))));
         }
-        for (LeaderlessPeriod period : LeaderlessPeriod.of(sources.hours())) {
+        problems.forEach(problem -> entries.add(problem.entry()));
+        List<LeaderlessPeriod> leaderless = LeaderlessPeriod.of(histories);
+        for (LeaderlessPeriod period : leaderless) {
             if (period.quorumLost()
                     || (adminActionIndex
                                     .disruptive(period.since(), period.until())
@@ -90,7 +116,9 @@ final class TimelineBuilder {
                 entries.add(entry(period));
             }
         }
-        entries.addAll(slowDisks(events));
+        ClusterRebuild.of(histories).stream()
+                .filter(rebuild -> leaderless.stream().noneMatch(rebuild::ends))
+                .forEach(rebuild -> entries.add(entry(rebuild)));
         entries.addAll(adminActionIndex.entries());
         return withFailuresAfterCauses(
                 Deduplicator.deduplicate(withTrafficAndAlerts(entries, sources, timeRange, true), timeRange.length()));
@@ -101,19 +129,22 @@ final class TimelineBuilder {
         List<TimelineEntry> entries = new ArrayList<>(new AdminActionIndex(sources, false).entries());
         eventsWithInferredExits(sources)
                 .forEach(event -> entries.add(event.entry().append(event.timeCaveat())));
+        ClusterRebuild.of(sources.allHistories()).forEach(rebuild -> entries.add(entry(rebuild)));
         return withFailuresAfterCauses(withTrafficAndAlerts(entries, sources, timeRange, false));
     }
 
     private static List<TimelineEntry> withTrafficAndAlerts(
             List<TimelineEntry> baseEntries, TimelineSources sources, TimeRange timeRange, boolean grouped) {
         List<TimelineEntry> entries = new ArrayList<>(baseEntries);
-        List<MassDeletion> audited = sources.deletions();
-        Set<TimelineEntry> deletions = new LinkedHashSet<>();
+        Map<Boolean, List<MassChange>> byIsDeletion =
+                sources.massChanges().stream().collect(Collectors.partitioningBy(MassChange::isDeletion));
+        Set<TimelineEntry> massChanges = new LinkedHashSet<>();
         for (TrafficAnalyzer traffic : traffic(sources, timeRange)) {
             entries.addAll(traffic.failures(grouped));
-            deletions.addAll(traffic.deletions(audited, sources.unreadAuditLogs(), grouped));
+            massChanges.addAll(traffic.deletions(byIsDeletion.get(true), sources.unreadAuditLogs(), grouped));
+            massChanges.addAll(traffic.overwrites(byIsDeletion.get(false), grouped));
         }
-        entries.addAll(deletions);
+        entries.addAll(massChanges);
         sources.alerts().forEach(alert -> entries.add(entry(alert, timeRange, sources.now())));
         return entries.stream()
                 .filter(entry -> entry.overlaps(timeRange))
@@ -156,25 +187,6 @@ final class TimelineBuilder {
                         : entry.node().equals(period.node()));
     }
 
-    private static List<TimelineEntry> slowDisks(List<NodeEvent> events) {
-        List<TimelineEntry> entries = new ArrayList<>();
-        Map<String, TimelineEntry> ongoing = new HashMap<>();
-        for (NodeEvent event : events) {
-            if (event.is(HistoryEvent.FSYNC_SLOW)) {
-                ongoing.putIfAbsent(event.node(), event.entry());
-            } else if (ongoing.containsKey(event.node())
-                    && (event.is(HistoryEvent.FSYNC_NORMAL) || event.endsProcess())) {
-                entries.add(ongoing.remove(event.node())
-                        .append(event.endsProcess() ? "; no recovery was recorded before the agent exited" : "")
-                        .withEnd(event.time()));
-            }
-        }
-        ongoing.values()
-                .forEach(entry -> entries.add(
-                        entry.append("; no recovery has been recorded").withEnd(null)));
-        return entries;
-    }
-
     private static List<TrafficAnalyzer> traffic(TimelineSources sources, TimeRange timeRange) {
         Instant boundary = TimelineSources.minutesSince(sources.now());
         if (!timeRange.since().isBefore(boundary)) {
@@ -195,7 +207,9 @@ final class TimelineBuilder {
      * until its next start.
      */
     private static List<NodeEvent> eventsWithInferredExits(TimelineSources sources) {
-        List<NodeEvent> events = new ArrayList<>(NodeEvent.of(sources.hours()));
+        List<NodeEvent> events = new ArrayList<>(NodeEvent.of(sources.allHistories()));
+        // ClusterRebuild interprets these events.
+        events.removeIf(event -> event.is(HistoryEvent.RESTORED) || event.is(HistoryEvent.QUORUM_RECOVERED));
         Map<String, NodeEvent> latest = new HashMap<>();
         events.stream()
                 .filter(event ->
@@ -220,24 +234,16 @@ final class TimelineBuilder {
         return events;
     }
 
-    /** Returns entries for the remaining events, merging a full disk and its recovery into one entry. */
-    private static List<TimelineEntry> otherEntries(List<NodeEvent> events) {
-        List<TimelineEntry> entries = new ArrayList<>();
-        Map<String, TimelineEntry> fullDisks = new HashMap<>();
-        for (NodeEvent event : events) {
-            if (event.is(HistoryEvent.DISK_SPACE_LOW)) {
-                fullDisks.putIfAbsent(event.node(), event.entry());
-            } else if (fullDisks.containsKey(event.node()) && event.is(HistoryEvent.DISK_SPACE_RECOVERED)) {
-                entries.add(fullDisks
-                        .remove(event.node())
-                        .append("; disk space later recovered")
-                        .withEnd(event.time()));
-            } else if (!LIFECYCLE_EVENTS.contains(event.code())) {
-                entries.add(event.entry());
-            }
-        }
-        fullDisks.values().forEach(entry -> entries.add(entry.withEnd(null)));
-        return entries;
+    private static TimelineEntry entry(ClusterRebuild rebuild) {
+        Duration age = Duration.between(rebuild.stateTime(), rebuild.time());
+        return TimelineEntry.at(
+                        rebuild.time(),
+                        TimelineCategory.NODE,
+                        rebuild.eventsPreserved() ? TimelineSeverity.NOTICE : TimelineSeverity.WARNING,
+                        null,
+                        rebuild.describe())
+                .append(age.isNegative() ? "" : ", in which the last change was " + HumanDuration.format(age) + " old")
+                .append("; its members had been " + String.join(", ", rebuild.members()));
     }
 
     private static TimelineEntry entry(LeaderlessPeriod period) {

@@ -9,7 +9,17 @@ enum TimelineCategory {
     LEADER,
     CLIENTS,
     DELETION,
+    OVERWRITE,
     ALERT;
+
+    /** Returns the noun for an entry's amount. */
+    String unit() {
+        return switch (this) {
+            case DELETION -> "key";
+            case OVERWRITE -> "value";
+            default -> "request";
+        };
+    }
 
     @Override
     public String toString() {

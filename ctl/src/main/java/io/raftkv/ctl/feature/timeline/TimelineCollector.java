@@ -18,6 +18,7 @@ import io.raftkv.ctl.service.audit.AuditRow;
 import io.raftkv.ctl.service.audit.CommandAuditEntry;
 import io.raftkv.ctl.service.audit.NodeAuditLogReader;
 import io.raftkv.ctl.service.audit.UserAuditLog;
+import io.raftkv.ctl.service.history.ClusterEventLog;
 import io.raftkv.ctl.service.history.FiredAlert;
 import io.raftkv.ctl.service.history.HistoryClient;
 import io.raftkv.ctl.service.history.LostHistory;
@@ -28,6 +29,7 @@ import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -103,7 +105,10 @@ final class TimelineCollector {
             }
         }
         nodeData.forEach(this::recordGaps);
-        recordPermanentGaps(nodeData);
+        ClusterEventLog eventLog = ClusterEventLog.read(
+                invocation::agentOf, status, timeRange.since().minus(HOURLY_LOOKBACK));
+        eventLog.failure().ifPresent(reason -> gaps.add(new TimelineGap("cluster", "event log", reason)));
+        recordPermanentGaps(nodeData, eventLog);
         List<CommandAuditEntry> allCommands = commands();
         List<StoredOperation> operations = operations(allCommands);
         List<CommandAuditEntry> commands = allCommands.stream()
@@ -113,11 +118,12 @@ final class TimelineCollector {
                 now,
                 nodeData.stream().map(NodeData::hours).toList(),
                 nodeData.stream().map(NodeData::minutes).toList(),
+                eventLog,
                 status.nodes().stream()
                         .filter(this::isKnownDown)
                         .map(NodeStatus::id)
                         .collect(Collectors.toSet()),
-                requests(nodeData),
+                requests(nodeData, eventLog),
                 nodeData.stream()
                         .filter(node ->
                                 node.failure() != null || node.auditEntries().size() == REQUESTS_MAX)
@@ -189,15 +195,28 @@ final class TimelineCollector {
         }
     }
 
-    private void recordPermanentGaps(List<NodeData> nodeData) {
-        for (LostHistory lost :
-                LostHistory.of(nodeData.stream().map(NodeData::hours).toList(), timeRange.since())) {
-            permanentGaps.add(new TimelineGap(
-                    lost.node(),
-                    "history",
-                    lost.reason() + "; events, deletions and requests that were recorded only there are not shown"));
+    private void recordPermanentGaps(List<NodeData> nodeData, ClusterEventLog eventLog) {
+        eventLog.describeGaps(timeRange, ZoneId.systemDefault())
+                .forEach(gap -> permanentGaps.add(new TimelineGap("cluster", "event log", gap)));
+        List<LostHistory> lostHistories = LostHistory.of(
+                eventLog.addEventsTo(nodeData.stream().map(NodeData::hours).toList()), timeRange.since());
+        for (LostHistory lost : lostHistories) {
+            permanentGaps.add(
+                    lost.eventsKept()
+                            ? new TimelineGap(
+                                    lost.node(),
+                                    "audit trail",
+                                    lost.reason() + "; earlier requests are shown if they are in the event log")
+                            : new TimelineGap(
+                                    lost.node(),
+                                    "history",
+                                    lost.reason()
+                                            + "; events, deletions and requests that were recorded only there are not shown"));
         }
         nodeData.stream()
+                .filter(node -> lostHistories.stream()
+                        .map(LostHistory::node)
+                        .noneMatch(node.hours().id()::equals))
                 .filter(this::hasLostAuditLog)
                 .forEach(node -> permanentGaps.add(new TimelineGap(
                         node.hours().id(),
@@ -220,13 +239,17 @@ final class TimelineCollector {
                                                 Instant.parse(entry.time()).isBefore(opened)));
     }
 
-    private static List<TimelineAuditEntry> requests(List<NodeData> nodeData) {
+    private List<TimelineAuditEntry> requests(List<NodeData> nodeData, ClusterEventLog eventLog) {
         Map<String, Duration> clockOffsets = nodeData.stream()
                 .map(NodeData::hours)
                 .collect(Collectors.toMap(NodeHistory::id, NodeHistory::clockAhead, (one, other) -> one));
-        return AuditRow.deduplicateRequests(nodeData.stream()
-                        .flatMap(each -> each.auditEntries().stream())
-                        .toList())
+        return AuditRow.deduplicateRequests(eventLog.addRequestsTo(
+                        nodeData.stream()
+                                .flatMap(each -> each.auditEntries().stream())
+                                .toList(),
+                        new TimeRange(
+                                timeRange.since().minus(ACTION_MARGIN),
+                                timeRange.until().plus(ACTION_MARGIN))))
                 .stream()
                 .map(entry -> new TimelineAuditEntry(
                         Instant.parse(entry.time()).minus(clockOffsets.getOrDefault(entry.node(), Duration.ZERO)),

@@ -63,9 +63,11 @@ record TimelineFormatter(
 
     CommandReport render(List<TimelineEntry> entries) {
         List<String> notes = notes();
-        if (entries.stream().anyMatch(entry -> entry.kind() == TimelineCategory.DELETION)) {
+        if (entries.stream()
+                .anyMatch(entry ->
+                        entry.kind() == TimelineCategory.DELETION || entry.kind() == TimelineCategory.OVERWRITE)) {
             notes.add(
-                    "key names and writes are not audited; to see which keys were deleted or restored: raftkvctl kv history --prefix PREFIX");
+                    "key names are not audited; to see which keys changed, and how to undo the changes: raftkvctl kv history --prefix PREFIX");
         }
         if (entries.stream().anyMatch(entry -> !entry.grain().isZero())) {
             notes.add(
@@ -139,8 +141,9 @@ record TimelineFormatter(
     List<String> notes() {
         Map<String, List<String>> nodesByNote = new LinkedHashMap<>();
         for (TimelineGap gap : gaps) {
-            String note =
-                    gap.reason().equals(NodeHistory.TOO_OLD) ? gap.reason() : gap.part() + " missing: " + gap.reason();
+            String note = gap.reason().equals(NodeHistory.TOO_OLD)
+                    ? gap.reason()
+                    : gap.part() + (gap.part().equals("event log") ? " incomplete: " : " missing: ") + gap.reason();
             nodesByNote.computeIfAbsent(note, any -> new ArrayList<>()).add(gap.source());
         }
         for (NodeHistory history : sources.hours()) {
@@ -170,7 +173,9 @@ record TimelineFormatter(
         history.oldest()
                 .map(hour -> historyStart(history, hour).minus(ahead))
                 .filter(timeRange.since()::isBefore)
-                .ifPresent(time -> notes.add("history begins at " + minute(time)));
+                .ifPresent(time -> notes.add(
+                        (sources.eventLog().records().isEmpty() ? "history begins at " : "request counters begin at ")
+                                + minute(time)));
         return notes;
     }
 

@@ -3,7 +3,8 @@ package io.raftkv.ctl.feature.timeline;
 import io.raftkv.api.history.HistoryResolution;
 import io.raftkv.ctl.base.journal.StoredOperation;
 import io.raftkv.ctl.service.audit.CommandAuditEntry;
-import io.raftkv.ctl.service.audit.MassDeletion;
+import io.raftkv.ctl.service.audit.MassChange;
+import io.raftkv.ctl.service.history.ClusterEventLog;
 import io.raftkv.ctl.service.history.FiredAlert;
 import io.raftkv.ctl.service.history.NodeHistory;
 import java.time.Duration;
@@ -27,6 +28,7 @@ record TimelineSources(
         Instant now,
         List<NodeHistory> hours,
         List<NodeHistory> minutes,
+        ClusterEventLog eventLog,
         Set<String> down,
         List<TimelineAuditEntry> requests,
         List<String> unreadAuditLogs,
@@ -50,7 +52,12 @@ record TimelineSources(
                 .orElse(Duration.ZERO);
     }
 
-    List<MassDeletion> deletions() {
-        return MassDeletion.of(requests.stream().map(TimelineAuditEntry::entry).toList(), this::clockAhead);
+    /** Returns the events of the current and former members. */
+    List<NodeHistory> allHistories() {
+        return eventLog.addEventsTo(hours);
+    }
+
+    List<MassChange> massChanges() {
+        return MassChange.of(requests.stream().map(TimelineAuditEntry::entry).toList(), this::clockAhead);
     }
 }

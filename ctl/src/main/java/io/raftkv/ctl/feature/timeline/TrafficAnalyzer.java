@@ -6,7 +6,7 @@ import io.raftkv.api.history.HistoryMetric;
 import io.raftkv.api.history.HistoryResolution;
 import io.raftkv.api.history.HistorySample;
 import io.raftkv.ctl.base.output.TimeRange;
-import io.raftkv.ctl.service.audit.MassDeletion;
+import io.raftkv.ctl.service.audit.MassChange;
 import io.raftkv.ctl.service.history.NodeHistory;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,19 +14,22 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 
-/** Detects client failures and mass deletions in the nodes' combined per-minute or hourly counters. */
+/** Detects client failures and mass changes in the nodes' combined per-minute or hourly counters. */
 final class TrafficAnalyzer {
     /** A failure rate below one in this many requests does not count as an outage. */
     private static final int OUTAGE_ONE_IN = 100;
 
     private static final int OUTAGE_REQUESTS_MIN = 10;
     private static final int BASELINE_FACTOR = 3;
+    private static final int OCCASIONAL_BURSTS_MAX = 3;
 
     /** The lower threshold for a mass deletion that removes at least half of all keys. */
     private static final int HALF_KEYS_MIN = 10;
@@ -47,6 +50,7 @@ final class TrafficAnalyzer {
         private long errors;
         private long served;
         private long deletes;
+        private long puts;
         private long term = -1;
 
         /**
@@ -64,6 +68,7 @@ final class TrafficAnalyzer {
         void add(HistorySample sample) {
             refusals += sample.get(HistoryMetric.REFUSALS);
             errors += sample.get(HistoryMetric.ERRORS);
+            puts += sample.get(HistoryMetric.PUTS);
             deletes += sample.get(HistoryMetric.DELETES);
             served += sample.get(HistoryMetric.GETS)
                     + sample.get(HistoryMetric.PUTS)
@@ -159,7 +164,7 @@ final class TrafficAnalyzer {
      * @param unread the nodes whose audit logs were not read completely
      * @param grouped whether to omit audited deletions that are within the cluster's usual rate
      */
-    Set<TimelineEntry> deletions(List<MassDeletion> audited, List<String> unread, boolean grouped) {
+    Set<TimelineEntry> deletions(List<MassChange> audited, List<String> unread, boolean grouped) {
         long baselineDeletes = baseline(slot -> slot.deletes);
         long baselineDrop = baseline(Slot::keyDrop);
         Set<TimelineEntry> entries = new LinkedHashSet<>();
@@ -175,10 +180,10 @@ final class TrafficAnalyzer {
             long excess = Math.max(deletes - baselineDeletes * run.size(), keyDrop - baselineDrop * run.size());
             long before = run.get(0).keysBefore;
             long after = run.get(run.size() - 1).keys;
-            if (excess < MassDeletion.LARGE_KEYS_MIN && (before <= 0 || 2 * keyDrop < before)) {
+            if (excess < MassChange.LARGE_KEYS_MIN && (before <= 0 || 2 * keyDrop < before)) {
                 continue;
             }
-            List<MassDeletion> causes = during(run, audited);
+            List<MassChange> causes = during(run, audited);
             causes.forEach(deletion -> entries.add(auditedEntry(deletion)));
             long explained = causes.stream()
                     .mapToLong(deletion -> deletion.totals().deletedKeys())
@@ -207,14 +212,32 @@ final class TrafficAnalyzer {
         return entries;
     }
 
-    private boolean isUnusual(MassDeletion deletion, long baseline) {
-        long keys = deletion.totals().deletedKeys();
-        long intervals = Math.max(1, deletion.length().dividedBy(historyResolution.length()));
-        return keys >= MassDeletion.LARGE_KEYS_MIN && isFarAbove(keys / intervals, baseline);
+    /**
+     * Returns entries for mass overwrites.
+     *
+     * @param grouped whether to omit the bursts of clients that overwrite values regularly, within the cluster's usual rate
+     */
+    List<TimelineEntry> overwrites(List<MassChange> audited, boolean grouped) {
+        long baselinePuts = baseline(slot -> slot.puts);
+        Map<String, Long> burstsByClient =
+                audited.stream().collect(Collectors.groupingBy(MassChange::client, Collectors.counting()));
+        return audited.stream()
+                .filter(burst -> !grouped
+                        || isUnusual(burst, baselinePuts)
+                        || (!burst.isSteady() && burstsByClient.get(burst.client()) <= OCCASIONAL_BURSTS_MAX))
+                .map(TrafficAnalyzer::auditedEntry)
+                .filter(entry -> entry.overlaps(timeRange))
+                .toList();
+    }
+
+    private boolean isUnusual(MassChange burst, long baseline) {
+        long keys = burst.totals().changes();
+        long intervals = Math.max(1, burst.length().dividedBy(historyResolution.length()));
+        return keys >= MassChange.LARGE_KEYS_MIN && isFarAbove(keys / intervals, baseline);
     }
 
     /** Returns the deletions within a run. A burst may extend into the adjacent intervals with a few keys. */
-    private List<MassDeletion> during(List<Slot> run, List<MassDeletion> audited) {
+    private List<MassChange> during(List<Slot> run, List<MassChange> audited) {
         Duration interval = historyResolution.length();
         Instant start = run.get(0).time;
         Instant end = run.get(run.size() - 1).time.plus(interval);
@@ -226,17 +249,16 @@ final class TrafficAnalyzer {
                 .toList();
     }
 
-    private static TimelineEntry auditedEntry(MassDeletion deletion) {
+    private static TimelineEntry auditedEntry(MassChange burst) {
         return TimelineEntry.at(
-                        deletion.totals().first(),
-                        TimelineCategory.DELETION,
-                        TimelineSeverity.WARNING,
+                        burst.totals().first(),
+                        burst.isDeletion() ? TimelineCategory.DELETION : TimelineCategory.OVERWRITE,
+                        burst.isDeletion() ? TimelineSeverity.WARNING : TimelineSeverity.NOTICE,
                         null,
-                        deletion.client() + " deleted many keys")
-                .withText(deletion.describe() + " in "
-                        + pluralize(deletion.totals().requests(), "request"))
-                .withEnd(deletion.totals().last())
-                .withAmount(deletion.totals().deletedKeys(), Duration.ZERO);
+                        burst.gist())
+                .withText(burst.describe() + " in " + pluralize(burst.totals().requests(), "request"))
+                .withEnd(burst.totals().last())
+                .withAmount(burst.totals().changes(), Duration.ZERO);
     }
 
     private static boolean isFarAbove(long keys, long baseline) {

@@ -24,8 +24,11 @@ public record LeaderlessPeriod(String node, Instant since, Instant until, List<S
     public static List<LeaderlessPeriod> of(List<NodeHistory> histories) {
         List<LeaderlessPeriod> periods = new ArrayList<>();
         Instant recovered = Instant.MIN;
+        List<Departure> departures = Departure.of(histories);
         for (LeaderlessPeriod period : histories.stream()
-                .flatMap(history -> of(history, histories).stream())
+                .flatMap(history -> of(history, histories, departures).stream())
+                .filter(period -> !wasRemoved(period.node, period.since.plus(SHUTDOWN_TIME), histories, departures))
+                .map(period -> period.endedBy(departures))
                 .sorted(Comparator.comparing(LeaderlessPeriod::since))
                 .toList()) {
             if (!period.since.isBefore(recovered)) {
@@ -36,7 +39,7 @@ public record LeaderlessPeriod(String node, Instant since, Instant until, List<S
         return periods;
     }
 
-    private static List<LeaderlessPeriod> of(NodeHistory history, List<NodeHistory> all) {
+    private static List<LeaderlessPeriod> of(NodeHistory history, List<NodeHistory> all, List<Departure> departures) {
         List<LeaderlessPeriod> periods = new ArrayList<>();
         LeaderlessPeriod open = null;
         Instant restarted = Instant.MIN;
@@ -45,7 +48,11 @@ public record LeaderlessPeriod(String node, Instant since, Instant until, List<S
             if (event.code().equals(HistoryEvent.NO_LEADER)) {
                 Instant since =
                         time.isBefore(restarted.plus(STARTUP_TIME)) ? periods.remove(periods.size() - 1).since : time;
-                open = new LeaderlessPeriod(history.id(), since, null, silent(event), false);
+                // A node that restarts without a leader knows only the members in its snapshot.
+                List<String> silent = event.nodeIds("silent").stream()
+                        .filter(id -> !wasRemoved(id, time, all, departures))
+                        .toList();
+                open = new LeaderlessPeriod(history.id(), since, null, silent, false);
                 restarted = Instant.MIN;
             } else if (open != null
                     && List.of(HistoryEvent.LEADER_FOUND, HistoryEvent.STARTED, HistoryEvent.FENCED)
@@ -63,9 +70,36 @@ public record LeaderlessPeriod(String node, Instant since, Instant until, List<S
         return periods;
     }
 
-    private static List<String> silent(HistoryEvent event) {
-        List<String> ids = List.of(event.details().getOrDefault("silent", "").split(",", -1));
-        return ids.subList(0, ids.size() - 1);
+    /** Returns whether a node had been removed at a time, and is not known to have started since its removal. */
+    private static boolean wasRemoved(String id, Instant time, List<NodeHistory> all, List<Departure> departures) {
+        List<Instant> removals = departures.stream()
+                .filter(departure -> departure.removed() && departure.node().equals(id))
+                .map(Departure::time)
+                .filter(time::isAfter)
+                .toList();
+        return !removals.isEmpty()
+                && all.stream()
+                        .filter(history -> history.id().equals(id))
+                        .noneMatch(history -> mayHaveStarted(history, removals.get(removals.size() - 1), time));
+    }
+
+    private static boolean mayHaveStarted(NodeHistory history, Instant since, Instant until) {
+        return history.events().isEmpty()
+                || history.events().stream()
+                        .filter(event -> event.code().equals(HistoryEvent.STARTED))
+                        .map(history::localTime)
+                        .anyMatch(start -> start.isAfter(since) && start.isBefore(until));
+    }
+
+    /** Ends this period when its node left the cluster, because a former member records no end. */
+    private LeaderlessPeriod endedBy(List<Departure> departures) {
+        return departures.stream()
+                .filter(departure -> departure.node().equals(node))
+                .map(Departure::time)
+                .filter(time -> time.isAfter(since) && (until == null || time.isBefore(until)))
+                .findFirst()
+                .map(time -> new LeaderlessPeriod(node, since, time, silent, quorumLost))
+                .orElse(this);
     }
 
     private boolean hasFailedMember(List<NodeHistory> all) {

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.service.history;
 
-import io.raftkv.api.history.HistoryEvent;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -9,40 +8,41 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A node whose history and audit log can no longer be read, because the node left the cluster or was rebuilt.
+ * A node whose own records can no longer be read, because the node left the cluster or was rebuilt.
  *
  * @param until the end of the missing period
+ * @param eventsKept whether the node's events are still known, from the event log or because its host joined again
  */
-public record LostHistory(String node, Instant until, String reason) {
+public record LostHistory(String node, Instant until, String reason, boolean eventsKept) {
     /**
      * Finds the nodes whose records for the period after {@code since} are incomplete.
      *
-     * @param histories the histories of the current members
+     * @param histories the histories of the current and former members
      */
     public static List<LostHistory> of(List<NodeHistory> histories, Instant since) {
-        List<LostHistory> departures = new ArrayList<>();
-        for (NodeHistory history : histories) {
-            history.events().stream()
-                    .filter(event -> event.code().equals(HistoryEvent.MEMBER_REMOVED)
-                            && event.details().containsKey("member"))
-                    .forEach(event -> departures.add(new LostHistory(
-                            event.details().get("member"), history.localTime(event), "removed from the cluster")));
-        }
+        List<Departure> departures = new ArrayList<>(Departure.of(histories));
+        // Agents before version 1.3 do not record a recovery.
         LeaderlessPeriod.of(histories).stream()
                 .filter(LeaderlessPeriod::quorumLost)
-                .forEach(loss -> loss.silent()
-                        .forEach(id -> departures.add(
-                                new LostHistory(id, loss.until(), "lost before the cluster was recovered"))));
+                .forEach(loss -> loss.silent().forEach(id -> departures.add(new Departure(id, loss.until(), false))));
         Map<String, LostHistory> latest = new TreeMap<>();
         departures.stream()
-                .filter(lost -> lost.until.isAfter(since) && histories.stream().noneMatch(lost::isCoveredBy))
-                .sorted(Comparator.comparing(LostHistory::until))
-                .forEach(lost -> latest.put(lost.node, lost));
+                .filter(departure -> departure.time().isAfter(since))
+                .sorted(Comparator.comparing(Departure::time))
+                .forEach(departure -> latest.put(
+                        departure.node(),
+                        new LostHistory(
+                                departure.node(),
+                                departure.time(),
+                                departure.describe(),
+                                hasEventsBefore(departure, histories))));
         return List.copyOf(latest.values());
     }
 
-    private boolean isCoveredBy(NodeHistory history) {
-        return history.id().equals(node)
-                && history.events().stream().map(history::localTime).anyMatch(until::isAfter);
+    private static boolean hasEventsBefore(Departure departure, List<NodeHistory> histories) {
+        return histories.stream()
+                .filter(history -> history.id().equals(departure.node()))
+                .flatMap(history -> history.events().stream().map(history::localTime))
+                .anyMatch(departure.time()::isAfter);
     }
 }

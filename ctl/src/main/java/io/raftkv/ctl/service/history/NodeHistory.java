@@ -4,8 +4,10 @@ import io.raftkv.api.history.HistoryEvent;
 import io.raftkv.api.history.HistorySample;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The metrics and events that one node recorded in a time range. All times are from the node's clock.
@@ -43,6 +45,20 @@ public record NodeHistory(
 
     public static NodeHistory unavailable(String id, String reason) {
         return new NodeHistory(id, List.of(), List.of(), Optional.empty(), Duration.ZERO, Optional.of(reason));
+    }
+
+    /** Returns a copy with those of the events that this history lacks. */
+    NodeHistory plusEvents(List<HistoryEvent> more) {
+        return new NodeHistory(
+                id,
+                samples,
+                Stream.concat(events.stream(), more.stream())
+                        .distinct()
+                        .sorted(Comparator.comparing(HistoryEvent::timeMillis))
+                        .toList(),
+                oldest,
+                clockAhead,
+                missing);
     }
 
     /** Returns an event's time on this machine's clock. */

@@ -10,9 +10,10 @@ import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ClusterVerdict;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.output.TimeRange;
-import io.raftkv.ctl.service.audit.MassDeletion;
+import io.raftkv.ctl.service.audit.MassChange;
 import io.raftkv.ctl.service.credentials.SecurityMode;
 import io.raftkv.ctl.service.diagnosis.StalledBackup;
+import io.raftkv.ctl.service.history.ClusterEventLog;
 import io.raftkv.ctl.service.history.FiredAlert;
 import io.raftkv.ctl.service.history.NodeHistory;
 import io.raftkv.ctl.service.kit.KitState;
@@ -47,7 +48,7 @@ final class ClusterReportFixture {
     final Map<String, List<HistoryEvent>> events = new HashMap<>();
     final List<ClusterFinding> findings = new ArrayList<>();
     final List<ReportedAuditEntry> requests = new ArrayList<>();
-    final List<MassDeletion> deletions = new ArrayList<>();
+    final List<MassChange> deletions = new ArrayList<>();
     final List<CompletedCommand> commands = new ArrayList<>();
     final Map<ChecklistItem, SignOff> signOffs = new EnumMap<>(ChecklistItem.class);
     PartialResult<FiredAlert> alerts = PartialResult.of(List.of());
@@ -95,10 +96,8 @@ final class ClusterReportFixture {
                 Duration.ofHours(26))));
     }
 
-    void event(String node, Instant time, String code, String... detail) {
-        events.computeIfAbsent(node, first -> new ArrayList<>())
-                .add(new HistoryEvent(
-                        time.toEpochMilli(), code, detail.length == 0 ? Map.of() : Map.of(detail[0], detail[1])));
+    void event(String node, Instant time, String code, Object... details) {
+        events.computeIfAbsent(node, first -> new ArrayList<>()).add(HistoryEvent.of(time, code, details));
     }
 
     void signOff(ChecklistItem checklistItem, Instant time) {
@@ -139,10 +138,11 @@ final class ClusterReportFixture {
                         NODES.stream().map(ClusterReportFixture::status).toList(),
                         findings),
                 pasts,
+                ClusterEventLog.EMPTY,
                 ClusterMetricsHistory.of(HistoryResolution.HOUR, pasts.found()),
                 alerts,
                 PartialResult.of(requests),
-                new AggregatedRequests(deletions, List.of()),
+                new AggregatedRequests(deletions, List.of(), List.of()),
                 PartialResult.of(commands),
                 PartialResult.of(NODES.stream()
                         .map(id -> new NodeSnapshotSummary(id, Optional.of(snapshot), 4120))

@@ -14,7 +14,7 @@ import io.raftkv.api.history.HistoryMetric;
 import io.raftkv.api.history.HistoryResolution;
 import io.raftkv.ctl.base.cluster.ClusterFinding;
 import io.raftkv.ctl.base.cluster.FindingSeverity;
-import io.raftkv.ctl.service.audit.MassDeletion;
+import io.raftkv.ctl.service.audit.MassChange;
 import io.raftkv.ctl.service.credentials.SecurityMode;
 import io.raftkv.ctl.service.diagnosis.StalledBackup;
 import io.raftkv.ctl.service.history.FiredAlert;
@@ -266,8 +266,8 @@ final class MaintenanceReportTest {
 
     @Test
     void shouldNoteAMassDeletionButNotASteadyWorkload() {
-        cluster.deletions.add(new MassDeletion("queue", "10.0.0.1", new AuditSummary(ago(9), ago(1), 9000, 9000)));
-        cluster.deletions.add(new MassDeletion("billing", "10.0.0.9", new AuditSummary(ago(2), ago(2), 1, 200)));
+        cluster.deletions.add(new MassChange("queue", "10.0.0.1", new AuditSummary(ago(9), ago(1), 9000, 9000, 0)));
+        cluster.deletions.add(new MassChange("billing", "10.0.0.9", new AuditSummary(ago(2), ago(2), 1, 200, 0)));
 
         assertThat(cluster.item(ChecklistItem.AUDIT).reasons())
                 .containsExactly("billing at 10.0.0.9 deleted 200 keys on 2026-04-10 07:20");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.api.history.HistoryEvent;
 import io.raftkv.api.history.HistoryMetric;
 import io.raftkv.ctl.base.output.TimeRange;
+import io.raftkv.ctl.service.history.ClusterEventLog;
 import io.raftkv.ctl.service.history.FiredAlert;
 import java.time.Duration;
 import java.time.LocalTime;
@@ -250,6 +251,7 @@ final class TimelineBuilderTest {
                 then.now().plus(Duration.ofDays(20)),
                 then.hours(),
                 List.of(),
+                ClusterEventLog.EMPTY,
                 Set.of(),
                 List.of(),
                 List.of(),

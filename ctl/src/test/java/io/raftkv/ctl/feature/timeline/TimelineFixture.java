@@ -1,6 +1,7 @@
 package io.raftkv.ctl.feature.timeline;
 
 import io.raftkv.api.access.AuditEntry;
+import io.raftkv.api.event.EventRecord;
 import io.raftkv.api.history.HistoryEvent;
 import io.raftkv.api.history.HistoryMetric;
 import io.raftkv.api.history.HistoryResolution;
@@ -9,6 +10,7 @@ import io.raftkv.ctl.base.journal.OperatorIdentity;
 import io.raftkv.ctl.base.output.TimeRange;
 import io.raftkv.ctl.service.audit.CommandAuditEntry;
 import io.raftkv.ctl.service.audit.CommandAuditEntry.Phase;
+import io.raftkv.ctl.service.history.ClusterEventLog;
 import io.raftkv.ctl.service.history.FiredAlert;
 import io.raftkv.ctl.service.history.NodeHistory;
 import java.time.Duration;
@@ -25,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 
 /** Half a day of three nodes, from midnight to noon, into which a test writes what happens. node1 leads at first. */
 final class TimelineFixture {
@@ -38,6 +41,7 @@ final class TimelineFixture {
     private final Map<String, List<HistoryEvent>> events = new TreeMap<>();
     private final Map<String, Map<Instant, HistorySample>> minutes = new HashMap<>();
     private final List<TimelineAuditEntry> requests = new ArrayList<>();
+    private final List<EventRecord> replicated = new ArrayList<>();
     private final List<CommandAuditEntry> commands = new ArrayList<>();
 
     TimelineFixture() {
@@ -141,6 +145,12 @@ final class TimelineFixture {
                 "" + deletedKeys);
     }
 
+    /** Leaves only the event log's copy of a node's events. */
+    TimelineFixture formerMember(String node) {
+        events.remove(node).forEach(event -> replicated.add(EventRecord.of(new UUID(0, 1), node, event)));
+        return this;
+    }
+
     TimelineFixture withoutHistory(String node) {
         events.get(node).clear();
         return this;
@@ -187,7 +197,17 @@ final class TimelineFixture {
         });
         requests.sort(Comparator.comparing(TimelineAuditEntry::time));
         return new TimelineSources(
-                at("12:00"), hours, byMinute, down, requests, unreadAuditLogs, commands, Set.of(), List.of(), alerts);
+                at("12:00"),
+                hours,
+                byMinute,
+                new ClusterEventLog(replicated, List.of(), Optional.empty()),
+                down,
+                requests,
+                unreadAuditLogs,
+                commands,
+                Set.of(),
+                List.of(),
+                alerts);
     }
 
     List<String> reported() {

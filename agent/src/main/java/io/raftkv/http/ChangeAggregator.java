@@ -13,15 +13,13 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Combines each client's deletions into one audit entry per burst. A client that deletes keys continuously gets one
+ * Combines each client's changes of one kind into one audit entry per burst. A client that changes keys continuously gets one
  * entry per hour, so that it cannot push other entries out of the log. Thread-safe, and performs no I/O.
  */
-final class DeletionAggregator {
+final class ChangeAggregator {
     static final int CLIENTS_MAX = 1000;
     /** Smaller bursts are ordinary traffic and are not recorded. */
     private static final int BURST_KEYS_MIN = 10;
-    /** Longer bursts are split, which limits what a crash can lose. */
-    private static final Duration BURST_LENGTH_MAX = Duration.ofMinutes(1);
 
     private static final Duration PERIOD = Duration.ofHours(1);
     private static final int BURSTS_PER_PERIOD = 5;
@@ -30,15 +28,15 @@ final class DeletionAggregator {
 
     private static final AuditedClient OTHERS = new AuditedClient("(other clients)", "(various)");
 
-    private final Map<AuditedClient, ClientDeletions> clients = new HashMap<>();
+    private final Map<AuditedClient, ClientChanges> clients = new HashMap<>();
 
     /** @param request called only for the first request of a burst */
-    synchronized void add(AuditedClient client, AuditSummary deletion, Supplier<AuditEntry> request) {
+    synchronized void add(AuditedClient client, AuditSummary change, Supplier<AuditEntry> request) {
         boolean tracked = clients.size() < CLIENTS_MAX || clients.containsKey(client);
-        ClientDeletions deletions =
-                clients.computeIfAbsent(tracked ? client : OTHERS, unseen -> new ClientDeletions(deletion.last()));
-        deletions.burst = PendingAuditSummary.add(
-                deletions.burst, deletion, tracked ? request : () -> withoutCaller(request.get()));
+        ClientChanges changes =
+                clients.computeIfAbsent(tracked ? client : OTHERS, unseen -> new ClientChanges(change.last()));
+        changes.burst =
+                PendingAuditSummary.add(changes.burst, change, tracked ? request : () -> withoutCaller(request.get()));
     }
 
     private static AuditEntry withoutCaller(AuditEntry entry) {
@@ -70,15 +68,15 @@ final class DeletionAggregator {
      */
     synchronized List<AuditEntry> drain(Instant now, boolean all) {
         List<AuditEntry> entries = new ArrayList<>();
-        for (ClientDeletions deletions : clients.values()) {
-            deletions.drainBurst(now, all, entries);
-            deletions.drainPeriod(now, all, entries);
+        for (ClientChanges changes : clients.values()) {
+            changes.drainBurst(now, all, entries);
+            changes.drainPeriod(now, all, entries);
         }
-        clients.values().removeIf(deletions -> deletions.burst == null && deletions.bursts == 0);
+        clients.values().removeIf(changes -> changes.burst == null && changes.bursts == 0);
         return entries;
     }
 
-    private static final class ClientDeletions {
+    private static final class ClientChanges {
         private PendingAuditSummary burst;
         /** The bursts that exceeded this period's limit. */
         private PendingAuditSummary deferred;
@@ -89,7 +87,7 @@ final class DeletionAggregator {
         private long largestBurstKeys;
         private long previousBurstKeys;
 
-        ClientDeletions(Instant periodStart) {
+        ClientChanges(Instant periodStart) {
             this.periodStart = periodStart;
         }
 
@@ -99,17 +97,17 @@ final class DeletionAggregator {
             }
             AuditSummary totals = burst.totals();
             boolean ended = hasElapsed(AuditSummary.BURST_PAUSE_MAX, totals.last(), now)
-                    || hasElapsed(BURST_LENGTH_MAX, totals.first(), now);
+                    || hasElapsed(AuditSummary.BURST_LENGTH_MAX, totals.first(), now);
             boolean continuesPrevious = !hasElapsed(AuditSummary.BURST_PAUSE_MAX, previousBurstEnd, totals.first());
-            if ((ended || all) && (totals.deletedKeys() >= BURST_KEYS_MIN || continuesPrevious)) {
+            if ((ended || all) && (totals.changes() >= BURST_KEYS_MIN || continuesPrevious)) {
                 bursts++;
-                if (bursts <= BURSTS_PER_PERIOD || totals.deletedKeys() >= SPIKE_FACTOR * largestBurstKeys) {
+                if (bursts <= BURSTS_PER_PERIOD || totals.changes() >= SPIKE_FACTOR * largestBurstKeys) {
                     entries.add(burst.toEntry(now));
                 } else {
                     deferred = PendingAuditSummary.add(deferred, totals, burst::firstRequest);
                 }
-                largestBurstKeys = Math.max(largestBurstKeys, totals.deletedKeys());
-                previousBurstKeys = totals.deletedKeys();
+                largestBurstKeys = Math.max(largestBurstKeys, totals.changes());
+                previousBurstKeys = totals.changes();
                 previousBurstEnd = totals.last();
                 burst = null;
             } else if (ended) {
@@ -124,7 +122,7 @@ final class DeletionAggregator {
                 deferred = null;
             }
             if (ended) {
-                // A client that is still deleting continuously starts the next period at its limit.
+                // A client that is still changing keys continuously starts the next period at its limit.
                 bursts = bursts > 2 * BURSTS_PER_PERIOD ? BURSTS_PER_PERIOD : 0;
                 largestBurstKeys = previousBurstKeys;
                 periodStart = now;

@@ -1,0 +1,91 @@
+package io.raftkv.ctl.service.audit;
+
+import io.raftkv.api.access.AuditEntry;
+import io.raftkv.api.access.AuditSummary;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Function;
+
+/** A burst of deletions or of overwrites by one client, according to the nodes' audit logs. */
+public record MassChange(String principal, String address, AuditSummary totals) {
+    /** The number of keys from which a burst is reported regardless of the cluster's size. */
+    public static final int LARGE_KEYS_MIN = 100;
+
+    private static final Duration STEADY_AFTER = Duration.ofMinutes(30);
+
+    /**
+     * Returns the bursts, oldest first. Consecutive entries are joined, because an agent splits a long burst.
+     *
+     * @param clockAhead returns a node's clock offset
+     */
+    public static List<MassChange> of(List<AuditEntry> entries, Function<String, Duration> clockAhead) {
+        List<MassChange> parts = entries.stream()
+                .flatMap(entry -> AuditSummary.of(entry)
+                        .filter(totals -> totals.changes() > 0)
+                        .map(totals -> new MassChange(
+                                entry.principal(),
+                                entry.clientAddress(),
+                                totals.withoutClockOffset(clockAhead.apply(entry.node()))))
+                        .stream())
+                .sorted(Comparator.comparing(part -> part.totals.first()))
+                .toList();
+        List<MassChange> joined = new ArrayList<>();
+        Map<String, Integer> lastIndexes = new HashMap<>();
+        for (MassChange part : parts) {
+            Integer index = lastIndexes.get(part.gist());
+            if (index != null && part.continues(joined.get(index))) {
+                joined.set(
+                        index,
+                        new MassChange(
+                                part.principal,
+                                part.address,
+                                joined.get(index).totals.plus(part.totals)));
+            } else {
+                lastIndexes.put(part.gist(), joined.size());
+                joined.add(part);
+            }
+        }
+        return joined;
+    }
+
+    private boolean continues(MassChange earlier) {
+        return Duration.between(earlier.totals.last(), totals.first()).abs().compareTo(AuditSummary.BURST_PAUSE_MAX)
+                <= 0;
+    }
+
+    public Duration length() {
+        return Duration.between(totals.first(), totals.last());
+    }
+
+    public String client() {
+        return principal + " at " + address;
+    }
+
+    public boolean isDeletion() {
+        return totals.deletedKeys() > 0;
+    }
+
+    /** Returns whether the changes continued for so long that they are the client's normal workload. */
+    public boolean isSteady() {
+        return length().compareTo(STEADY_AFTER) >= 0;
+    }
+
+    /** Returns a description that all of a client's bursts of this kind share. */
+    public String gist() {
+        return client() + (isDeletion() ? " deleted many keys" : " overwrote many values");
+    }
+
+    /** Overwrites are described as values, because the agents do not track how many distinct keys they affect. */
+    public String describe() {
+        return String.format(
+                Locale.ROOT,
+                isDeletion() ? "%s deleted %,d keys" : "%s overwrote %,d values",
+                client(),
+                totals.changes());
+    }
+}

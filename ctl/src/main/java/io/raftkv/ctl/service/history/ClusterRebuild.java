@@ -1,0 +1,76 @@
+package io.raftkv.ctl.service.history;
+
+import io.raftkv.api.event.EventLogGap;
+import io.raftkv.api.history.HistoryEvent;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A restore or a quorum recovery, as recorded by the node that opened the new epoch.
+ *
+ * @param stateTime the time of the last change that the new epoch inherited
+ * @param members the members at that time
+ * @param eventsPreserved whether the restore replaced a running cluster, and saved its event log
+ */
+public record ClusterRebuild(
+        Instant time,
+        String node,
+        boolean isRestore,
+        Instant stateTime,
+        List<String> members,
+        boolean eventsPreserved) {
+    /** Returns the rebuilds, oldest first. A node that crashes while it opens an epoch records that epoch twice. */
+    public static List<ClusterRebuild> of(List<NodeHistory> histories) {
+        Map<String, ClusterRebuild> byEpoch = new HashMap<>();
+        for (NodeHistory history : histories) {
+            for (HistoryEvent event : history.events()) {
+                boolean isRestore = event.code().equals(HistoryEvent.RESTORED);
+                String stateMillis = event.details().getOrDefault("state_ms", "");
+                if ((isRestore || event.code().equals(HistoryEvent.QUORUM_RECOVERED))
+                        && stateMillis.matches("\\d{1,15}")) {
+                    byEpoch.putIfAbsent(
+                            event.details().get("new_epoch"),
+                            new ClusterRebuild(
+                                    history.localTime(event),
+                                    history.id(),
+                                    isRestore,
+                                    Instant.ofEpochMilli(Long.parseLong(stateMillis)),
+                                    event.nodeIds("members"),
+                                    Boolean.parseBoolean(event.details().get("events_preserved"))));
+                }
+            }
+        }
+        return byEpoch.values().stream()
+                .sorted(Comparator.comparing(ClusterRebuild::time))
+                .toList();
+    }
+
+    /** Returns the period whose records the restore could not bring back. */
+    public Optional<EventLogGap> gap() {
+        return isRestore && !eventsPreserved
+                ? Optional.of(new EventLogGap(
+                        stateTime.toEpochMilli(),
+                        time.toEpochMilli(),
+                        "the cluster was restored, and no running node could supply its later records"))
+                : Optional.empty();
+    }
+
+    /** Returns whether this is the recovery that ended a recorded quorum loss. */
+    public boolean ends(LeaderlessPeriod period) {
+        return !isRestore
+                && period.quorumLost()
+                && time.isAfter(period.since())
+                && time.isBefore(period.until().plus(Duration.ofMinutes(10)));
+    }
+
+    public String describe() {
+        return isRestore
+                ? "the cluster was restored from a backup"
+                : "the cluster's quorum was recovered from the data of " + node;
+    }
+}

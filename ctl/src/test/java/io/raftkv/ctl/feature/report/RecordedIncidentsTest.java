@@ -1,0 +1,100 @@
+package io.raftkv.ctl.feature.report;
+
+import static io.raftkv.ctl.feature.report.ClusterReportFixture.ago;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.api.Json;
+import io.raftkv.api.access.AuditEntry;
+import io.raftkv.api.history.HistoryEvent;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The report counts the failures that the nodes recorded, and no planned work. */
+final class RecordedIncidentsTest {
+    private final ClusterReportFixture cluster = new ClusterReportFixture();
+
+    private ChecklistResult errorsAfterRemoval() {
+        cluster.event("node3", ago(9), HistoryEvent.STARTED);
+        cluster.event("node1", ago(2), HistoryEvent.MEMBER_REMOVED, "member", "node3");
+        cluster.event("node2", ago(2).plusSeconds(1), HistoryEvent.MEMBER_REMOVED, "member", "node3");
+        return cluster.item(ChecklistItem.ERRORS);
+    }
+
+    @Test
+    void shouldNotCountAPlannedRemovalAsAFailure() {
+        cluster.event("node3", ago(2), HistoryEvent.FENCED, "problem", "REMOVED");
+
+        assertThat(errorsAfterRemoval().toString()).doesNotContain("failure");
+    }
+
+    @Test
+    void shouldNotCountANodeThatWasStoppedBeforeItsRemoval() {
+        cluster.event("node3", ago(3), HistoryEvent.STOPPED);
+        cluster.event("node1", ago(3).plusSeconds(1), HistoryEvent.MEMBER_SILENT, "member", "node3");
+
+        assertThat(errorsAfterRemoval().toString()).doesNotContain("failure");
+    }
+
+    @Test
+    void shouldCountANodeThatDiedAndWasRemoved() {
+        cluster.event("node1", ago(3), HistoryEvent.MEMBER_SILENT, "member", "node3");
+
+        assertThat(errorsAfterRemoval().toString()).contains("1 node or cluster failure", "node3 stopped responding");
+    }
+
+    @Test
+    void shouldCountAStalledDiskOnceWithItsCause() {
+        cluster.event("node1", ago(3), HistoryEvent.MEMBER_SILENT, "member", "node3");
+        cluster.event("node3", ago(3).plusSeconds(4), HistoryEvent.PROBLEM_BEGAN, "problem", "DISK_STALLED");
+
+        assertThat(errorsAfterRemoval().toString()).contains("1 node or cluster failure", "node3 had a stalled disk");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false,DUE", "true,GOOD"})
+    void shouldBeDueAfterATotalLossButNotAfterRestoringARunningCluster(boolean wasRunning, ChecklistVerdict verdict) {
+        cluster.event(
+                "node1",
+                ago(1),
+                HistoryEvent.RESTORED,
+                "state_ms",
+                ago(2).toEpochMilli(),
+                "events_preserved",
+                wasRunning);
+
+        assertThat(cluster.item(ChecklistItem.ERRORS).verdict()).isEqualTo(verdict);
+        assertThat(cluster.item(ChecklistItem.RUNBOOKS).toString()).contains("1 incident");
+    }
+
+    @Test
+    void shouldCountAJoinOnceHoweverManyRequestsItTakes() {
+        List<AuditEntry> requests = List.of(
+                request(0, "join", "node4"),
+                request(5, "join", "node4"),
+                request(6, "join", "node5"),
+                request(7, "remove", "node4"),
+                request(9, "join", "node4"));
+
+        assertThat(AggregatedRequests.of(requests, List.of(), ago(9)).membershipChanges())
+                .extracting(MaintenanceCause::description)
+                .containsExactly("a node joined", "a node joined", "a node was removed", "a node joined");
+    }
+
+    private static AuditEntry request(int second, String route, String node) {
+        return Json.mapper()
+                .convertValue(
+                        Map.of(
+                                "time",
+                                ago(1).plusSeconds(second).toString(),
+                                "action",
+                                "POST /cluster/" + route,
+                                "status",
+                                200,
+                                "target",
+                                Map.of("node_id", node)),
+                        AuditEntry.class);
+    }
+}
