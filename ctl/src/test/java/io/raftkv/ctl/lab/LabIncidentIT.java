@@ -94,7 +94,7 @@ final class LabIncidentIT {
                         "- the cluster lost quorum (node2, node3",
                         "- node1 had a slow disk",
                         "- billing at 198.18.79.13 deleted 200 keys",
-                        "not checked: node2, node3: history and audit log before",
+                        "not checked: node2, node3: records outside the event log",
                         "- no recovery kit has been created",
                         "later Recovery rehearsal",
                         "2 incidents recorded")
@@ -137,13 +137,16 @@ final class LabIncidentIT {
                 .doesNotContain(": backup");
     }
 
-    /** The survivor is a follower, so the last leader's history is lost. */
+    /** The survivor is a follower, so the last leader's events remain only in the event log. */
     private void loseTwoNodesAndRecover() throws Exception {
+        scripted("leader transfer --to node2 --yes", "eva@.*: leader transfer.*; node2 became leader");
+        Await.that(
+                "node1 has the new leader's event",
+                TIMEOUT,
+                () -> lab.run("exec", "node1", "grep -qaE 'node2.,.event.{30,50}LEADER_WON' /var/lib/raftkv/*.wal")
+                                .status()
+                        == 0);
         Instant start = Instant.now();
-        scripted("leader transfer --to node2 --yes", "eva@.*: leader transfer.*");
-        expect("node1 lost leadership.*", start, Duration.ZERO);
-
-        start = Instant.now();
         lab.require("crash", "node3");
         lab.require("crash", "node2");
         expect(

@@ -54,6 +54,7 @@ final class Deployment {
 
     void create() throws Exception {
         createCluster();
+        TimelineCheck.deleteManyKeys(workstation);
         workstation.require("raftkvctl repo init /srv/repo --name main --encrypt --key-file /etc/raftkvctl/backup.key");
         installContinuousBackup();
         startClient("writer", "bash writer");

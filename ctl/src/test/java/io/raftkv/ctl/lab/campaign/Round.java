@@ -47,8 +47,11 @@ final class Round {
     String run(DataModel model) throws Exception {
         spec.procedure().prepare(scene);
         long faultMillis = System.currentTimeMillis();
+        TimelineCheck timeline = new TimelineCheck(spec, scene);
         spec.condition().inject(scene);
         requireDiagnosis();
+        timeline.awaitFault();
+        List<String> lostHosts = spec.procedure().lostHosts(scene);
         String summary = runProcedure();
         if (spec.condition() == Condition.RETURNING || !spec.condition().isProblem()) {
             advice.repair();
@@ -69,6 +72,7 @@ final class Round {
         assertThat(Finding.of(workstation, "raftkvctl status"))
                 .as("the findings of status after the repair")
                 .isEmpty();
+        timeline.verify(lostHosts);
         return (spec.condition().affectsTarget()
                         ? scene.target().equals(scene.before().leader()) ? "on the leader, " : "on a follower, "
                         : "")
