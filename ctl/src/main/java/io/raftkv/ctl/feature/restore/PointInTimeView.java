@@ -4,7 +4,6 @@ import io.raftkv.backup.BackupInvalidException;
 import io.raftkv.backup.BackupKey;
 import io.raftkv.backup.RestorePoint;
 import io.raftkv.backup.RestorePointSearch;
-import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.host.AgentBinaryLocator;
 import io.raftkv.ctl.base.output.Output;
 import io.raftkv.ctl.cli.Invocation;
@@ -12,6 +11,8 @@ import io.raftkv.ctl.cli.StepProgressDisplay;
 import io.raftkv.ctl.service.backup.TemporaryRestoreDirectory;
 import io.raftkv.ctl.service.backup.ThrowawayAgent;
 import io.raftkv.ctl.service.backup.UnrestorableException;
+import io.raftkv.ctl.service.keys.AgentKeyState;
+import io.raftkv.ctl.service.keys.KeyState;
 import io.raftkv.ctl.service.repository.Repository;
 import io.raftkv.ctl.service.repository.RepositoryLock;
 import io.raftkv.disk.LocalDisk;
@@ -102,8 +103,8 @@ final class PointInTimeView implements AutoCloseable {
         }
     }
 
-    AgentClient client() {
-        return agent.client();
+    KeyState keys() {
+        return new AgentKeyState(agent.client());
     }
 
     RestorePoint point() {

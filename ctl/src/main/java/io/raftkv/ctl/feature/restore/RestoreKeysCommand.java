@@ -14,7 +14,11 @@ import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyPrefixResolver;
 import io.raftkv.ctl.cli.RecentBackupOptions;
 import io.raftkv.ctl.cli.WorkDirectoryOption;
+import io.raftkv.ctl.service.keys.AgentKeyState;
 import io.raftkv.ctl.service.keys.FlagsSupportCheck;
+import io.raftkv.ctl.service.keys.KeyDiffKind;
+import io.raftkv.ctl.service.keys.KeyListPreview;
+import io.raftkv.ctl.service.keys.KeyWriteResult;
 import io.raftkv.ctl.service.keys.TtlSupportCheck;
 import io.raftkv.ctl.service.repository.PointNotCoveredException;
 import java.io.IOException;
@@ -37,7 +41,8 @@ import picocli.CommandLine.Parameters;
             "The restore point is the time, log index or backup that you select. By default, only keys that were"
                     + " deleted after the restore point are restored. Use --overwrite to also revert modified keys,"
                     + " and --delete-new to delete keys created after that point. Keys outside the selection are not"
-                    + " affected. Use --dry-run to list the changes.",
+                    + " affected. Use --dry-run to list the changes. To revert one period and keep later writes, use"
+                    + " 'raftkvctl kv undo'.",
             "A key with a TTL is restored with the TTL that remained at the restore point. Keys that are"
                     + " attached to a session, either now or in the backup, are skipped, so session locks keep"
                     + " their holders.",
@@ -131,28 +136,29 @@ final class RestoreKeysCommand extends CtlCommand {
         try (PointInTimeView restored =
                 PointInTimeView.open(invocation, selection(invocation, liveClusterId), directory)) {
             KeyRestoreDiff changes = KeyRestoreDiff.compare(
-                    restored.client(), invocation.client(), prefixes, keys, restored.createFile("changes"));
-            if (changes.anyKeyWithFlags(this::isSelected)) {
-                requireFlagsSupport(invocation);
+                    restored.keys(),
+                    new AgentKeyState(invocation.client()),
+                    prefixes,
+                    keys,
+                    restored.createFile("changes"));
+            if (changes.writes().anyKeyWithFlags(this::isSelected)) {
+                FlagsSupportCheck.require(invocation.client());
             }
             TtlSupportCheck timed = new TtlSupportCheck(
-                    invocation::client, invocation.output(), changes.anyKeyWithTtl(this::isSelected));
+                    invocation::client, invocation.output(), changes.writes().anyKeyWithTtl(this::isSelected));
             Plan plan = plan(invocation.context().name(), liveClusterId, restored.point(), changes, timed);
-            if (count(changes) == 0) {
-                invocation.print(
-                        report(invocation, restored.point(), changes, new KeyRestoreResult(0, KeyListPreview.NONE)));
+            if (changes.writes().count(this::isSelected) == 0) {
+                invocation.print(report(invocation, restored.point(), changes, KeyWriteResult.NONE));
                 return changes.absent().isEmpty() ? ExitCode.OK : ExitCode.NOT_FOUND;
             }
             if (!new ConfirmationPrompt(invocation, change).showConsequences().confirm(plan)) {
                 return ExitCode.OK;
             }
             timed.requireSupport();
-            KeyRestoreResult keyRestoreResult =
-                    changes.write(invocation.client(), this::isSelected, restored::requireUninterrupted);
-            invocation.print(report(invocation, restored.point(), changes, keyRestoreResult));
-            return keyRestoreResult.leftAlone().count() == 0 && changes.absent().isEmpty()
-                    ? ExitCode.OK
-                    : ExitCode.PARTIAL;
+            KeyWriteResult result = changes.writes()
+                    .write(invocation.client(), this::isSelected, written -> restored.requireUninterrupted());
+            invocation.print(report(invocation, restored.point(), changes, result));
+            return result.leftAlone().count() == 0 && changes.absent().isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
         }
     }
 
@@ -162,31 +168,12 @@ final class RestoreKeysCommand extends CtlCommand {
                 .or(() -> Optional.ofNullable(invocation.client().version().clusterId()));
     }
 
-    private static void requireFlagsSupport(Invocation invocation) {
-        Optional<String> missingStep = FlagsSupportCheck.missingStep(invocation.client());
-        if (missingStep.isPresent()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
-                    "the keys have flags, which this cluster cannot store because the Consul API is not enabled;"
-                            + " nothing was written",
-                    missingStep.get() + ", then repeat the command");
-        }
-    }
-
     private boolean isSelected(KeyDiffKind kind) {
         return switch (kind) {
             case DELETED -> true;
             case CHANGED -> overwrite;
             case CREATED -> deleteNew;
         };
-    }
-
-    private long count(KeyRestoreDiff changes) {
-        long count = 0;
-        for (KeyDiffKind kind : KeyDiffKind.values()) {
-            count += isSelected(kind) ? changes.changed(kind).count() : 0;
-        }
-        return count;
     }
 
     /** Selects the backups. If the target is after the last backup, first backs up the nodes' newer log entries. */
@@ -234,14 +221,14 @@ final class RestoreKeysCommand extends CtlCommand {
             TtlSupportCheck timed) {
         List<String> steps = new ArrayList<>();
         for (KeyDiffKind kind : KeyDiffKind.values()) {
-            KeyListPreview preview = changes.changed(kind);
+            KeyListPreview preview = changes.writes().changed(kind);
             if (isSelected(kind) && preview.count() > 0) {
                 steps.add((kind == KeyDiffKind.CREATED ? "delete " : "restore ") + describe(kind, preview));
             }
         }
         List<String> remarks = skippedLines(changes);
         remarks.addAll(absent(changes));
-        if (changes.anyKeyWithTtl(this::isSelected).isPresent()) {
+        if (changes.writes().anyKeyWithTtl(this::isSelected).isPresent()) {
             remarks.add("keys with a TTL are restored with the TTL that remained at that point");
         }
         remarks.addAll(timed.consequences());
@@ -257,17 +244,17 @@ final class RestoreKeysCommand extends CtlCommand {
     private List<String> skippedLines(KeyRestoreDiff changes) {
         List<String> lines = new ArrayList<>();
         for (KeyDiffKind kind : KeyDiffKind.values()) {
-            KeyListPreview preview = changes.changed(kind);
+            KeyListPreview preview = changes.writes().changed(kind);
             if (!isSelected(kind) && preview.count() > 0) {
                 String option = kind == KeyDiffKind.CREATED ? "--delete-new" : "--overwrite";
                 lines.add("skipped without " + option + ": " + describe(kind, preview));
             }
         }
-        KeyListPreview sessionKeys = changes.sessionKeys();
+        KeyListPreview sessionKeys = changes.writes().sessionKeys();
         if (sessionKeys.count() > 0) {
             lines.add(sessionKeys.count()
                     + (sessionKeys.count() == 1 ? " session key is" : " session keys are")
-                    + " skipped: " + names(sessionKeys));
+                    + " skipped: " + sessionKeys.names());
         }
         return lines;
     }
@@ -287,14 +274,7 @@ final class RestoreKeysCommand extends CtlCommand {
     /** Formats a group of keys, such as {@code 2 deleted keys: app/a, app/b}. */
     private static String describe(KeyDiffKind kind, KeyListPreview preview) {
         String adjective = kind == KeyDiffKind.CREATED ? "new" : kind.name().toLowerCase(Locale.ROOT);
-        return preview.count() + " " + adjective + (preview.count() == 1 ? " key: " : " keys: ") + names(preview);
-    }
-
-    private static String names(KeyListPreview preview) {
-        List<String> shown = preview.shown()
-                .subList(0, Math.min(LISTED_KEYS_MAX, preview.shown().size()));
-        long more = preview.count() - shown.size();
-        return String.join(", ", shown) + (more > 0 ? " and " + more + " more" : "");
+        return preview.describe(adjective);
     }
 
     private static String describe(RestorePoint restored) {
@@ -302,7 +282,7 @@ final class RestoreKeysCommand extends CtlCommand {
     }
 
     private CommandReport report(
-            Invocation invocation, RestorePoint restored, KeyRestoreDiff changes, KeyRestoreResult keyRestoreResult) {
+            Invocation invocation, RestorePoint restored, KeyRestoreDiff changes, KeyWriteResult result) {
         String cluster = invocation.context().name();
         CommandReport report = CommandReport.of(
                 "KeysRestored",
@@ -310,28 +290,27 @@ final class RestoreKeysCommand extends CtlCommand {
                         cluster,
                         restored.last().index(),
                         Instant.ofEpochMilli(restored.stampMillis()).toString(),
-                        keyRestoreResult.count(),
-                        changes.changed(KeyDiffKind.DELETED),
-                        changes.changed(KeyDiffKind.CHANGED),
-                        changes.changed(KeyDiffKind.CREATED),
-                        keyRestoreResult.leftAlone(),
-                        changes.sessionKeys(),
+                        result.count(),
+                        changes.writes().changed(KeyDiffKind.DELETED),
+                        changes.writes().changed(KeyDiffKind.CHANGED),
+                        changes.writes().changed(KeyDiffKind.CREATED),
+                        result.leftAlone(),
+                        changes.writes().sessionKeys(),
                         changes.absent()));
         String moment = "as they were at " + describe(restored);
-        if (keyRestoreResult.count() == 0) {
+        if (result.count() == 0) {
             report.line("nothing was written: "
                     + (changes.absent().isEmpty()
                             ? cluster + " already has all restorable keys, " + moment
                             : "check the key names"));
         } else {
-            report.line(keyRestoreResult.count()
-                    + (keyRestoreResult.count() == 1 ? " key restored, " : " keys restored, ")
-                    + moment);
+            report.line(result.count() + (result.count() == 1 ? " key restored, " : " keys restored, ") + moment);
         }
         skippedLines(changes).forEach(line -> report.line("  " + line));
         absent(changes).forEach(line -> report.line("  " + line));
-        if (keyRestoreResult.leftAlone().count() > 0) {
-            report.line("  skipped because of a concurrent change: " + names(keyRestoreResult.leftAlone()));
+        if (result.leftAlone().count() > 0) {
+            report.line("  skipped because of a concurrent change: "
+                    + result.leftAlone().names());
         }
         return report;
     }

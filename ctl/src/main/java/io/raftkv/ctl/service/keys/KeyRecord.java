@@ -111,9 +111,14 @@ public record KeyRecord(byte[] key, byte[] value, long revision, KeyTtl life, lo
 
     /** Formats a key for a message: shortened if it is long, and in base64 if it is not text. */
     public static String displayName(byte[] key) {
-        String name = LosslessUtf8.decode(key)
-                .orElseGet(() -> "base64:" + Base64.getEncoder().encodeToString(key));
+        String name = text(key);
         return name.length() > DISPLAY_LENGTH_MAX ? name.substring(0, DISPLAY_LENGTH_MAX) + "..." : name;
+    }
+
+    /** Returns a whole key as text, or in base64 if it is not text. */
+    public static String text(byte[] key) {
+        return LosslessUtf8.decode(key)
+                .orElseGet(() -> "base64:" + Base64.getEncoder().encodeToString(key));
     }
 
     public boolean isOfSession() {

@@ -9,6 +9,9 @@ import io.raftkv.ctl.base.client.AgentException;
 import io.raftkv.ctl.base.client.KeyTtl;
 import io.raftkv.ctl.base.client.WriteCondition;
 import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.service.keys.AgentKeyState;
+import io.raftkv.ctl.service.keys.KeyDiffKind;
+import io.raftkv.ctl.service.keys.KeyWriteResult;
 import io.raftkv.ctl.testing.FakeCluster;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -62,9 +65,13 @@ final class KeyRestoreDiffTest {
             put(now, "app/now", 1);
 
             KeyRestoreDiff changes = KeyRestoreDiff.compare(
-                    then, now, List.of("app/n", "nowhere/"), List.of("app/a", key), directory.resolve("changes"));
+                    new AgentKeyState(then),
+                    new AgentKeyState(now),
+                    List.of("app/n", "nowhere/"),
+                    List.of("app/a", key),
+                    directory.resolve("changes"));
 
-            assertThat(changes.changed(KeyDiffKind.DELETED).shown()).containsExactly("app/a");
+            assertThat(changes.writes().changed(KeyDiffKind.DELETED).shown()).containsExactly("app/a");
             assertThat(changes.absent())
                     .containsExactly(
                             new AbsentKey("nowhere/", null),
@@ -88,16 +95,20 @@ final class KeyRestoreDiffTest {
             put(past, "l/plain", "then", KeyTtl.PERMANENT);
             put(present, "named", "now", bound);
 
-            KeyRestoreDiff changes =
-                    KeyRestoreDiff.compare(then, now, List.of("l/"), List.of("named"), directory.resolve("changes"));
-            KeyRestoreResult keyRestoreResult = changes.write(now, kind -> true, () -> {});
+            KeyRestoreDiff changes = KeyRestoreDiff.compare(
+                    new AgentKeyState(then),
+                    new AgentKeyState(now),
+                    List.of("l/"),
+                    List.of("named"),
+                    directory.resolve("changes"));
+            KeyWriteResult result = changes.writes().write(now, kind -> true, written -> {});
 
-            assertThat(keyRestoreResult.count()).isEqualTo(1);
+            assertThat(result.count()).isEqualTo(1);
             assertThat(present.value("l/plain")).isEqualTo("then");
             assertThat(present.value("l/released")).isNull();
             assertThat(List.of("l/taken", "l/was-plain", "l/is-plain", "named"))
                     .allSatisfy(key -> assertThat(present.value(key)).isEqualTo("now"));
-            assertThat(changes.sessionKeys().count()).isEqualTo(5);
+            assertThat(changes.writes().sessionKeys().count()).isEqualTo(5);
             assertThat(changes.absent()).isEmpty();
         }
     }
@@ -118,10 +129,15 @@ final class KeyRestoreDiffTest {
             put(present, "t/got-ttl", "v", new KeyTtl.Timed(4_000));
             put(present, "t/new", "v", new KeyTtl.Timed(4_000));
 
-            KeyRestoreDiff changes =
-                    KeyRestoreDiff.compare(then, now, List.of(prefix), List.of(), directory.resolve("changes"));
+            KeyRestoreDiff changes = KeyRestoreDiff.compare(
+                    new AgentKeyState(then),
+                    new AgentKeyState(now),
+                    List.of(prefix),
+                    List.of(),
+                    directory.resolve("changes"));
 
-            assertThat(changes.write(now, kind -> true, () -> {}).count()).isEqualTo(count);
+            assertThat(changes.writes().write(now, kind -> true, written -> {}).count())
+                    .isEqualTo(count);
             assertThat(present.life("t/gone")).isEqualTo(new KeyTtl.Timed(90_500));
             assertThat(present.life("t/older")).isEqualTo(new KeyTtl.Timed(4_000));
             if (count > 1) {
@@ -148,12 +164,19 @@ final class KeyRestoreDiffTest {
             put(present, "f/is-held", "now", held);
             put(present, "named", "now", held);
 
-            KeyRestoreDiff changes =
-                    KeyRestoreDiff.compare(then, now, List.of(prefix), List.of("named"), directory.resolve("changes"));
+            KeyRestoreDiff changes = KeyRestoreDiff.compare(
+                    new AgentKeyState(then),
+                    new AgentKeyState(now),
+                    List.of(prefix),
+                    List.of("named"),
+                    directory.resolve("changes"));
 
-            assertThat(changes.anyKeyWithFlags(KeyDiffKind.CHANGED::equals)).isTrue();
-            assertThat(changes.anyKeyWithFlags(KeyDiffKind.DELETED::equals)).isFalse();
-            assertThat(changes.write(now, kind -> true, () -> {}).count()).isEqualTo(count);
+            assertThat(changes.writes().anyKeyWithFlags(KeyDiffKind.CHANGED::equals))
+                    .isTrue();
+            assertThat(changes.writes().anyKeyWithFlags(KeyDiffKind.DELETED::equals))
+                    .isFalse();
+            assertThat(changes.writes().write(now, kind -> true, written -> {}).count())
+                    .isEqualTo(count);
             assertThat(present.flags("f/flags-only")).isEqualTo(-1);
             assertThat(present.life("f/is-held")).isEqualTo(held);
             assertThat(present.life("named")).isEqualTo(held);
@@ -179,16 +202,20 @@ final class KeyRestoreDiffTest {
                 }
             }
 
-            KeyRestoreDiff changes =
-                    KeyRestoreDiff.compare(then, now, List.of(PREFIX), List.of(), directory.resolve("changes" + seed));
+            KeyRestoreDiff changes = KeyRestoreDiff.compare(
+                    new AgentKeyState(then),
+                    new AgentKeyState(now),
+                    List.of(PREFIX),
+                    List.of(),
+                    directory.resolve("changes" + seed));
             Set<String> meanwhile = new TreeSet<>();
             for (int i = 0; i < random.nextInt(4); i++) {
                 meanwhile.add(key(random.nextInt(KEYS)));
             }
             meanwhile.forEach(key -> put(now, key, 9));
-            KeyRestoreResult keyRestoreResult = changes.write(now, wanted::contains, () -> {});
+            KeyWriteResult result = changes.writes().write(now, wanted::contains, written -> {});
 
-            assertThat(meanwhile).containsAll(keyRestoreResult.leftAlone().shown());
+            assertThat(meanwhile).containsAll(result.leftAlone().shown());
             for (int i = 0; i < KEYS; i++) {
                 int before = value(then, key(i));
                 int after = value(now, key(i));

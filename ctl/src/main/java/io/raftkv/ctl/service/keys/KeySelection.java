@@ -1,0 +1,40 @@
+package io.raftkv.ctl.service.keys;
+
+import io.raftkv.command.Bytes;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/** The keys and prefixes that a command applies to. They may overlap. */
+public record KeySelection(List<Bytes> keys, List<String> prefixes) {
+    public KeySelection {
+        keys = List.copyOf(keys);
+        prefixes = List.copyOf(prefixes);
+    }
+
+    /** Returns a cursor that yields each selected key once. */
+    public KeyCursor scan(KeyState state) {
+        NavigableMap<Bytes, Supplier<KeyCursor>> ranges = new TreeMap<>();
+        keys.forEach(key -> ranges.put(key, () -> KeyCursor.of(state.get(key.unsafeArray()))));
+        prefixes.forEach(prefix -> ranges.put(Bytes.utf8(prefix), () -> state.list(prefix)));
+        for (String text : prefixes) {
+            Bytes prefix = Bytes.utf8(text);
+            ranges.tailMap(prefix, false).keySet().removeIf(start -> start.startsWith(prefix));
+        }
+        return new KeyCursor() {
+            private KeyCursor range = Optional::empty;
+
+            @Override
+            public Optional<KeyRecord> next() {
+                Optional<KeyRecord> next = range.next();
+                while (next.isEmpty() && !ranges.isEmpty()) {
+                    range = ranges.pollFirstEntry().getValue().get();
+                    next = range.next();
+                }
+                return next;
+            }
+        };
+    }
+}
