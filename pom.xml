@@ -38,6 +38,7 @@
     <guava.version>33.4.8-jre</guava.version>
     <jackson.version>2.21.8</jackson.version>
     <jansi.version>3.30.16</jansi.version>
+    <java-diff-utils.version>4.16</java-diff-utils.version>
     <java-jwt.version>4.6.2</java-jwt.version>
     <jmh.version>1.37</jmh.version>
     <jetty.version>12.1.14</jetty.version>
@@ -182,6 +183,11 @@
         <groupId>com.auth0</groupId>
         <artifactId>java-jwt</artifactId>
         <version>${java-jwt.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.java-diff-utils</groupId>
+        <artifactId>java-diff-utils</artifactId>
+        <version>${java-diff-utils.version}</version>
       </dependency>
       <dependency>
         <groupId>org.yaml</groupId>

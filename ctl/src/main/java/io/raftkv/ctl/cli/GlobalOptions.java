@@ -17,10 +17,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
@@ -128,6 +130,22 @@ public final class GlobalOptions {
     /** Returns the context named on the command line, if any. */
     public Optional<String> contextName() {
         return Optional.ofNullable(contextName);
+    }
+
+    /** Returns the given options that select the cluster and the credentials, for use in a suggested command. */
+    public List<String> connectionArguments() {
+        Map<String, Object> options = new LinkedHashMap<>();
+        options.put("--context", contextName);
+        options.put("--config", configFile);
+        options.put("--endpoints", endpoints == null ? null : String.join(",", explicitEndpoints()));
+        options.put("--token-file", tokenFile);
+        options.put("--ca", caFile);
+        options.put("--cert", certificateFile);
+        options.put("--key", keyFile);
+        return options.entrySet().stream()
+                .filter(option -> option.getValue() != null)
+                .flatMap(option -> Stream.of(option.getKey(), option.getValue().toString()))
+                .toList();
     }
 
     void selectContext(String name) {

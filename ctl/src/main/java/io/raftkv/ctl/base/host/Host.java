@@ -18,6 +18,7 @@ public final class Host {
     /** The name used instead of a node ID when no node is involved. */
     public static final String THIS_MACHINE = "this machine";
 
+    private static final int LINE_BYTES_MAX = 64 << 10;
     private static final int OUTPUT_BYTES_MAX = 1 << 20;
 
     private final String node;
@@ -83,7 +84,12 @@ public final class Host {
 
     /** Runs a program and passes each output line to the consumer as it arrives. */
     public CommandOutcome stream(HostCommand command, Consumer<String> lines) {
-        LineOutput output = new LineOutput(lines);
+        return stream(command, LINE_BYTES_MAX, lines);
+    }
+
+    /** @param lineBytesMax the length at which a line is broken */
+    CommandOutcome stream(HostCommand command, int lineBytesMax, Consumer<String> lines) {
+        LineOutput output = new LineOutput(lineBytesMax, lines);
         CommandOutcome outcome = pipe(command, output);
         output.close();
         return outcome;
@@ -174,12 +180,12 @@ public final class Host {
 
     /** Splits a stream into lines, breaking any line that exceeds the length limit. Not thread-safe. */
     static final class LineOutput extends OutputStream {
-        private static final int LINE_BYTES_MAX = 64 << 10;
-
+        private final int lineBytesMax;
         private final ByteArrayOutputStream line = new ByteArrayOutputStream();
         private final Consumer<String> lines;
 
-        LineOutput(Consumer<String> lines) {
+        LineOutput(int lineBytesMax, Consumer<String> lines) {
+            this.lineBytesMax = lineBytesMax;
             this.lines = lines;
         }
 
@@ -190,7 +196,7 @@ public final class Host {
                 return;
             }
             line.write(single);
-            if (line.size() == LINE_BYTES_MAX) {
+            if (line.size() == lineBytesMax) {
                 emit();
             }
         }

@@ -30,6 +30,9 @@ public final class OfflineAgentRunner {
                 --clear-groups -- "$@"
             """;
 
+    /** A JSON line can contain a whole value of 64 MiB, and an escape takes up to six bytes per byte. */
+    private static final int LINE_BYTES_MAX = 400 << 20;
+
     private final Host host;
     private final String program;
     private final boolean asRoot;
@@ -75,7 +78,7 @@ public final class OfflineAgentRunner {
 
     OfflineRunResult run(HostCommand command, Consumer<String> lines) {
         boolean[] hasOutput = {false};
-        CommandOutcome outcome = host.stream(command, line -> {
+        CommandOutcome outcome = host.stream(command, LINE_BYTES_MAX, line -> {
             hasOutput[0] = true;
             lines.accept(line);
         });

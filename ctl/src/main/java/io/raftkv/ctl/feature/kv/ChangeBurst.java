@@ -1,53 +1,71 @@
 package io.raftkv.ctl.feature.kv;
 
-import io.raftkv.ctl.feature.kv.KeyHistoryBuffer.KeyEvent;
 import java.time.Duration;
 import java.time.Instant;
 
 /**
- * A series of deletions, or of overwrites, without a long pause.
+ * A series of changes that probably have one cause.
  *
  * @param point the entry before the first change
- * @param before a time just before the first change
+ * @param gapsBefore the number of gaps in the history that end before the first change
  * @param severalKeys whether the changes affected more than one key
- * @param rewritten whether keys were written between the deletions, so that no single time has all deleted values
  */
 record ChangeBurst(
-        UndoPoint point, Instant before, KeyEvent last, long changes, boolean severalKeys, boolean rewritten) {
-    static final Duration PAUSE_MAX = Duration.ofSeconds(10);
-
-    static ChangeBurst of(KeyEvent event, UndoPoint point) {
-        return new ChangeBurst(point, timeBefore(event), event, 1, false, false);
+        UndoPoint point,
+        int gapsBefore,
+        KeyEvent first,
+        KeyEvent last,
+        long creations,
+        long overwrites,
+        long deletions,
+        boolean severalKeys) {
+    static ChangeBurst of(KeyEvent event, UndoPoint point, int gapsBefore) {
+        return new ChangeBurst(
+                point,
+                gapsBefore,
+                event,
+                event,
+                event.replaced() ? 0 : 1,
+                event.replaced() && !event.isDeletion() ? 1 : 0,
+                event.isDeletion() ? 1 : 0,
+                false);
     }
 
-    private static Instant timeBefore(KeyEvent event) {
-        return event.time() == null
-                ? Instant.parse(event.notBefore())
-                : Instant.parse(event.time()).minusMillis(1);
+    ChangeBurst plus(ChangeBurst next) {
+        return new ChangeBurst(
+                point,
+                gapsBefore,
+                first,
+                next.last,
+                creations + next.creations,
+                overwrites + next.overwrites,
+                deletions + next.deletions,
+                severalKeys || next.severalKeys || !last.key().equals(next.last.key()));
     }
 
-    /**
-     * Returns this burst extended by a single change, or only that change if it follows a pause or a clock's
-     * correction.
-     */
-    ChangeBurst followedBy(ChangeBurst change, boolean afterWrite) {
-        KeyEvent event = change.last();
-        return change.before().isAfter(end().plus(PAUSE_MAX)) || change.end().isBefore(end().minus(PAUSE_MAX))
-                ? change
-                : new ChangeBurst(
-                        point,
-                        before,
-                        event,
-                        changes + 1,
-                        severalKeys || !event.key().equals(last.key()),
-                        rewritten || afterWrite);
+    /** Returns whether the next burst follows without a gap, a longer pause or a clock's correction. */
+    boolean isFollowedBy(ChangeBurst next, Duration pauseMax) {
+        if (gapsBefore != next.gapsBefore) {
+            return false;
+        }
+        return last.time() == null || next.first.time() == null
+                ? point.equals(next.point)
+                : Duration.between(end(), next.start()).abs().compareTo(pauseMax) <= 0;
+    }
+
+    long changes() {
+        return creations + lostValues();
+    }
+
+    long lostValues() {
+        return overwrites + deletions;
+    }
+
+    Instant start() {
+        return Instant.parse(first.time() == null ? first.notBefore() : first.time());
     }
 
     Instant end() {
         return Instant.parse(last.time() == null ? last.notAfter() : last.time());
-    }
-
-    boolean isOverwrite() {
-        return last.change().equals("put");
     }
 }

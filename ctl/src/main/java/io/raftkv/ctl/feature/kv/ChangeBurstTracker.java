@@ -1,76 +1,71 @@
 package io.raftkv.ctl.feature.kv;
 
-import io.raftkv.ctl.feature.kv.KeyHistoryBuffer.KeyEvent;
-import java.util.List;
-import java.util.Objects;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
- * Finds the changes that a user most likely wants to undo. It uses constant memory and sees every change, because a
+ * Finds the changes that a user most likely wants to undo. It uses bounded memory and sees every change, because a
  * burst can be longer than the displayed history.
  */
 final class ChangeBurstTracker {
-    // Each of these is null until there is such a change.
-    private ChangeBurst overwrites;
-    private ChangeBurst deletions;
-    private ChangeBurst largestDeletions;
-    private ChangeBurst lastMassDeletions;
-    private ChangeBurst latest;
-    private ChangeBurst lastChange;
+    private final BurstDetector changes = new BurstDetector();
+    /** Finds a mass deletion even if other keys are written without a pause. */
+    private final BurstDetector deletions = new BurstDetector();
 
+    private Optional<ChangeBurst> lastChange = Optional.empty();
+    private int gaps;
     private long totalDeletions;
-    private boolean writtenSinceDeletion;
     private boolean anyExpired;
+
+    void addGap() {
+        gaps++;
+    }
 
     /** @param before empty if the change predates the available history */
     void add(KeyEvent event, Optional<UndoPoint> before) {
-        boolean isPut = event.change().equals("put");
-        writtenSinceDeletion |= isPut;
         anyExpired |= event.cause() != null;
-        if (!event.replaced() || event.cause() != null || event.isEarlier()) {
+        if (event.cause() != null || event.isEarlier()) {
             return;
         }
-        lastChange = ChangeBurst.of(event, before.orElseThrow());
-        if (isPut) {
-            overwrites = overwrites == null ? lastChange : overwrites.followedBy(lastChange, false);
-            latest = overwrites;
-            return;
+        // A change without an index happened within the last gap.
+        ChangeBurst change = ChangeBurst.of(event, before.orElseThrow(), event.index() == null ? gaps - 1 : gaps);
+        changes.add(change);
+        if (event.replaced()) {
+            lastChange = Optional.of(change);
         }
-        deletions = deletions == null ? lastChange : deletions.followedBy(lastChange, writtenSinceDeletion);
-        latest = deletions;
-        writtenSinceDeletion = false;
-        totalDeletions++;
-        if (deletions.severalKeys()) {
-            lastMassDeletions = deletions;
-            if (largestDeletions == null || deletions.changes() >= largestDeletions.changes()) {
-                largestDeletions = deletions;
-            }
+        if (event.isDeletion()) {
+            deletions.add(change);
+            totalDeletions++;
         }
     }
 
-    /**
-     * Returns the largest and the last deletion of several keys, followed by the last change. Repeated changes to a
-     * single key are undone one at a time.
-     */
-    List<ChangeBurst> bursts() {
-        return Stream.of(largestDeletions, lastMassDeletions, latest)
-                .filter(Objects::nonNull)
-                .distinct()
-                .map(burst -> burst.severalKeys() ? burst : lastChange)
-                .toList();
+    /** Returns the distinct bursts to offer, with their names. Repeated changes to one key are undone one at a time. */
+    Map<ChangeBurst, String> bursts() {
+        changes.endRun();
+        deletions.endRun();
+        Map<ChangeBurst, String> bursts = new LinkedHashMap<>();
+        changes.largest().ifPresent(burst -> bursts.put(burst, "the largest burst"));
+        deletions.largest().ifPresent(burst -> bursts.putIfAbsent(burst, "the largest burst of deletions"));
+        deletions.lastOfSeveralKeys().ifPresent(burst -> bursts.putIfAbsent(burst, "the last burst of deletions"));
+        changes.last()
+                .filter(ChangeBurst::severalKeys)
+                .or(() -> lastChange)
+                .ifPresent(burst -> bursts.putIfAbsent(
+                        burst,
+                        burst.severalKeys()
+                                ? "the last burst"
+                                : "the last change" + (anyExpired ? " by a client" : "")));
+        return bursts;
     }
 
-    /** Returns the number of deletions that are not part of {@link #bursts}. */
+    /** Returns a lower bound for the number of deletions outside {@link #bursts}, which may overlap. */
     long otherDeletions() {
         return totalDeletions
-                - bursts().stream()
-                        .filter(burst -> !burst.isOverwrite())
-                        .mapToLong(ChangeBurst::changes)
-                        .sum();
+                - bursts().keySet().stream().mapToLong(ChangeBurst::deletions).sum();
     }
 
-    boolean anyExpired() {
-        return anyExpired;
+    boolean hasGapSince(ChangeBurst burst) {
+        return burst.gapsBefore() < gaps;
     }
 }

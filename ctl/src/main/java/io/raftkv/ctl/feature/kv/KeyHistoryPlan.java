@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeSet;
 
 /**
@@ -18,8 +19,14 @@ import java.util.TreeSet;
  *
  * @param entries one cluster's catalog entries whose archives are readable
  * @param liveWal the log that a live node still retains
+ * @param afterIndex an index of the latest epoch that replaces {@code since}
  */
-record KeyHistoryPlan(List<CatalogEntry> entries, Optional<LiveWalRange> liveWal, Instant since, Instant until) {
+record KeyHistoryPlan(
+        List<CatalogEntry> entries,
+        Optional<LiveWalRange> liveWal,
+        Instant since,
+        OptionalLong afterIndex,
+        Instant until) {
     private static final long TO_THE_END = Long.MAX_VALUE;
 
     /** Returns the next segment to read, or empty if no more history is available. */
@@ -42,18 +49,18 @@ record KeyHistoryPlan(List<CatalogEntry> entries, Optional<LiveWalRange> liveWal
     KeyHistoryPlan without(CatalogEntry corrupt) {
         List<CatalogEntry> others =
                 entries.stream().filter(entry -> !entry.equals(corrupt)).toList();
-        return new KeyHistoryPlan(others, liveWal, since, until);
+        return new KeyHistoryPlan(others, liveWal, since, afterIndex, until);
     }
 
     /** Returns a plan for a node that can provide only its current state, so that its log must follow a backup. */
     KeyHistoryPlan withoutOlderStates() {
         Optional<LiveWalRange> log = liveWal.map(
                 whole -> new LiveWalRange(whole.epoch(), Math.max(whole.firstIndex(), 2), whole.sizeBytes()));
-        return new KeyHistoryPlan(entries, log, since, until);
+        return new KeyHistoryPlan(entries, log, since, afterIndex, until);
     }
 
     KeyHistoryPlan withoutLiveLog() {
-        return new KeyHistoryPlan(entries, Optional.empty(), since, until);
+        return new KeyHistoryPlan(entries, Optional.empty(), since, afterIndex, until);
     }
 
     /**
@@ -73,7 +80,13 @@ record KeyHistoryPlan(List<CatalogEntry> entries, Optional<LiveWalRange> liveWal
 
     private boolean endsBeforeRange(long epoch) {
         Long next = epochs().higher(epoch);
-        return next != null && !epochStart(next).isAfter(since);
+        return next != null && (afterIndex.isPresent() || !epochStart(next).isAfter(since));
+    }
+
+    private boolean beginsBeforeRange(BackupChain chain) {
+        return afterIndex.isPresent()
+                ? chain.firstPoint().index() <= afterIndex.getAsLong()
+                : beginMillis(chain) <= since.toEpochMilli();
     }
 
     private Optional<KeyHistorySegment> planEpoch(long epoch, Optional<KeyHistoryPosition> position) {
@@ -86,7 +99,7 @@ record KeyHistoryPlan(List<CatalogEntry> entries, Optional<LiveWalRange> liveWal
         List<BackupChain> covering = candidates.stream()
                 .filter(chain -> position.isPresent()
                         ? chain.firstPoint().index() <= position.get().index()
-                        : beginMillis(chain) <= since.toEpochMilli())
+                        : beginsBeforeRange(chain))
                 .toList();
         Optional<BackupChain> best = (covering.isEmpty() ? earliest(candidates) : covering)
                 .stream()

@@ -22,8 +22,8 @@ import io.raftkv.ctl.base.output.Output;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.OperationProgressPrinter;
 import io.raftkv.ctl.cli.StepProgressDisplay;
-import io.raftkv.ctl.feature.kv.KeyHistoryBuffer.Gap;
 import io.raftkv.ctl.service.backup.TemporaryRestoreDirectory;
+import io.raftkv.ctl.service.repository.BackupChain;
 import io.raftkv.ctl.service.repository.BackupChainResolver;
 import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.RepositoryLock;
@@ -51,21 +51,22 @@ final class KeyHistoryReader {
     private final Output output;
     private final KeyHistorySources sources;
     private final KeyHistoryQuery query;
-    private final KeyHistoryBuffer changes;
+    private final KeyHistoryVisitor changes;
     private final Map<String, String> corruptArchives = new HashMap<>();
     private KeyHistoryPlan plan;
     private Optional<CtlException> nodeFailure;
     private Optional<KeyHistoryPosition> position = Optional.empty();
     private Optional<Path> state = Optional.empty();
     private int parts;
+    private long lines;
     private boolean incomplete;
     /** True if the node can provide states older than its current state. */
     private boolean olderStatesSupported = true;
     /** The period that contains the changes of which only the result is known. */
-    private Gap currentGap;
+    private KeyHistoryGap currentGap;
 
     private KeyHistoryReader(
-            Output output, KeyHistorySources sources, KeyHistoryQuery query, KeyHistoryBuffer changes) {
+            Output output, KeyHistorySources sources, KeyHistoryQuery query, KeyHistoryVisitor changes) {
         this.output = output;
         this.sources = sources;
         this.query = query;
@@ -75,11 +76,12 @@ final class KeyHistoryReader {
                 sources.archives().map(ClusterArchives::present).orElse(List.of()),
                 sources.liveSource().map(LiveWalSource::log),
                 query.since(),
+                query.afterIndex(),
                 query.until());
     }
 
     /**
-     * @param directory a directory with enough space for an unpacked backup
+     * @param workspace a directory with enough space for an unpacked backup
      * @return whether all expected sources could be read
      * @throws CtlException if there is nothing to read
      */
@@ -87,17 +89,13 @@ final class KeyHistoryReader {
             Invocation invocation,
             KeyHistorySources sources,
             KeyHistoryQuery query,
-            Path directory,
-            KeyHistoryBuffer changes)
+            TemporaryRestoreDirectory workspace,
+            KeyHistoryVisitor changes)
             throws IOException {
         Path program = AgentBinaryLocator.find(invocation.environment());
         Output output = invocation.output();
         KeyHistoryReader reader = new KeyHistoryReader(output, sources, query, changes);
         try (Closeable kept = kept(sources, output);
-                TemporaryRestoreDirectory workspace = TemporaryRestoreDirectory.create(
-                        directory,
-                        leftover -> output.warnUnlessQuiet(
-                                "removed temporary files left by a killed command: " + leftover));
                 StepProgressDisplay progress = new StepProgressDisplay(output)) {
             OfflineAgentRunner agent =
                     new OfflineAgentRunner(invocation.hosts().thisMachine(), program.toString(), false);
@@ -125,6 +123,10 @@ final class KeyHistoryReader {
             KeyHistorySegment keyHistorySegment = next.get();
             if (unpack(keyHistorySegment, workspace, progress)) {
                 progress.close();
+                if (!changes.visit(new UnpackedLog(
+                        workspace.data(), keyHistorySegment.epoch(), coveredUntilMillis(keyHistorySegment)))) {
+                    return;
+                }
                 replay(agent, keyHistorySegment, workspace);
                 new LocalDisk().deleteTree(workspace.data());
                 reachedEnd = keyHistorySegment.last();
@@ -143,6 +145,15 @@ final class KeyHistoryReader {
                     query.until(),
                     defect(position.get(), Long.MAX_VALUE).or(() -> nodeFailure.map(CtlException::getMessage)));
         }
+    }
+
+    private long coveredUntilMillis(KeyHistorySegment segment) {
+        if (segment.fromLiveWal() && sources.liveSource().orElseThrow().led()) {
+            return UnpackedLog.CURRENT;
+        }
+        return segment.archives().isEmpty()
+                ? 0
+                : new BackupChain(segment.archives()).period().toMillis();
     }
 
     private CtlException noHistoryError() {
@@ -254,11 +265,7 @@ final class KeyHistoryReader {
             throws IOException {
         Path kept = workspace.path().resolve("state-" + ++parts);
         List<String> arguments = new ArrayList<>(List.of("history", "-o", "json"));
-        arguments.addAll(query.words());
-        arguments.addAll(List.of("--since", query.since().toString()));
-        if (!query.untilNow()) {
-            arguments.addAll(List.of("--until", query.until().toString()));
-        }
+        arguments.addAll(query.arguments());
         state.ifPresent(earlier -> arguments.addAll(List.of("--after-state", earlier.toString())));
         arguments.addAll(List.of(
                 "--keep-state", kept.toString(), "--work-dir", workspace.path().toString(), "--"));
@@ -268,8 +275,8 @@ final class KeyHistoryReader {
             ProgressListener listener = waiting.started(parts, "replay");
             result = agent.run(arguments, line -> {
                 onLine(keyHistorySegment, line);
-                if (changes.total() > 0 && changes.total() % PROGRESS_INTERVAL == 0) {
-                    listener.note(changes.total() + " changes");
+                if (++lines % PROGRESS_INTERVAL == 0) {
+                    listener.note(lines + " changes");
                 }
             });
         } catch (CtlException e) {
@@ -326,7 +333,7 @@ final class KeyHistoryReader {
     }
 
     /** Returns the period before this log, for which only the final state is known. */
-    private Gap gapBefore(KeyHistoryPosition current) {
+    private KeyHistoryGap gapBefore(KeyHistoryPosition current) {
         Instant to = Instant.ofEpochMilli(current.stampMillis());
         if (isNewEpoch(current)) {
             Instant epochStart = KeyHistoryPlan.epochStart(current.epoch());
@@ -339,20 +346,20 @@ final class KeyHistoryReader {
         if (to.isAfter(query.since())) {
             recordUncovered(to, defect(new KeyHistoryPosition(current.epoch(), -1, 0), current.index()));
         }
-        return new Gap(null, to, null);
+        return new KeyHistoryGap(null, to, null);
     }
 
     /** @param defect the defect in the source that should cover the period, or empty if no backup was taken */
-    private Gap recordUncovered(Instant to, Optional<String> defect) {
+    private KeyHistoryGap recordUncovered(Instant to, Optional<String> defect) {
         incomplete |= defect.isPresent();
         return gap(to, defect.orElse(null));
     }
 
     /** Records a gap that starts at the current position, or else at the start of the requested period. */
-    private Gap gap(Instant to, String reason) {
+    private KeyHistoryGap gap(Instant to, String reason) {
         Instant from =
                 position.map(end -> Instant.ofEpochMilli(end.stampMillis())).orElse(query.since());
-        Gap gap = new Gap(from, to, reason);
+        KeyHistoryGap gap = new KeyHistoryGap(from, to, reason);
         changes.add(gap);
         return gap;
     }

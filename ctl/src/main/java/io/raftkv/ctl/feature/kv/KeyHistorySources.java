@@ -8,6 +8,7 @@ import io.raftkv.ctl.base.output.RemoteStorageException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyFileOption;
 import io.raftkv.ctl.cli.RepositoryOption;
+import io.raftkv.ctl.service.repository.CatalogEntry;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -46,6 +47,22 @@ record KeyHistorySources(
                     new CtlException(e.exitCode(), e.getMessage(), e.remedy().orElse(null), e);
             return withoutArchives(liveSource, unavailableReason, repository, unavailable);
         }
+    }
+
+    /** Returns the running cluster's epoch, or else the latest epoch that has a backup. */
+    long latestEpoch() {
+        return liveSource
+                .map(live -> live.log().epoch())
+                .orElseGet(() -> archives.stream()
+                        .flatMap(backups -> backups.present().stream())
+                        .mapToLong(CatalogEntry::epoch)
+                        .max()
+                        .orElse(1));
+    }
+
+    /** Returns the reason that the latest acknowledged writes cannot be read, if any. */
+    Optional<CtlException> stalenessReason() {
+        return unavailableReason.or(() -> liveSource.flatMap(LiveWalSource::stalenessWarning));
     }
 
     /** Falls back to a responding node's log alone, because there is no option to exclude the repository. */

@@ -55,6 +55,8 @@ import picocli.CommandLine.Parameters;
             KvListCommand.class,
             KvWatchCommand.class,
             KvHistoryCommand.class,
+            KvDiffCommand.class,
+            KvUndoCommand.class,
             KvImportCommand.class,
             KvExportCommand.class
         })

@@ -6,40 +6,29 @@ import io.raftkv.ctl.base.output.Column;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanSize;
-import io.raftkv.ctl.base.output.HumanTime;
 import io.raftkv.ctl.base.output.OutputFormat;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.base.output.TextStyle;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.KeyFileOption;
-import io.raftkv.ctl.cli.KeyPrefixResolver;
-import io.raftkv.ctl.cli.RepositoryOption;
-import io.raftkv.ctl.cli.WorkDirectoryOption;
-import io.raftkv.ctl.feature.kv.KeyHistoryBuffer.Gap;
-import io.raftkv.ctl.feature.kv.KeyHistoryBuffer.KeyEvent;
-import io.raftkv.ctl.feature.kv.KeyHistoryBuffer.KeyHistoryItem;
+import io.raftkv.ctl.service.backup.TemporaryRestoreDirectory;
+import io.raftkv.ctl.service.keys.KeySelection;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Instant;
-import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
-import java.util.Optional;
+import java.util.OptionalLong;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** Implements {@code raftkvctl kv history}, which shows past changes to keys from backups and WALs. */
 @Command(
         name = "history",
         description = {
             "Show when keys were written and deleted, oldest change first.",
-            "Use this command to find the point in time to pass to 'raftkvctl restore keys'.",
+            "The output ends with the commands that undo the largest and the last burst of changes.",
             "The history is read from the repository's backups and the nodes' WALs. Periods that neither"
                     + " source covers are shown as gaps. This machine needs raftkv-agent and enough disk space for"
                     + " all of the cluster's data.",
@@ -58,17 +47,8 @@ final class KvHistoryCommand extends CtlCommand {
 
     private static final int PREVIEW_BYTES = 4 * PREVIEW_LENGTH;
 
-    @Parameters(arity = "0..*", paramLabel = "KEY", description = "Show these keys.")
-    private List<String> keys = List.of();
-
-    @Option(
-            names = "--prefix",
-            paramLabel = "PREFIX",
-            description = "Show the keys that begin with PREFIX. Can be repeated.")
-    private List<String> prefixes = List.of();
-
-    @Option(names = "--key-base64", description = "Decode KEY from base64, for binary keys.")
-    private boolean base64;
+    @Mixin
+    private KeyHistoryOptions options;
 
     @Option(
             names = "--since",
@@ -93,49 +73,35 @@ final class KvHistoryCommand extends CtlCommand {
             description = "Also show the beginning of each value. JSON and YAML output includes the whole value.")
     private boolean values;
 
-    @Mixin
-    private RepositoryOption repository;
-
-    @Mixin
-    private KeyFileOption keyFile;
-
-    @Mixin
-    private WorkDirectoryOption workDirectory;
-
     private record History(String since, String until, List<KeyEvent> changes, List<GapView> gaps, long leftOut) {}
 
     /** @param reason {@code null} if no backup of that period was taken */
     private record GapView(String from, String to, String reason) {
-        static GapView of(Gap gap) {
+        static GapView of(KeyHistoryGap gap) {
             return new GapView(gap.from().toString(), gap.to().toString(), gap.reason());
         }
     }
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
-        if (keys.isEmpty() && prefixes.isEmpty()) {
-            throw new CtlException(
-                    ExitCode.USAGE, "no keys were given", "specify one or more keys, or --prefix PREFIX");
-        }
-        prefixes.forEach(prefix -> KeyPrefixResolver.warnIfPattern(invocation, prefix));
-        if (!base64) {
-            keys.forEach(key -> KeyPrefixResolver.warnIfPrefix(invocation, key));
-        }
+        KeySelection selection = options.selection(invocation);
         if (limit < 1 || limit > LIMIT_MAX) {
             throw new CtlException(ExitCode.USAGE, "--limit must be between 1 and " + LIMIT_MAX);
         }
         Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
-        Instant from = time("--since", since, now);
-        Instant to = until == null ? now : time("--until", until, now);
+        Instant from = PeriodOptions.time("--since", since, now);
+        Instant to = until == null ? now : PeriodOptions.time("--until", until, now);
         if (from.isAfter(to)) {
             throw new CtlException(ExitCode.USAGE, "--since is after --until");
         }
-        KeyHistoryQuery query =
-                new KeyHistoryQuery(arguments(invocation.output().format()), from, to, until == null);
-        Path directory = workDirectory.choose(invocation);
-        KeyHistorySources sources = KeyHistorySources.find(invocation, repository, keyFile);
+        KeyHistoryQuery query = new KeyHistoryQuery(
+                selection, valueBytes(invocation.output().format()), from, OptionalLong.empty(), to, until == null);
+        KeyHistorySources sources = options.sources(invocation);
         KeyHistoryBuffer buffer = new KeyHistoryBuffer(limit);
-        boolean complete = KeyHistoryReader.run(invocation, sources, query, directory, buffer);
+        boolean complete;
+        try (TemporaryRestoreDirectory workspace = options.createWorkspace(invocation)) {
+            complete = KeyHistoryReader.run(invocation, sources, query, workspace, buffer);
+        }
         List<KeyHistoryItem> items = buffer.items();
         invocation.print(report(query, buffer, items));
         if (buffer.omitted() > 0) {
@@ -143,10 +109,9 @@ final class KvHistoryCommand extends CtlCommand {
                     + " older changes are not shown; raise --limit, or set --until to an earlier time");
         }
         new UndoHints(
-                        base64 ? List.of() : keys,
-                        prefixes,
-                        restoreOptions(invocation, sources),
+                        new SuggestedCommands(selection, options.arguments(invocation, sources, this::isGiven)),
                         from,
+                        sources.latestEpoch(),
                         point -> sources.archives()
                                 .flatMap(archives -> point.options(
                                         archives.present(),
@@ -158,28 +123,11 @@ final class KvHistoryCommand extends CtlCommand {
         return complete ? ExitCode.OK : ExitCode.PARTIAL;
     }
 
-    private static Instant time(String option, String text, Instant now) {
-        try {
-            return HumanTime.parse(text, now, ZoneId.systemDefault());
-        } catch (IllegalArgumentException e) {
-            throw new CtlException(ExitCode.USAGE, option + ": " + e.getMessage(), null, e);
+    private int valueBytes(OutputFormat format) {
+        if (!values) {
+            return 0;
         }
-    }
-
-    /** Builds the agent's arguments. Keys are base64-encoded so that they cannot be mistaken for options. */
-    private List<String> arguments(OutputFormat format) {
-        List<String> arguments = new ArrayList<>(List.of("--base64"));
-        for (String key : keys) {
-            arguments.add("--key=" + Base64.getEncoder().encodeToString(KeyArgument.decode(key, base64)));
-        }
-        for (String prefix : prefixes) {
-            arguments.add("--prefix=" + Base64.getEncoder().encodeToString(prefix.getBytes(StandardCharsets.UTF_8)));
-        }
-        if (values) {
-            boolean structured = format == OutputFormat.JSON || format == OutputFormat.YAML;
-            arguments.add("--values=" + (structured ? Integer.MAX_VALUE : PREVIEW_BYTES));
-        }
-        return arguments;
+        return format == OutputFormat.JSON || format == OutputFormat.YAML ? Integer.MAX_VALUE : PREVIEW_BYTES;
     }
 
     private CommandReport report(KeyHistoryQuery query, KeyHistoryBuffer buffer, List<KeyHistoryItem> items) {
@@ -199,7 +147,7 @@ final class KvHistoryCommand extends CtlCommand {
             if (item instanceof KeyEvent event) {
                 changes.add(event);
                 table.row(cells(event));
-            } else if (item instanceof Gap gap) {
+            } else if (item instanceof KeyHistoryGap gap) {
                 table.spanningRow(Cell.of(
                         "gap: no history from " + formatInstant(gap.from()) + " to " + formatInstant(gap.to()),
                         TextStyle.WARNING));
@@ -264,20 +212,5 @@ final class KvHistoryCommand extends CtlCommand {
         return sources.archives().isPresent()
                 ? "no backup covers that time"
                 : sources.unreachable().map(CtlException::getMessage).orElse("no repository is configured");
-    }
-
-    /** Returns the options that select the same cluster, repository and key as this command. */
-    private List<String> restoreOptions(Invocation invocation, KeyHistorySources sources) {
-        List<String> options = new ArrayList<>();
-        sources.archives()
-                .filter(archives -> repository.isGiven())
-                .ifPresent(archives ->
-                        options.addAll(List.of("--repo", archives.repository().location())));
-        if (isGiven("--key-file")) {
-            keyFile.file(invocation, Optional.empty())
-                    .ifPresent(file -> options.addAll(List.of("--key-file", file.toString())));
-        }
-        invocation.globalOptions().contextName().ifPresent(name -> options.addAll(List.of("--context", name)));
-        return options;
     }
 }

@@ -1,91 +1,72 @@
 package io.raftkv.ctl.feature.kv;
 
-import io.raftkv.ctl.base.host.HostCommand;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Builds the {@code restore keys} commands that {@code kv history} suggests.
+ * Builds the commands that {@code kv history} suggests: {@code kv undo}, or {@code restore keys} across a gap.
  *
- * @param keys the requested keys that can be passed as text
- * @param options the options that select the same cluster and repository
  * @param since the start of the requested history
- * @param pointOptions returns the options that select a point, or empty if it cannot be restored
+ * @param pointOptions returns the {@code restore keys} options that select a point, or empty if it cannot be restored
  * @param notCovered the reason to give in that case
  */
 record UndoHints(
-        List<String> keys,
-        List<String> prefixes,
-        List<String> options,
+        SuggestedCommands commands,
         Instant since,
+        long latestEpoch,
         Function<UndoPoint, Optional<List<String>>> pointOptions,
         String notCovered) {
     List<String> of(ChangeBurstTracker tracker) {
         List<String> hints = new ArrayList<>();
-        for (ChangeBurst burst : tracker.bursts()) {
-            if (burst.severalKeys() && !(keys.isEmpty() && prefixes.isEmpty())) {
-                hints.add(
-                        hint(burst, describe(burst), point -> command(burst, point, keys, prefixes) + caveats(burst)));
-            } else if (!burst.severalKeys() && burst.last().isText()) {
-                hints.add(hint(
-                        burst,
-                        "the last change" + (tracker.anyExpired() ? " by a client" : ""),
-                        point -> command(burst, point, List.of(burst.last().key()), List.of())));
-            }
-        }
-        if (!prefixes.isEmpty() && tracker.otherDeletions() > 0) {
-            hints.add("other deletions in this history: " + tracker.otherDeletions()
-                    + "; to undo them, run restore keys with an index before them (see -o wide)");
+        tracker.bursts().forEach((burst, name) -> hints.add(hint(burst, name, tracker.hasGapSince(burst))));
+        if (!commands.selection().prefixes().isEmpty() && tracker.otherDeletions() > 0) {
+            hints.add("other deletions in this history: at least " + tracker.otherDeletions()
+                    + "; to undo them, run kv undo with their indexes (see -o wide)");
         }
         return hints;
     }
 
-    private String hint(ChangeBurst burst, String description, Function<List<String>, String> command) {
-        return pointOptions
-                .apply(burst.point())
-                .map(point -> "to undo " + description + ":\n  " + command.apply(point))
-                .orElse("restore keys cannot undo " + description + ": " + notCovered
+    private String hint(ChangeBurst burst, String name, boolean hasGap) {
+        SuggestedCommands selected =
+                burst.severalKeys() ? commands : commands.forKey(burst.last().keyBytes());
+        String description = burst.severalKeys() ? name + " (" + describe(burst) + ")" : name;
+        String caveat = burst.severalKeys() && burst.start().isBefore(since.plus(BurstDetector.PAUSE_MAX))
+                ? "\n  these changes may have begun earlier; check with an earlier --since"
+                : "";
+        if (!hasGap && burst.point().epoch() == latestEpoch) {
+            return "to undo " + description + ":\n  "
+                    + selected.undo(burst.first().index(), burst.last().index()) + caveat;
+        }
+        Optional<List<String>> point = pointOptions.apply(burst.point());
+        return point.map(options -> burst.overwrites() == 0
+                        ? options
+                        : Stream.concat(options.stream(), Stream.of("--overwrite"))
+                                .toList())
+                .flatMap(selected::restoreKeys)
+                .map(command -> "to restore the values from before " + description + ":\n  " + command + caveat
+                        + "\n  a gap in the history prevents kv undo, and this command can also revert later changes;"
+                        + " preview it with --dry-run")
+                .orElse("cannot undo " + description + ": the history has a gap, and "
+                        + (point.isEmpty() ? notCovered : "restore keys does not accept binary keys")
                         + "\n  to rewrite the keys manually, get their full values with --values -o json");
     }
 
     private static String describe(ChangeBurst burst) {
-        return "the " + burst.changes() + (burst.isOverwrite() ? " overwrites" : " deletions") + " between "
-                + burst.before() + " and " + burst.end();
+        return Stream.of(
+                                count(burst.overwrites(), "overwrite"),
+                                count(burst.deletions(), "deletion"),
+                                count(burst.creations(), "new key"))
+                        .flatMap(Optional::stream)
+                        .collect(Collectors.joining(", "))
+                + " between " + burst.start() + " and " + burst.end();
     }
 
-    private String caveats(ChangeBurst burst) {
-        return (burst.before().isBefore(since.plus(ChangeBurst.PAUSE_MAX))
-                        ? "\n  these changes may have begun earlier; check with an earlier --since"
-                        : "")
-                + (burst.rewritten()
-                        ? "\n  values that were written between these deletions need a later --to-index"
-                        : "")
-                + (burst.isOverwrite()
-                        ? "\n  this also reverts intended changes since that time; preview it with --dry-run"
-                        : "");
-    }
-
-    private String command(
-            ChangeBurst burst, List<String> point, List<String> selectedKeys, List<String> selectedPrefixes) {
-        List<String> arguments = new ArrayList<>(List.of("raftkvctl", "restore", "keys"));
-        boolean needsSeparator = selectedKeys.stream().anyMatch(key -> key.startsWith("-"));
-        if (!needsSeparator) {
-            arguments.addAll(selectedKeys);
-        }
-        selectedPrefixes.forEach(prefix ->
-                arguments.addAll(prefix.startsWith("-") ? List.of("--prefix=" + prefix) : List.of("--prefix", prefix)));
-        arguments.addAll(point);
-        if (burst.isOverwrite()) {
-            arguments.add("--overwrite");
-        }
-        arguments.addAll(options);
-        if (needsSeparator) {
-            arguments.add("--");
-            arguments.addAll(selectedKeys);
-        }
-        return HostCommand.of(arguments.toArray(String[]::new)).toShellLine();
+    private static Optional<String> count(long count, String noun) {
+        return count == 0 ? Optional.empty() : Optional.of(count + " " + noun + (count == 1 ? "" : "s"));
     }
 }

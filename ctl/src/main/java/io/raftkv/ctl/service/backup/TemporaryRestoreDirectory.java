@@ -12,7 +12,9 @@ import io.raftkv.ctl.service.repository.ScratchDirectory;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -28,7 +30,7 @@ public final class TemporaryRestoreDirectory implements AutoCloseable {
     private final InterruptHook interruptHook;
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile boolean interrupted;
-    private volatile Runnable preRemovalAction = () -> {};
+    private final List<Runnable> preRemovalActions = new CopyOnWriteArrayList<>();
 
     private TemporaryRestoreDirectory(ScratchDirectory scratch) {
         this.scratch = scratch;
@@ -78,9 +80,9 @@ public final class TemporaryRestoreDirectory implements AutoCloseable {
                 .extract(point, data(), Optional.empty(), interruptible(progress));
     }
 
-    /** Sets an action to run on Ctrl-C before the files are deleted. */
+    /** Adds an action to run on Ctrl-C before the files are deleted. */
     void beforeRemoval(Runnable action) {
-        preRemovalAction = action;
+        preRemovalActions.add(action);
     }
 
     /**
@@ -108,7 +110,7 @@ public final class TemporaryRestoreDirectory implements AutoCloseable {
      */
     private void onInterrupt() {
         interrupted = true;
-        preRemovalAction.run();
+        preRemovalActions.forEach(Runnable::run);
         try {
             if (!closed.await(SHUTDOWN_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 scratch.remove();

@@ -48,20 +48,27 @@ public final class ThrowawayAgent implements AutoCloseable {
     }
 
     public static ThrowawayAgent start(Path agentBinary, TemporaryRestoreDirectory directory) throws IOException {
+        return start(agentBinary, directory, directory.data());
+    }
+
+    /** @param data a data directory within {@code directory}; its parent receives the agent's configuration and log */
+    public static ThrowawayAgent start(Path agentBinary, TemporaryRestoreDirectory directory, Path data)
+            throws IOException {
+        Path home = data.getParent();
         String address = "127.0.0.1:" + FreePortFinder.choose(1).get(0);
         DrillCredentials access = DrillCredentials.random();
-        Path config = directory.path().resolve("config.yaml");
+        Path config = home.resolve("config.yaml");
         // Only the current user can access this directory.
-        Files.write(config, configuration(directory, address, access));
-        Path log = directory.path().resolve("agent.log");
+        Files.write(config, configuration(data, address, access));
+        Path log = home.resolve("agent.log");
         ProcessBuilder builder = new ProcessBuilder(
                         agentBinary.toString(), "--throwaway", "--config", config.toString())
-                .directory(directory.path().toFile())
+                .directory(home.toFile())
                 .redirectOutput(log.toFile())
                 .redirectErrorStream(true);
         Map<String, String> environment = new TreeMap<>(builder.environment());
         environment.keySet().retainAll(INHERITED_VARIABLES);
-        environment.put("TMPDIR", directory.path().toString());
+        environment.put("TMPDIR", home.toString());
         builder.environment().clear();
         builder.environment().putAll(environment);
         Process process = builder.start();
@@ -72,15 +79,14 @@ public final class ThrowawayAgent implements AutoCloseable {
                 directory, process, log, AgentClient.of(context, Optional.of(token), REQUEST_TIMEOUT));
     }
 
-    private static List<String> configuration(
-            TemporaryRestoreDirectory directory, String address, DrillCredentials access)
+    private static List<String> configuration(Path data, String address, DrillCredentials access)
             throws JsonProcessingException {
         return List.of(
                 "# Temporary configuration for a backup drill.",
                 "server:",
                 "  http_addr: " + quoted(address),
                 "storage:",
-                "  data_dir: " + quoted(directory.data().toString()),
+                "  data_dir: " + quoted(data.toString()),
                 "  reserve: 0",
                 "wal:",
                 "  segment_size: 16MiB",

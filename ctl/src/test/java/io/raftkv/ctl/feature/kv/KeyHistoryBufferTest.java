@@ -2,14 +2,13 @@ package io.raftkv.ctl.feature.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.ctl.feature.kv.KeyHistoryBuffer.Gap;
-import io.raftkv.ctl.feature.kv.KeyHistoryBuffer.KeyEvent;
 import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class KeyHistoryBufferTest {
-    private static final Gap GAP = new Gap(Instant.ofEpochSecond(10), Instant.ofEpochSecond(20), null);
+    private static final KeyHistoryGap GAP =
+            new KeyHistoryGap(Instant.ofEpochSecond(10), Instant.ofEpochSecond(20), null);
 
     private static String line(long revision) {
         return "{\"kind\":\"KeyChange\",\"change\":\"put\",\"revision\":" + revision
@@ -46,7 +45,7 @@ final class KeyHistoryBufferTest {
     @Test
     void shouldReportTimeRangeOfChangeInsideGap() {
         KeyHistoryBuffer found = new KeyHistoryBuffer(3);
-        found.add(line(1), new Gap(null, GAP.from(), null), 1, Optional.of(new KeyHistoryPosition(1, 0, 0)));
+        found.add(line(1), new KeyHistoryGap(null, GAP.from(), null), 1, Optional.of(new KeyHistoryPosition(1, 0, 0)));
         found.add(GAP);
         found.add(line(2), GAP, 1, Optional.of(new KeyHistoryPosition(1, 0, 0)));
 

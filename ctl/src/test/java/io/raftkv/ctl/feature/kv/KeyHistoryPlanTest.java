@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -71,7 +72,11 @@ final class KeyHistoryPlanTest {
 
     private KeyHistoryPlan plan(long since, long until) {
         return new KeyHistoryPlan(
-                List.copyOf(entries.values()), living, Instant.ofEpochSecond(since), Instant.ofEpochSecond(until));
+                List.copyOf(entries.values()),
+                living,
+                Instant.ofEpochSecond(since),
+                OptionalLong.empty(),
+                Instant.ofEpochSecond(until));
     }
 
     /** All parts, as if each was read to its end; the node's log is called {@code log}. */

@@ -1,0 +1,51 @@
+package io.raftkv.ctl.feature.kv;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.client.KeyQuery;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.Invocation;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Reads the cluster's current log index, because the response to a write contains only a revision. */
+final class LogIndexProbe {
+    private final Invocation invocation;
+    private final long epoch;
+    private AgentClient node;
+
+    /** @throws CtlException if the cluster has no leader or is no longer in the epoch */
+    LogIndexProbe(Invocation invocation, long epoch) {
+        this.invocation = invocation;
+        this.epoch = epoch;
+        this.node = findLeader();
+    }
+
+    /** Returns an index that includes every acknowledged write. */
+    long read() {
+        try {
+            return readAfterBarrier();
+        } catch (CtlException leaderFailed) {
+            node = findLeader();
+            return readAfterBarrier();
+        }
+    }
+
+    /** The linearizable read makes the index current even if the node has lost its leadership. */
+    private long readAfterBarrier() {
+        node.keys(KeyQuery.ofPrefix(Optional.empty(), false, 1));
+        return node.hash().index();
+    }
+
+    private AgentClient findLeader() {
+        ClusterStatus status = invocation.clusterProbe().collectWithRetry();
+        if (!status.hasLeader()) {
+            throw new CtlException(ExitCode.NO_LEADER, "no reachable node reports a leader", "raftkvctl status");
+        }
+        if (!Objects.equals(status.epoch(), epoch)) {
+            throw new CtlException(ExitCode.REFUSED, "the cluster was restored or recovered during this command");
+        }
+        return invocation.agentOf(status.require(status.leader()));
+    }
+}
