@@ -128,12 +128,12 @@ final class LabIncidentIT {
 
         String history = ctl("kv history --prefix orders/ --limit 5");
         scripted(
-                find("restore keys --prefix .*", history) + " --yes",
-                "eva@.*: restore keys --prefix orders/ --to-time \\S+");
+                find("kv undo --prefix .*", history) + " --yes",
+                "eva@.*: kv undo --prefix orders/ --since-index \\d+ --until-index \\d+");
         softly.assertThat(operator.keys()).hasSize(200);
         // A follower served the key history, so that line is later lost with the follower's audit log.
         softly.assertThat(ctl("timeline --since " + start))
-                .containsSubsequence("deleted 200 keys", "kv history (data export)", "restore keys")
+                .containsSubsequence("deleted 200 keys", "kv history (data export)", "kv undo")
                 .doesNotContain(": backup");
     }
 

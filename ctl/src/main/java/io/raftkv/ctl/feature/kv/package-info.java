@@ -8,6 +8,8 @@
  * <p>{@link io.raftkv.ctl.feature.kv.KvHistoryCommand} shows past changes to keys.
  * {@link io.raftkv.ctl.feature.kv.KeyHistoryPlan} decides which backups to read and when to switch to a node's log, and
  * {@link io.raftkv.ctl.feature.kv.KeyHistoryReader} replays them in order with the agent's offline command.
+ * For {@code kv diff} and {@code kv undo}, {@link io.raftkv.ctl.feature.kv.PeriodReader} cuts the same logs at a
+ * period's two ends. {@link io.raftkv.ctl.feature.kv.UndoPlan} compares those states with the live keys.
  *
  * <p>{@link io.raftkv.ctl.feature.kv.KvWatchCommand} shows changes as they happen.
  * {@link io.raftkv.ctl.feature.kv.ReconnectingWatch} fails over between nodes, and

@@ -47,7 +47,7 @@ final class WrongClockIT {
         assertThat(run("doctor -o json").out()).contains("LOG_CLOCK");
         assertRefused(afterFastClock);
         assertThat(succeed("backup status -o json").out()).contains("clock_fault");
-        Matcher hint = Pattern.compile("raftkvctl (restore keys color --to-index .*)")
+        Matcher hint = Pattern.compile("raftkvctl (kv undo color --since-index .*)")
                 .matcher(succeed("kv history color").err());
         assertThat(hint.find()).isTrue();
         succeed(hint.group(1) + " --yes");
@@ -70,6 +70,9 @@ final class WrongClockIT {
         CtlRun refused = run("restore keys color --overwrite --yes --to-time " + time);
         assertThat(refused.code()).as(refused.err()).isEqualTo(ExitCode.NOT_COVERED);
         assertThat(refused.err()).contains("a clock was wrong", "--to-index");
+        CtlRun undo = run("kv undo color --yes --since " + time);
+        assertThat(undo.code()).as(undo.err()).isEqualTo(ExitCode.NOT_COVERED);
+        assertThat(undo.err()).contains("a clock was wrong", "--since-index");
     }
 
     /** Returns a time after this write and before the next. */

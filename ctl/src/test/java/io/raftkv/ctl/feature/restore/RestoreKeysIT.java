@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.testing.Await;
 import io.raftkv.ctl.testing.ContinuousWriter;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.KillableCtl;
@@ -16,9 +19,13 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -99,7 +106,9 @@ final class RestoreKeysIT {
                     .contains("nothing was written");
             assertThat(writer.failures()).isZero();
         }
-        shouldFindRestoreTimeInKeyHistory();
+        shouldUndoTheLastChangeFromKeyHistory();
+        shouldUndoADeployAndKeepLaterWrites();
+        shouldShowLargeValuesInKeyHistory();
         shouldLeaveEveryLockWithItsHolder();
         assertThat(program.ctl("restore", "keys", "--prefix", "app/", "--to-time", "365d ago", "--yes")
                         .code())
@@ -107,6 +116,83 @@ final class RestoreKeysIT {
         assertThat(program.ctl("restore", "keys", "--to-time", then, "--yes").code())
                 .isEqualTo(ExitCode.USAGE);
         shouldPreserveFlagsAndHeldKeys();
+        CtlRun acrossRestore = program.ctl("kv", "undo", "--prefix", "app/", "--since", then, "--yes");
+        assertThat(acrossRestore.code()).isEqualTo(ExitCode.NOT_COVERED);
+        assertThat(acrossRestore.err()).contains("restored or recovered");
+    }
+
+    /** The deploy and all later writes are only in the node's WAL. */
+    private void shouldUndoADeployAndKeepLaterWrites() throws Exception {
+        Map<String, String> expected = new TreeMap<>();
+        Map<String, String> deploy = new TreeMap<>();
+        IntStream.range(0, 50).forEach(i -> expected.put("cfg/" + i, "good"));
+        IntStream.range(0, 55).forEach(i -> deploy.put("cfg/" + i, "bad"));
+        putAll(expected);
+        putAll(deploy);
+        Instant burstEnd = Instant.now().plusMillis(1_100);
+        assertThat(program.succeed("kv", "diff", "--prefix", "cfg/", "--since", "1h", "--values")
+                        .out())
+                .contains("+bad", "55 created, 0 changed, 0 deleted");
+        Await.that("the burst ends", KillableCtl.STEP_MAX, () -> Instant.now().isAfter(burstEnd));
+        Map<String, String> later = Map.of("cfg/7", "hotfix", "cfg/a", "good", "cfg/b", "good");
+        putAll(later);
+        expected.putAll(later);
+        deploy.putAll(later);
+
+        CtlRun undo = program.ctl(suggestedUndo(
+                program.succeed("kv", "history", "--prefix", "cfg/").err()));
+
+        assertThat(undo.code()).as(undo.err()).isEqualTo(ExitCode.PARTIAL);
+        assertThat(undo.out()).contains("49 reverted, 0 restored, 5 deleted", "1 conflicting key: cfg/7");
+        assertThat(values("cfg/")).isEqualTo(expected);
+
+        call("PUT", "/keys/cfg/54");
+        call("DELETE", "/keys/cfg/54");
+        deploy.remove("cfg/54");
+        assertThat(program.ctl(suggestedUndo(undo.out())).out())
+                .contains("49 reverted, 4 restored, 0 deleted", "1 conflicting key: cfg/54");
+        assertThat(values("cfg/")).isEqualTo(deploy);
+    }
+
+    private void shouldShowLargeValuesInKeyHistory() throws Exception {
+        String large = "é".repeat(100_000);
+        program.succeed("kv", "put", "large", large);
+        CtlRun history = program.succeed("kv", "history", "large", "--values", "-o", "json");
+        assertThat(Json.mapper().readTree(history.out()).findValuesAsText("value"))
+                .containsExactly(large);
+    }
+
+    /** Returns the arguments of the first {@code kv undo} command in the output, followed by {@code --yes}. */
+    private static String[] suggestedUndo(String output) {
+        Matcher command = Pattern.compile("raftkvctl (kv undo .*)").matcher(output);
+        assertThat(command.find()).as(output).isTrue();
+        return Pattern.compile("'[^']*'|\\S+")
+                .matcher(command.group(1) + " --yes")
+                .results()
+                .map(word -> word.group().replace("'", ""))
+                .toArray(String[]::new);
+    }
+
+    /** Writes one batch, so that a slow machine cannot split the burst. */
+    private void putAll(Map<String, String> values) throws Exception {
+        Context context = Context.of("playground", List.copyOf(program.agents().values()));
+        try (AgentClient client = AgentClient.of(context, Optional.empty(), KillableCtl.STEP_MAX)) {
+            client.batch(Json.bytes(Map.of(
+                    "operations",
+                    values.entrySet().stream()
+                            .map(each -> Map.of("op", "put", "key", each.getKey(), "value", each.getValue()))
+                            .toList())));
+        }
+    }
+
+    private Map<String, String> values(String prefix) throws Exception {
+        Map<String, String> values = new TreeMap<>();
+        Json.mapper()
+                .readTree(call("GET", "/keys?values=true&limit=100&prefix=" + prefix))
+                .path("keys")
+                .forEach(key ->
+                        values.put(key.path("key").asText(), key.path("value").asText()));
+        return values;
     }
 
     /** The incremental backup has the Consul API's data only in its WAL. The lock's session has no TTL. */
@@ -158,7 +244,7 @@ final class RestoreKeysIT {
     }
 
     /** Whoever does not know when a key was deleted asks for its history, and pastes what that names at its end. */
-    private void shouldFindRestoreTimeInKeyHistory() throws Exception {
+    private void shouldUndoTheLastChangeFromKeyHistory() throws Exception {
         program.succeed("kv", "delete", "app/late é", "--yes");
 
         CtlRun history = program.succeed("kv", "history", "app/late é", "--values");
@@ -171,10 +257,9 @@ final class RestoreKeysIT {
                         lines -> assertThat(lines.get(2)).contains("deleted"),
                         lines -> assertThat(lines.get(3)).contains("put", "after the backup"),
                         lines -> assertThat(lines.get(4)).contains("deleted"));
-        Matcher index = Pattern.compile("raftkvctl restore keys 'app/late é' --to-index (\\S+)")
-                .matcher(history.err());
-        assertThat(index.find()).as(history.err()).isTrue();
-        program.succeed("restore", "keys", "app/late é", "--to-index", index.group(1), "--yes");
+        assertThat(history.err()).contains("raftkvctl kv undo 'app/late é' --since-index ");
+        program.succeed("backup", "create", "--repo", "main", "--incremental");
+        program.succeed(suggestedUndo(history.err()));
         assertThat(value("app/late é")).isEqualTo("after the backup");
 
         program.succeed("playground", "kill", "node1");
