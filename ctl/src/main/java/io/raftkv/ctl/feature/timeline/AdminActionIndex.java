@@ -207,6 +207,7 @@ final class AdminActionIndex {
                 outage.since(),
                 action -> action.covers(outage.since())
                         && action.covers(outage.until())
+                        && outage.departure().map(action::covers).orElse(true)
                         && outage.operation().map(action::heldLeaseFor).orElse(true));
     }
 

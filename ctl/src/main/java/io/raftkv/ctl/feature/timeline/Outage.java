@@ -112,6 +112,11 @@ final class Outage {
         return Optional.ofNullable(end).flatMap(event -> event.detail("operation"));
     }
 
+    /** Returns when the node left the cluster, if it did so before it started again. */
+    Optional<Instant> departure() {
+        return Optional.ofNullable(departure).map(NodeEvent::time);
+    }
+
     boolean hasStarted() {
         return start != null;
     }
@@ -183,6 +188,9 @@ final class Outage {
         }
         if (failedStart != null && !cause.is(HistoryEvent.NOT_STARTED)) {
             entry = entry.append("; " + failedStart.entry().text());
+        }
+        if (departure != null && departure.time().isBefore(since)) {
+            return entry.append("; it had already been removed");
         }
         if (departure != null) {
             return entry.append(

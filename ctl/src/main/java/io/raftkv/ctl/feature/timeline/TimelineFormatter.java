@@ -63,12 +63,14 @@ record TimelineFormatter(
 
     CommandReport render(List<TimelineEntry> entries) {
         List<String> notes = notes();
-        if (entries.stream()
-                .anyMatch(entry ->
-                        entry.kind() == TimelineCategory.DELETION || entry.kind() == TimelineCategory.OVERWRITE)) {
-            notes.add(
-                    "key names are not audited; to see which keys changed, and how to undo the changes: raftkvctl kv history --prefix PREFIX");
-        }
+        entries.stream()
+                .filter(entry ->
+                        entry.kind() == TimelineCategory.DELETION || entry.kind() == TimelineCategory.OVERWRITE)
+                .findFirst()
+                .map(first -> first.time().minus(1, ChronoUnit.MINUTES).truncatedTo(ChronoUnit.MINUTES))
+                .ifPresent(since -> notes.add(
+                        "key names are not audited; to see the changed keys and the command that undoes the changes:"
+                                + " raftkvctl kv history --prefix PREFIX --since " + since));
         if (entries.stream().anyMatch(entry -> !entry.grain().isZero())) {
             notes.add(
                     "lines without seconds come from counters, so their order within that minute or hour is not known");

@@ -114,6 +114,15 @@ final class RecordedCausesTest {
     }
 
     @Test
+    void shouldNotAttributeTheStopOfARemovedNodeToALaterCommand() {
+        cluster.event("01:00", "node1", HistoryEvent.MEMBER_REMOVED, "member", "node3")
+                .command("02:00", "02:01", "a1", 0, "join node4")
+                .event("02:00:05", "node3", HistoryEvent.STOPPED);
+
+        assertThat(cluster.reported()).endsWith("02:00:05 node3 was stopped; it had already been removed");
+    }
+
+    @Test
     void shouldNotExpectContactWithARemovedNode() {
         cluster.event("01:00", "node2", HistoryEvent.MEMBER_REMOVED, "member", "node3")
                 .formerMember("node3")
