@@ -1,9 +1,15 @@
 package io.raftkv.node;
 
-import io.raftkv.node.cluster.ConsulFeatureGate;
+import io.raftkv.api.ApiException;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.command.Bytes;
+import io.raftkv.command.Command;
+import io.raftkv.node.cluster.FeatureGate;
+import io.raftkv.node.cluster.GatedFeature;
 import io.raftkv.node.expiry.SessionService;
 import io.raftkv.statemachine.ConsulRecord;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
@@ -14,7 +20,20 @@ import java.util.function.Supplier;
  */
 public record ConsulServices(
         Supplier<Optional<ConsulRecord>> settings,
-        ConsulFeatureGate feature,
+        FeatureGate features,
         KvService keys,
         TransactionService transactions,
-        SessionService sessions) {}
+        SessionService sessions) {
+
+    public static ApiException notEnabled() {
+        return new ApiException(
+                ErrorCode.NOT_SUPPORTED,
+                "the Consul API and key flags are not enabled on this cluster. Remedy: raftkvctl consul enable");
+    }
+
+    /** Enables the Consul API, or renames its datacenter. */
+    public CompletableFuture<Boolean> enable(Bytes datacenter) {
+        features.requireSupport(GatedFeature.CONSUL);
+        return features.enable(GatedFeature.CONSUL, new Command.EnableConsul(datacenter), () -> true);
+    }
+}

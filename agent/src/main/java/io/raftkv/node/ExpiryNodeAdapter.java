@@ -5,7 +5,7 @@ import io.raftkv.command.Command;
 import io.raftkv.command.CommandResult;
 import io.raftkv.node.cluster.LeaderTracker;
 import io.raftkv.node.cluster.NotLeaderException;
-import io.raftkv.node.cluster.TtlFeatureGate;
+import io.raftkv.node.cluster.TtlActivator;
 import io.raftkv.node.expiry.LeaderOperations;
 import io.raftkv.node.write.CommandSubmitter;
 import io.raftkv.node.write.RequestTrace;
@@ -21,7 +21,7 @@ record ExpiryNodeAdapter(
         LeaderTracker leadership,
         ReadIndexBatcher rounds,
         CommandSubmitter writer,
-        TtlFeatureGate formats,
+        TtlActivator formats,
         Supplier<Optional<ApiException>> diskSpaceCheck)
         implements LeaderOperations {
 

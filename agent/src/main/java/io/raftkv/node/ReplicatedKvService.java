@@ -10,7 +10,6 @@ import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.Mutation;
 import io.raftkv.command.StepType;
 import io.raftkv.command.TransactionStep;
-import io.raftkv.node.cluster.ConsulFeatureGate;
 import io.raftkv.node.cluster.LeaderTracker;
 import io.raftkv.node.write.CommandSubmitter;
 import io.raftkv.node.write.RequestPhase;
@@ -220,7 +219,7 @@ final class ReplicatedKvService implements KvService, TransactionService {
 
     private Optional<ApiException> writeRejection(List<Mutation> mutations) {
         if (Mutation.anyFlagged(mutations) && !consulEnabled.getAsBoolean()) {
-            return Optional.of(ConsulFeatureGate.notEnabled());
+            return Optional.of(ConsulServices.notEnabled());
         }
         boolean grows = mutations.stream().anyMatch(Mutation.Put.class::isInstance);
         return leaderTracker.notLeader().or(grows ? diskSpaceError : Optional::empty);

@@ -14,7 +14,7 @@ import io.raftkv.node.bootstrap.PeerClient;
 import io.raftkv.node.bootstrap.StartRefusedException;
 import io.raftkv.node.cluster.BootIdCodec;
 import io.raftkv.node.cluster.ClusterRecordCache;
-import io.raftkv.node.cluster.ConsulFeatureGate;
+import io.raftkv.node.cluster.FeatureGate;
 import io.raftkv.node.cluster.LeaderExecutor;
 import io.raftkv.node.cluster.LeaderTracker;
 import io.raftkv.node.cluster.LeaseService;
@@ -27,7 +27,7 @@ import io.raftkv.node.cluster.OperationLeaseService;
 import io.raftkv.node.cluster.RaftRecordService;
 import io.raftkv.node.cluster.RecordService;
 import io.raftkv.node.cluster.ServingGate;
-import io.raftkv.node.cluster.TtlFeatureGate;
+import io.raftkv.node.cluster.TtlActivator;
 import io.raftkv.node.event.EventBacklog;
 import io.raftkv.node.event.RaftEventLog;
 import io.raftkv.node.expiry.ExpiryScheduler;
@@ -373,8 +373,8 @@ public final class RunningNode implements AutoCloseable {
                         timeout);
         keyValues = keysBehind.apply(gate::rejection);
         watched.attach(engine, leaderTracker, keyValues, timeout);
-        TtlFeatureGate formats =
-                new TtlFeatureGate(expiryState::isInUse, directory, changes, leases, leaderExecutor, gate);
+        FeatureGate features = new FeatureGate(directory, changes, writer, leases, leaderExecutor, gate);
+        TtlActivator formats = new TtlActivator(features, expiryState::isInUse);
         ReadIndexBatcher rounds =
                 new ReadIndexBatcher(new ReadBarrier(engine, timeout)::await, ReadIndexBatcher.MIN_INTERVAL_NANOS);
         ExpiryNodeAdapter expiryNode = new ExpiryNodeAdapter(
@@ -384,7 +384,7 @@ public final class RunningNode implements AutoCloseable {
         ReplicatedKvService consulKeys = keysBehind.apply(gate::rejectionIgnoringDrain);
         consul = new ConsulServices(
                 expiryState::consul,
-                new ConsulFeatureGate(directory, changes, writer, leases, leaderExecutor, gate),
+                features,
                 consulKeys,
                 consulKeys,
                 raftSessionService.admittedBy(new ExpiryNodeAdapter(

@@ -12,7 +12,6 @@ import io.raftkv.http.RouteHandler;
 import io.raftkv.node.ConsulServices;
 import io.raftkv.node.NodeService;
 import io.raftkv.node.ReadConsistency;
-import io.raftkv.node.cluster.ConsulFeatureGate;
 import io.raftkv.node.member.ClusterService;
 import io.raftkv.statemachine.ConsulRecord;
 import java.util.Objects;
@@ -27,7 +26,7 @@ record ConsulClusterEndpoints(ConsulServices services, ClusterService cluster, N
     /** Returns a handler that runs only if the API is enabled and the request names no other datacenter. */
     RouteHandler ifEnabled(RouteHandler handler) {
         return exchange -> exchange.respondWhen(settings(), settings -> {
-            String datacenter = settings.orElseThrow(ConsulFeatureGate::notEnabled)
+            String datacenter = settings.orElseThrow(ConsulServices::notEnabled)
                     .datacenter()
                     .toUtf8();
             if (!ConsulRequests.text(exchange, "dc").orElse(datacenter).equals(datacenter)) {
@@ -68,7 +67,7 @@ record ConsulClusterEndpoints(ConsulServices services, ClusterService cluster, N
                     requested != null ? requested : datacenter(settings).orElse(ConsulSettings.DEFAULT_DATACENTER);
             if (exchange.tryMarkSubmitted()) {
                 exchange.respondWhen(
-                        services.feature().enable(Bytes.utf8(name)),
+                        services.enable(Bytes.utf8(name)),
                         done -> exchange.respondJson(200, new ConsulSettings(true, name)));
             }
         });

@@ -87,11 +87,6 @@ public final class MembershipWriter {
         }
     }
 
-    /** Writes an entry that contains only the service clock. */
-    void tick() {
-        writer.submitAndWait(Command.Expire.TICK);
-    }
-
     /** Waits for a configuration change that the engine has started. */
     public void await(String description, CompletableFuture<Void> change) {
         try {
