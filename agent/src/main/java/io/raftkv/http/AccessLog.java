@@ -25,11 +25,11 @@ final class AccessLog {
         appendField(
                 line, "route", exchange.route() == null ? "" : exchange.route().template());
         appendField(line, "caller", exchange.caller().name());
-        appendField(line, "remote", exchange.remoteAddress());
-        line.append(",\"status\":").append(exchange.status());
+        appendField(line, "remote", exchange.connection().remoteAddress());
+        line.append(",\"status\":").append(exchange.response().status());
         line.append(",\"duration_ms\":").append(nanos / 1000 / 1000.0);
-        line.append(",\"request_bytes\":").append(exchange.requestBytes());
-        line.append(",\"response_bytes\":").append(exchange.responseBytes()).append('}');
+        line.append(",\"request_bytes\":").append(exchange.body().length);
+        line.append(",\"response_bytes\":").append(exchange.response().bytes()).append('}');
         LOG.info("{}", line);
     }
 

@@ -35,7 +35,7 @@ public final class AdmissionControl {
         Request request = exchange.request();
         if (exchange.route().mayWait(exchange.target().query())) {
             inFlight.park(exchange);
-            exchange.connection().disableHeaderCache();
+            exchange.connection().http().disableHeaderCache();
         }
         // The forwarding node has already counted this request. Here, all of its clients would share one rate limit.
         if (mark.isVerifiedIn(request.getHeaders())) {
@@ -63,7 +63,7 @@ public final class AdmissionControl {
         if (member || exchange.isFromMember()) {
             exchange.connection().socket().markAsMember();
         } else if (connections.isNearlyExhausted()) {
-            exchange.responseHeader(HttpFields.CONNECTION_CLOSE);
+            exchange.response().header(HttpFields.CONNECTION_CLOSE);
         }
         int limit = Math.min(connections.max(), InFlightRequests.EXCHANGES_MAX);
         if (!exchange.route().isData()) {

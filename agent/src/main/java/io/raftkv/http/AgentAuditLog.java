@@ -111,7 +111,8 @@ public final class AgentAuditLog {
             return aggregated ? Optional.empty() : Optional.of(write(entry));
         }
         String code = code(content);
-        int suppressed = budget(String.valueOf(code), exchange.remoteAddress()).tryAcquire();
+        int suppressed = budget(String.valueOf(code), exchange.connection().remoteAddress())
+                .tryAcquire();
         return suppressed < 0 ? Optional.empty() : Optional.of(write(entry(exchange, status, code, suppressed)));
     }
 
@@ -133,7 +134,10 @@ public final class AgentAuditLog {
         Instant now = Instant.now();
         aggregator.add(
                 new AuditedClient(
-                        exchange.caller().name(), forwardedFor != null ? forwardedFor : exchange.remoteAddress()),
+                        exchange.caller().name(),
+                        forwardedFor != null
+                                ? forwardedFor
+                                : exchange.connection().remoteAddress()),
                 new AuditSummary(
                         now.minusNanos(System.nanoTime() - exchange.startNanos()), now, 1, deleted, overwritten),
                 () -> entry(exchange, 200, null, 0));
@@ -162,7 +166,7 @@ public final class AgentAuditLog {
                 exchange.requestId(),
                 exchange.caller().name(),
                 header(exchange, OPERATOR),
-                exchange.remoteAddress(),
+                exchange.connection().remoteAddress(),
                 forwarder.node(),
                 forwarder.address(),
                 exchange.trace().has(RequestPhase.FORWARD) ? Boolean.TRUE : null,

@@ -102,8 +102,8 @@ final class BatchResponseWriter {
         if (unwritten > 0) {
             scheduleFlush();
         } else {
-            batch.recordStreamedBytes(writtenBytes);
-            complete(batch);
+            batch.response().recordStreamedBytes(writtenBytes);
+            complete(batch.response());
         }
     }
 

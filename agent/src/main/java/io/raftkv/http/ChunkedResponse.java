@@ -54,7 +54,7 @@ public final class ChunkedResponse {
     /** Starts the response. The extra header is omitted if an error is sent instead. */
     public void start(ResponseChunk first, HttpField extraHeader) {
         if (tryReserve(first)) {
-            response = exchange.stream(Exchange.JSON);
+            response = exchange.response().stream(Exchange.JSON);
         } else {
             exchange.error(ErrorCode.OVERLOADED, ResponseWriter.BUDGET_EXHAUSTED, null);
         }
@@ -62,7 +62,7 @@ public final class ChunkedResponse {
             release();
             return;
         }
-        exchange.limitStream(DURATION_MAX);
+        exchange.response().limitStream(DURATION_MAX);
         response.getHeaders().put(extraHeader);
         if (exchange.request().getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_1_1) {
             // With "Connection: close", Jetty would end the body by closing the connection, just as a failure does.
@@ -74,7 +74,7 @@ public final class ChunkedResponse {
     private void write(ResponseChunk chunk) {
         Optional<Bytes> next = chunk.next();
         sentBytes += chunk.content().length();
-        exchange.recordStreamedBytes(sentBytes);
+        exchange.response().recordStreamedBytes(sentBytes);
         response.write(
                 chunk.isLast(),
                 ByteBuffer.wrap(chunk.content().unsafeArray()),
@@ -106,7 +106,7 @@ public final class ChunkedResponse {
 
     private void finish() {
         release();
-        exchange.succeeded();
+        exchange.response().succeeded();
     }
 
     private void abort(Throwable failure) {
@@ -116,7 +116,7 @@ public final class ChunkedResponse {
                 exchange.requestId(),
                 sentBytes,
                 failure.toString());
-        exchange.failed(failure);
+        exchange.response().failed(failure);
     }
 
     private void release() {

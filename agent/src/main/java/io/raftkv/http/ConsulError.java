@@ -16,7 +16,7 @@ import org.eclipse.jetty.http.PreEncodedHttpField;
  * An error as Consul clients expect it. They match some of the words. Temporary trouble is always 500, because Patroni
  * and Vault give up their locks on 503. No error is 404, which clients take for a missing key.
  */
-public record ConsulError(int status, String message) {
+public record ConsulError(int status, String message) implements ProtocolError {
     public static final HttpField TEXT = new PreEncodedHttpField(HttpHeader.CONTENT_TYPE, "text/plain; charset=utf-8");
 
     public static ConsulError of(ErrorCode code, String message, boolean hasToken) {
@@ -72,6 +72,12 @@ public record ConsulError(int status, String message) {
         return new ConsulError(status, message.replace(LeaderTracker.STALE_READ_ADVICE, advice));
     }
 
+    @Override
+    public HttpField contentType() {
+        return TEXT;
+    }
+
+    @Override
     public byte[] body() {
         return message.getBytes(StandardCharsets.UTF_8);
     }

@@ -67,7 +67,12 @@ public final class InFlightRequests {
         int data = 0;
         for (Exchange exchange : exchanges) {
             Route route = exchange.route();
-            data += route != null && route.isData() && !route.isConsul() && exchange.startNanos() - nanos < 0 ? 1 : 0;
+            data += route != null
+                            && route.isData()
+                            && route.protocol().clientsFailOver()
+                            && exchange.startNanos() - nanos < 0
+                    ? 1
+                    : 0;
         }
         return data;
     }
@@ -85,7 +90,7 @@ public final class InFlightRequests {
         }
         for (Exchange exchange : parked) {
             // The wait itself has no timeout here, but reading the body and writing the response do.
-            if (exchange.hasResponded() || exchange.isReadingBody()) {
+            if (exchange.hasResponded() || exchange.requestBody().isBeingRead()) {
                 expireIfTimedOut(exchange, now);
             }
         }
@@ -94,7 +99,7 @@ public final class InFlightRequests {
     private void expireIfTimedOut(Exchange exchange, long now) {
         Duration limit = limit(exchange.route());
         if (now - exchange.startNanos() > limit.toNanos()) {
-            exchange.expire(limit);
+            exchange.response().expire(limit);
         }
     }
 

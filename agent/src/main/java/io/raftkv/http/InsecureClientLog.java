@@ -83,7 +83,7 @@ public final class InsecureClientLog implements SslHandshakeListener {
         if (!enabled) {
             return;
         }
-        InetAddress address = addressOf(exchange.connection().getRemoteSocketAddress());
+        InetAddress address = addressOf(exchange.connection().http().getRemoteSocketAddress());
         if (exchange.route().template().equals(RoutePaths.HELLO)
                 || exchange.route().template().equals(EventRecords.SUBMIT_PATH)) {
             if (address != null && agents.size() < AGENTS_MAX) {
@@ -91,7 +91,7 @@ public final class InsecureClientLog implements SslHandshakeListener {
             }
             return;
         }
-        boolean plain = tlsMigrating && !exchange.connection().isEncrypted();
+        boolean plain = tlsMigrating && !exchange.connection().http().isEncrypted();
         Caller caller = exchange.caller();
         boolean anonymous = caller.kind() == CallerKind.TOLERATED;
         if (!(plain || anonymous)

@@ -58,8 +58,26 @@ public final class LeaderForwarder {
         this.waitNanosMax = Math.min(ELECTION_WAIT_MAX.toNanos(), requestTimeout.toNanos() / 2);
     }
 
+    /**
+     * Takes over a request that only the leader can serve, or a read that this node repeats after the election because
+     * its client would not try another node. Returns false for any other failure.
+     */
+    boolean tryReroute(Exchange exchange, Throwable cause) {
+        if (cause instanceof NotLeaderException notLeader) {
+            forward(exchange, notLeader);
+            return true;
+        }
+        if (!exchange.protocol().clientsFailOver()
+                && cause instanceof ApiException read
+                && read.code() == ErrorCode.NO_LEADER) {
+            await(new Waiter(exchange, read));
+            return true;
+        }
+        return false;
+    }
+
     /** Forwards an exchange to the leader, or queues it until a leader is known. */
-    void forward(Exchange exchange, NotLeaderException notLeader) {
+    private void forward(Exchange exchange, NotLeaderException notLeader) {
         exchange.unmarkSubmitted();
         if (ForwardingAuthenticator.isPresentIn(exchange.request().getHeaders())) {
             exchange.error(
@@ -73,11 +91,6 @@ public final class LeaderForwarder {
         } else {
             awaitNextLeader(exchange, LeaderForwarder::isLocal);
         }
-    }
-
-    /** Repeats a read on this node after the election. The client gets {@code failure} if the election takes too long. */
-    void retryRead(Exchange exchange, ApiException failure) {
-        await(new Waiter(exchange, failure));
     }
 
     /** Resumes waiting requests immediately after a leader change. */
@@ -177,7 +190,7 @@ public final class LeaderForwarder {
                 try {
                     exchange.route().handler().serve(exchange);
                 } catch (RuntimeException e) {
-                    exchange.fail(e);
+                    exchange.rerouteOrFail(e);
                 }
             });
         } catch (RejectedExecutionException e) {

@@ -108,7 +108,7 @@ final class PendingForward {
             reset();
             onNoEffect.run();
         } else if (status != ErrorCode.CONDITION_FAILED.httpStatus() || !exchange.continueWaiting()) {
-            relayedHeaders(headers).forEach(exchange::responseHeader);
+            relayedHeaders(headers).forEach(exchange.response()::header);
             exchange.respond(status, null, body);
         }
     }
@@ -166,14 +166,7 @@ final class PendingForward {
         String path = route.hasPathVariable()
                 ? route.pathBeforeVariable() + PercentEncoding.encode(exchange.pathVariable())
                 : target.path();
-        if (route.isConsul()) {
-            // Only known parameters are sent. A token from the query travels as a header, and only where that is safe.
-            return path + "?" + exchange.parameters().encode();
-        }
-        // A request waits on the node that received it, so that it does not occupy one of the few connections to the
-        // leader.
-        String query = target.query() == null ? "" : QueryParameters.withoutWait(target.query());
-        return query.isEmpty() ? path : path + "?" + query;
+        return path + exchange.protocol().forwardedQuery(exchange);
     }
 
     private static HttpFields headers(Exchange exchange, Optional<String> proof) {
@@ -194,7 +187,10 @@ final class PendingForward {
         if (proof.isPresent() && exchange.authorization() != null) {
             headers.add(HttpHeader.AUTHORIZATION, exchange.authorization());
         }
-        headers.add(ForwardedBy.HEADER, ForwardedBy.header(exchange.context().nodeId(), exchange.remoteAddress()));
+        headers.add(
+                ForwardedBy.HEADER,
+                ForwardedBy.header(
+                        exchange.context().nodeId(), exchange.connection().remoteAddress()));
         return headers;
     }
 

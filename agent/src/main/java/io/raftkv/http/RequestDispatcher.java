@@ -7,6 +7,7 @@ import io.raftkv.auth.AuthException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpHeader;
@@ -64,8 +65,8 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking {
         } catch (IllegalArgumentException e) {
             throw new ApiException(ErrorCode.BAD_REQUEST, "the body is not a batch of requests: " + e.getMessage());
         }
-        batch.responseHeader(Exchange.NO_BUFFERING);
-        Response stream = batch.stream(Exchange.BINARY);
+        batch.response().header(Exchange.NO_BUFFERING);
+        Response stream = batch.response().stream(Exchange.BINARY);
         if (stream == null) {
             return;
         }
@@ -83,7 +84,7 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking {
             dispatch(exchange);
         } catch (ApiException e) {
             context.recorder().onRejected(e.code());
-            exchange.fail(e);
+            exchange.rerouteOrFail(e);
         } catch (AuthException e) {
             context.recorder().onUnauthorized(exchange, e.failure());
             exchange.error(
@@ -91,7 +92,7 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking {
                     e.getMessage(),
                     null);
         } catch (RuntimeException e) {
-            exchange.fail(e);
+            exchange.rerouteOrFail(e);
         }
     }
 
@@ -99,7 +100,7 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking {
         exchange.target(RawRequestTarget.parse(
                 exchange.request() instanceof BatchedRequest batched
                         ? batched.target()
-                        : exchange.connection().target()));
+                        : exchange.connection().http().target()));
         Route route = route(exchange);
         if (route == null) {
             return;
@@ -117,21 +118,20 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking {
         if (route.execution() != EndpointExecutionMode.PROBE) {
             admission.checkCapacity(exchange);
             String query = exchange.target().query();
-            exchange.parameters(
-                    route.isConsul()
-                            ? QueryParameters.lenient(query, route.parameters())
-                            : new QueryParameters(query, route.parameters()));
+            exchange.parameters(exchange.protocol().parameters(query, route));
         }
         if (route.body()) {
-            exchange.readBody(exchange.isParked() ? waitingBodyLimit : bodyLimit, () -> serve(exchange));
+            exchange.requestBody()
+                    .read(exchange.isParked() ? waitingBodyLimit : bodyLimit, () -> serve(exchange), exchange::fail);
         } else {
             serve(exchange);
         }
     }
 
     private Route route(Exchange exchange) {
-        if (exchange.isConsul() && exchange.target().path().contains("//")) {
-            ConsulProtocol.redirectToCleanPath(exchange);
+        Optional<String> redirect = exchange.protocol().redirect(exchange.method(), exchange.target());
+        if (redirect.isPresent()) {
+            exchange.respond(301, null, Exchange.EMPTY, new HttpField(HttpHeader.LOCATION, redirect.get()));
             return null;
         }
         Map<String, Route> methods = table.routesFor(exchange.target().path());
@@ -145,7 +145,7 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking {
         Route route = methods.get(exchange.method());
         if (route == null) {
             String allowed = String.join(", ", methods.keySet());
-            exchange.responseHeader(new HttpField(HttpHeader.ALLOW, allowed));
+            exchange.response().header(new HttpField(HttpHeader.ALLOW, allowed));
             exchange.error(ErrorCode.METHOD_NOT_ALLOWED, "this path accepts only " + allowed, null);
         }
         return route;
@@ -167,7 +167,7 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking {
         try {
             exchange.route().handler().serve(exchange);
         } catch (RuntimeException e) {
-            exchange.fail(e);
+            exchange.rerouteOrFail(e);
         }
     }
 }

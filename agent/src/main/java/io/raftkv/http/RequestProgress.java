@@ -9,6 +9,17 @@ import java.util.concurrent.atomic.AtomicReference;
 final class RequestProgress {
     private final AtomicReference<RequestStage> stage = new AtomicReference<>(RequestStage.OPEN);
 
+    private volatile boolean partlyApplied;
+
+    void markPartlyApplied() {
+        partlyApplied = true;
+    }
+
+    /** Returns whether one of a write's several log entries was applied. */
+    boolean isPartlyApplied() {
+        return partlyApplied;
+    }
+
     RequestStage stage() {
         return stage.get();
     }

@@ -70,19 +70,23 @@ public final class RequestRecorder {
         inFlight.remove(exchange);
         Route route = exchange.route();
         if (route != null && route.isData() && exchange.effect() == RouteEffect.WRITES) {
-            writeFailureDetector.record(exchange.nativeStatus());
+            writeFailureDetector.record(exchange.response().nativeStatus());
         }
         long nanos = System.nanoTime() - exchange.startNanos();
         RouteMeter meter = exchange.route() == null ? metrics.unmatched() : meters.get(exchange.route());
         if (exchange.isParked()) {
-            meter.finished(exchange.nativeStatus());
+            meter.finished(exchange.response().nativeStatus());
         } else {
-            meter.finished(exchange.nativeStatus(), nanos, exchange.requestBytes(), exchange.responseBytes());
+            meter.finished(
+                    exchange.response().nativeStatus(),
+                    nanos,
+                    exchange.body().length,
+                    exchange.response().bytes());
         }
-        if (exchange.status() >= 400
+        if (exchange.response().status() >= 400
                 && !ForwardingAuthenticator.isPresentIn(exchange.request().getHeaders())) {
             usage.recordResponse(
-                    exchange.nativeStatus(),
+                    exchange.response().nativeStatus(),
                     exchange.route() != null && exchange.route().isData());
         }
         if (isSlow(exchange, nanos)) {
@@ -107,7 +111,7 @@ public final class RequestRecorder {
 
     void onUnauthorized(Exchange exchange, AuthFailureReason failure) {
         metrics.authFailed(failure.label());
-        rejections.log(failure, exchange.remoteAddress());
+        rejections.log(failure, exchange.connection().remoteAddress());
     }
 
     /** Starts to write the audit line, if the request needs one. The response waits for the result. */

@@ -91,10 +91,7 @@ public record Route(
 
     /** Returns whether this route serves client data rather than cluster administration. */
     boolean isData() {
-        return template.startsWith("/keys")
-                || template.equals("/batch")
-                || template.equals(RoutePaths.SESSIONS)
-                || isConsul();
+        return protocol().isData(this);
     }
 
     /**
@@ -105,17 +102,13 @@ public record Route(
         return effect == RouteEffect.WRITES && isData() && (hasPathVariable() || template.equals(RoutePaths.SESSIONS));
     }
 
-    public boolean isConsul() {
-        return ConsulProtocol.handles(template);
+    public ApiProtocol protocol() {
+        return ApiProtocol.of(template);
     }
 
     /** Returns whether a request with this query may block for a change for as long as the client wants. */
     boolean mayWait(String query) {
-        if (isConsul()) {
-            return parameters.contains(ConsulProtocol.INDEX) && ConsulProtocol.mayBlock(query);
-        }
-        return template.equals(RoutePaths.WATCH)
-                || (query != null && parameters.contains(QueryParameters.WAIT) && QueryParameters.hasWait(query));
+        return protocol().mayWait(this, query);
     }
 
     /** Returns whether the template ends with a variable, such as a key, that matches the rest of the path. */

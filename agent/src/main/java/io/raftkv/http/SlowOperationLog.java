@@ -95,7 +95,7 @@ public final class SlowOperationLog {
         text.append("method=").append(exchange.method());
         text.append(" route=")
                 .append(exchange.route() == null ? "" : exchange.route().template());
-        text.append(" status=").append(exchange.status());
+        text.append(" status=").append(exchange.response().status());
         text.append(" duration_ms=").append(millis(totalNanos));
         text.append(" request_id=").append(exchange.requestId());
         exchange.trace()

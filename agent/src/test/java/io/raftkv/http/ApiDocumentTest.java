@@ -46,7 +46,7 @@ final class ApiDocumentTest {
                 .toList();
         assertThat(described)
                 .containsExactlyInAnyOrderElementsOf(AllRoutes.list().stream()
-                        .filter(route -> !route.isConsul())
+                        .filter(route -> route.protocol() == ApiProtocol.NATIVE)
                         .map(route -> route.method() + " " + route.template())
                         .toList());
     }

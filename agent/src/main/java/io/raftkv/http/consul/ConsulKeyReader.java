@@ -1,26 +1,18 @@
 package io.raftkv.http.consul;
 
-import io.raftkv.api.ApiException;
-import io.raftkv.api.ErrorCode;
-import io.raftkv.api.Role;
 import io.raftkv.command.Bytes;
-import io.raftkv.command.KeyNamespace;
 import io.raftkv.http.ConsulError;
 import io.raftkv.http.Exchange;
 import io.raftkv.http.QueryParameters;
 import io.raftkv.http.endpoint.AuthorizingKvService;
 import io.raftkv.http.endpoint.BlockingRead;
-import io.raftkv.http.endpoint.InstrumentedKvService;
 import io.raftkv.http.endpoint.KeySizeValidator;
 import io.raftkv.http.endpoint.WatchWriteScheduler;
 import io.raftkv.node.ReadConsistency;
-import io.raftkv.node.TransactionService;
 import io.raftkv.node.watch.WatchHub;
 import io.raftkv.statemachine.KeyRange;
 import io.raftkv.statemachine.StoredValue;
-import io.raftkv.statemachine.Tombstones;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -30,8 +22,7 @@ import org.eclipse.jetty.http.PreEncodedHttpField;
 
 /** Serves {@code GET /v1/kv/{key}}, including lists and blocking queries. */
 record ConsulKeyReader(
-        InstrumentedKvService keys,
-        TransactionService views,
+        AuthorizingConsulService keys,
         Optional<WatchHub> watches,
         WatchWriteScheduler writeScheduler,
         ConsulResponses responses,
@@ -57,13 +48,13 @@ record ConsulKeyReader(
 
     private void list(Exchange exchange, Bytes prefix, Optional<String> separator) {
         long knownIndex = ConsulRequests.knownIndex(exchange);
-        List<Bytes> parts = PrefixListing.readableParts(exchange.caller(), prefix);
-        if (!parts.contains(prefix)) {
-            exchange.responseHeader(FILTERED);
+        PrefixListing listing = keys.listing(exchange.caller(), prefix, separator);
+        if (!listing.parts().contains(prefix)) {
+            exchange.response().header(FILTERED);
         }
         ReadConsistency consistency = ConsulRequests.consistency(exchange);
         Duration wait = ConsulRequests.waitTime(exchange);
-        Listing listing = new PrefixListing(prefix, parts, separator, responses);
+
         if (!exchange.isParked()) {
             sendList(exchange, listing, consistency);
             return;
@@ -95,35 +86,10 @@ record ConsulKeyReader(
         if (key.isEmpty()) {
             throw QueryParameters.badRequest("Missing key name");
         }
-        if (!AuthorizingKvService.permits(exchange.caller(), Role.READ, key)) {
-            throw new ApiException(ErrorCode.FORBIDDEN, "this token may not read this key");
-        }
-        long knownIndex = ConsulRequests.knownIndex(exchange);
         boolean raw = exchange.parameters().has("raw");
         Function<StoredValue, byte[]> encoder =
                 value -> raw ? value.value().unsafeArray() : responses.singleEntry(value.toEntry(key));
-        serve(
-                exchange,
-                KeyRange.only(key),
-                raw ? Exchange.BINARY : Exchange.JSON,
-                consistency -> keys.get(key, consistency, exchange.trace())
-                        .thenCompose(found -> withIndex(key, found, knownIndex, encoder)));
-    }
-
-    /** Uses the value, which usually comes from the cache, if it determines the index. Otherwise reads a view. */
-    private CompletableFuture<IndexedRead> withIndex(
-            Bytes key, Optional<StoredValue> found, long knownIndex, Function<StoredValue, byte[]> encoder) {
-        if (found.isPresent() && found.get().revision() >= knownIndex) {
-            long index = found.get().revision();
-            return CompletableFuture.completedFuture(new IndexedRead(index, index == knownIndex, found.map(encoder)));
-        }
-        // The first read has already waited for the requested consistency.
-        return views.lookUp(ReadConsistency.STALE, view -> {
-            Optional<StoredValue> value = Optional.ofNullable(view.get(KeyNamespace.DATA, key));
-            long index = value.map(StoredValue::revision)
-                    .orElseGet(() -> Math.max(ConsulIndex.floorOf(view), Tombstones.lastDeletion(view, key)));
-            return new IndexedRead(index, ConsulIndex.of(view, index).isUnchangedSince(knownIndex), value.map(encoder));
-        });
+        serve(exchange, KeyRange.only(key), raw ? Exchange.BINARY : Exchange.JSON, keys.reader(exchange, key, encoder));
     }
 
     private void serve(

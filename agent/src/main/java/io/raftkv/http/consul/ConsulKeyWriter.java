@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Serves {@code PUT} and {@code DELETE /v1/kv/{key}}, each as a transaction of one step. */
-record ConsulKeyWriter(TransactionParser parser, TransactionSubmitter submitter, SessionUuids uuids) {
+record ConsulKeyWriter(TransactionParser parser, AuthorizingConsulService keys, SessionUuids uuids) {
     void put(Exchange exchange) {
         write(
                 exchange,
@@ -55,10 +55,6 @@ record ConsulKeyWriter(TransactionParser parser, TransactionSubmitter submitter,
                 .orElse(TransactionStep.NO_SESSION);
         TransactionStep step =
                 new TransactionStep(type, key, value, number(query, "flags"), number(query, "cas"), session);
-        if (!TransactionSubmitter.permits(exchange.caller(), step)) {
-            throw new ApiException(
-                    ErrorCode.FORBIDDEN, "this token may not write this " + (type.coversPrefix() ? "prefix" : "key"));
-        }
         if (exchange.tryMarkSubmitted()) {
             submit(exchange, step);
         }
@@ -69,7 +65,7 @@ record ConsulKeyWriter(TransactionParser parser, TransactionSubmitter submitter,
     }
 
     private void submit(Exchange exchange, TransactionStep step) {
-        exchange.respondWhen(submitter.submit(exchange, List.of(step)), result -> {
+        exchange.respondWhen(keys.submit(exchange, List.of(step)), result -> {
             if (result instanceof CommandResult.Aborted aborted
                     && aborted.failures().containsValue(StepFailure.SESSION_GONE)) {
                 throw new ApiException(ErrorCode.SESSION_LOST, "the session has ended or belongs to another token");

@@ -55,8 +55,8 @@ final class ConsulResponses {
 
     void addLeaderHeaders(Exchange exchange) {
         boolean stale = exchange.parameters().has("stale");
-        exchange.responseHeader(stale && cluster.leader().leader().isEmpty() ? NO_LEADER : KNOWN_LEADER);
-        exchange.responseHeader(stale ? lastContact() : UP_TO_DATE);
+        exchange.response().header(stale && cluster.leader().leader().isEmpty() ? NO_LEADER : KNOWN_LEADER);
+        exchange.response().header(stale ? lastContact() : UP_TO_DATE);
     }
 
     /** Reports an unknown age as the header's maximum, so that it exceeds the client's {@code max_stale}. */

@@ -42,21 +42,15 @@ public final class ConsulRoutes {
         SessionUuids uuids = new SessionUuids(() -> node.clusterTag());
         TransactionService transactions = services.transactions();
         ConsulResponses responses = new ConsulResponses(cluster, transactions, uuids);
-        TransactionSubmitter submitter = new TransactionSubmitter(transactions, services.sessions(), keys);
+        AuthorizingConsulService authorizing =
+                new AuthorizingConsulService(keys, transactions, services.sessions(), responses);
         TransactionParser parser = new TransactionParser(uuids, keySizeBytesMax);
         ListResponder lists = new ListResponder(transactions, responses);
         agent = new ConsulClusterEndpoints(services, cluster, node);
         reader = new ConsulKeyReader(
-                keys,
-                transactions,
-                watches,
-                writeScheduler,
-                responses,
-                lists,
-                new SharedScans(transactions),
-                keySizeBytesMax);
-        writer = new ConsulKeyWriter(parser, submitter, uuids);
-        transaction = new ConsulTransactionEndpoint(parser, submitter, transactions, responses);
+                authorizing, watches, writeScheduler, responses, lists, new SharedScans(transactions), keySizeBytesMax);
+        writer = new ConsulKeyWriter(parser, authorizing, uuids);
+        transaction = new ConsulTransactionEndpoint(parser, authorizing, responses);
         sessions = new ConsulSessionEndpoints(services.sessions(), transactions, cluster, uuids, lists);
     }
 

@@ -7,21 +7,18 @@ import io.raftkv.command.CommandResult;
 import io.raftkv.command.StepFailure;
 import io.raftkv.command.TransactionStep;
 import io.raftkv.http.Exchange;
-import io.raftkv.node.TransactionService;
-import io.raftkv.statemachine.TransactionEvaluator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Serves {@code PUT /v1/txn}. */
-record ConsulTransactionEndpoint(
-        TransactionParser parser, TransactionSubmitter submitter, TransactionService views, ConsulResponses responses) {
+record ConsulTransactionEndpoint(TransactionParser parser, AuthorizingConsulService keys, ConsulResponses responses) {
 
     void run(Exchange exchange) {
         List<TransactionStep> steps = parser.parse(ConsulJson.parse(exchange.body()));
         SortedMap<Integer, String> denied = new TreeMap<>();
         for (int i = 0; i < steps.size(); i++) {
-            if (!TransactionSubmitter.permits(exchange.caller(), steps.get(i))) {
+            if (!AuthorizingConsulService.permits(exchange.caller(), steps.get(i))) {
                 denied.put(i, "Permission denied");
             }
         }
@@ -30,7 +27,7 @@ record ConsulTransactionEndpoint(
         } else if (steps.stream().noneMatch(step -> step.type().writes())) {
             read(exchange, steps);
         } else if (exchange.tryMarkSubmitted()) {
-            exchange.respondWhen(submitter.submit(exchange, steps), result -> respond(exchange, steps, result));
+            exchange.respondWhen(keys.submit(exchange, steps), result -> respond(exchange, steps, result));
         }
     }
 
@@ -38,14 +35,9 @@ record ConsulTransactionEndpoint(
         record Outcome(CommandResult result, long revision) {}
         exchange.markReadOnly();
         exchange.respondWhen(
-                views.scan(
-                        ConsulRequests.consistency(exchange),
-                        view -> new Outcome(
-                                TransactionEvaluator.read(view, steps),
-                                view.header().revision())),
-                outcome -> {
+                keys.read(exchange.caller(), steps, ConsulRequests.consistency(exchange), Outcome::new), outcome -> {
                     responses.addLeaderHeaders(exchange);
-                    exchange.responseHeader(ConsulResponses.indexHeader(outcome.revision()));
+                    exchange.response().header(ConsulResponses.indexHeader(outcome.revision()));
                     respond(exchange, steps, outcome.result());
                 });
     }

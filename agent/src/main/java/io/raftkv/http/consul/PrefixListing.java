@@ -1,39 +1,21 @@
 package io.raftkv.http.consul;
 
-import io.raftkv.api.Role;
-import io.raftkv.auth.Caller;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyNamespace;
-import io.raftkv.http.endpoint.AuthorizingKvService;
 import io.raftkv.statemachine.KeyRange;
 import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.Tombstones;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * Lists the entries or key names below a prefix. Equal listings have equal results on the same view.
  *
- * @param parts the caller's {@link #readableParts}
+ * @param parts the disjoint prefixes, in key order, that the caller may read
  * @param separator present to list only names, which end at the separator unless it is an empty string
  */
 record PrefixListing(Bytes prefix, List<Bytes> parts, Optional<String> separator, ConsulResponses responses)
         implements Listing {
-    /** Returns the disjoint prefixes, in key order, that cover the part of a prefix that the caller may read. */
-    static List<Bytes> readableParts(Caller caller, Bytes prefix) {
-        if (AuthorizingKvService.permits(caller, Role.READ, prefix)) {
-            return List.of(prefix);
-        }
-        List<Bytes> parts = new ArrayList<>();
-        for (Bytes granted :
-                caller.prefixesOf(Role.READ).stream().map(Bytes::utf8).sorted().toList()) {
-            if (granted.startsWith(prefix) && parts.stream().noneMatch(granted::startsWith)) {
-                parts.add(granted);
-            }
-        }
-        return parts;
-    }
 
     @Override
     public long index(KeySpaceReader view) {

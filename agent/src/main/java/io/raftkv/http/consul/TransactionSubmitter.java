@@ -1,12 +1,9 @@
 package io.raftkv.http.consul;
 
-import io.raftkv.api.Role;
-import io.raftkv.auth.Caller;
 import io.raftkv.command.CommandResult;
 import io.raftkv.command.StepType;
 import io.raftkv.command.TransactionStep;
 import io.raftkv.http.Exchange;
-import io.raftkv.http.endpoint.AuthorizingKvService;
 import io.raftkv.http.endpoint.InstrumentedKvService;
 import io.raftkv.metrics.StorageOperation;
 import io.raftkv.node.TransactionService;
@@ -16,12 +13,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
-/** Authorizes a client's transaction steps, proposes them, and records the operation metrics. */
+/** Proposes a client's transaction steps and records the operation metrics. */
 record TransactionSubmitter(TransactionService transactions, SessionService sessions, InstrumentedKvService metrics) {
-
-    static boolean permits(Caller caller, TransactionStep step) {
-        return AuthorizingKvService.permits(caller, step.type().writes() ? Role.WRITE : Role.READ, step.key());
-    }
 
     /** Proposes authorized steps. A session of another token is treated as a session that has ended. */
     CompletableFuture<CommandResult> submit(Exchange exchange, List<TransactionStep> steps) {

@@ -126,26 +126,28 @@ public final class BackupEndpoint implements AutoCloseable {
 
     private void serve(Exchange exchange, Source source, boolean compress, Duration stallTimeout, long bytesPerSecond) {
         try (OutgoingBackup backup = source.prepare()) {
-            exchange.responseHeader(new HttpField(NAME, backup.name()));
-            exchange.responseHeader(
-                    new HttpField(LAST, Long.toString(backup.last().index())));
-            exchange.responseHeader(new HttpField(CONTENT_BYTES, Long.toString(backup.contentBytes())));
-            exchange.responseHeader(new HttpField(HttpHeader.TRAILER, SHA256));
-            exchange.responseHeader(new HttpField(
-                    HttpHeader.CONTENT_DISPOSITION, "attachment; filename=\"" + backup.name() + ".tar.gz\""));
-            Response response = exchange.stream(GZIP);
+            exchange.response().header(new HttpField(NAME, backup.name()));
+            exchange.response()
+                    .header(new HttpField(LAST, Long.toString(backup.last().index())));
+            exchange.response().header(new HttpField(CONTENT_BYTES, Long.toString(backup.contentBytes())));
+            exchange.response().header(new HttpField(HttpHeader.TRAILER, SHA256));
+            exchange.response()
+                    .header(new HttpField(
+                            HttpHeader.CONTENT_DISPOSITION, "attachment; filename=\"" + backup.name() + ".tar.gz\""));
+            Response response = exchange.response().stream(GZIP);
             if (response != null) {
                 stream(
                         exchange,
                         backup,
                         compress,
                         response,
-                        new StreamingResponseBody(response, exchange::disconnect, stallTimeout, bytesPerSecond));
+                        new StreamingResponseBody(
+                                response, exchange.connection()::disconnect, stallTimeout, bytesPerSecond));
             }
         } catch (IOException | RuntimeException e) {
             // Nothing has been sent yet, so an error response is still possible.
             metrics.failed();
-            exchange.fail(e);
+            exchange.rerouteOrFail(e);
         }
     }
 
@@ -156,7 +158,7 @@ public final class BackupEndpoint implements AutoCloseable {
         response.setTrailersSupplier(() -> HttpFields.build()
                 .put(SHA256, HexFormat.of().formatHex(copy(digest).digest())));
         // The body stream enforces its own stall timeout until it ends.
-        long idleMillis = exchange.setIdleTimeout(0);
+        long idleMillis = exchange.connection().setIdleTimeout(0);
         try {
             DigestOutputStream digested = new DigestOutputStream(body, digest);
             backup.writeTo(digested, compress);
@@ -169,11 +171,11 @@ public final class BackupEndpoint implements AutoCloseable {
                     body.bytes(),
                     exchange.requestId(),
                     e.toString());
-            exchange.recordStreamedBytes(body.bytes());
-            exchange.failed(e);
+            exchange.response().recordStreamedBytes(body.bytes());
+            exchange.response().failed(e);
             return;
         } finally {
-            exchange.setIdleTimeout(idleMillis);
+            exchange.connection().setIdleTimeout(idleMillis);
         }
         metrics.sent(body.bytes());
         LOG.info(
@@ -183,8 +185,8 @@ public final class BackupEndpoint implements AutoCloseable {
                 body.bytes(),
                 TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos),
                 exchange.requestId());
-        exchange.recordStreamedBytes(body.bytes());
-        exchange.succeeded();
+        exchange.response().recordStreamedBytes(body.bytes());
+        exchange.response().succeeded();
     }
 
     /** Clones the digest, because the trailer supplier may be called more than once. */

@@ -135,7 +135,7 @@ public final class BlockingRead<T> implements WatchSink {
                 // The node is stopping. An early response, unlike an error, does not count against a lock holder.
                 exchange.respondWhen(reader.apply(ReadConsistency.STALE), responder);
             } else {
-                exchange.fail(new ApiException(watchTermination.code(), watchTermination.message()));
+                exchange.rerouteOrFail(new ApiException(watchTermination.code(), watchTermination.message()));
             }
         });
     }
@@ -148,6 +148,6 @@ public final class BlockingRead<T> implements WatchSink {
 
     @Override
     public boolean survivesDrain() {
-        return exchange.isConsul();
+        return !exchange.protocol().clientsFailOver();
     }
 }

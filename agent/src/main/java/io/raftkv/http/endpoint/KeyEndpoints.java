@@ -80,11 +80,12 @@ public final class KeyEndpoints {
             exchange.error(ErrorCode.KEY_NOT_FOUND, "no such key", null);
         } else {
             if (stored.get().expiry() != null) {
-                exchange.responseHeader(expiryHeader(stored.get().expiry()));
+                exchange.response().header(expiryHeader(stored.get().expiry()));
             }
             if (stored.get().flags() != 0) {
-                exchange.responseHeader(new HttpField(
-                        KeyFlags.HEADER, KeyFlags.format(stored.get().flags())));
+                exchange.response()
+                        .header(new HttpField(
+                                KeyFlags.HEADER, KeyFlags.format(stored.get().flags())));
             }
             if (preconditions.ifNoneMatchHolds(revision)) {
                 exchange.respond(200, type, stored.get().value().unsafeArray(), ApiHeaders.etag(revision));

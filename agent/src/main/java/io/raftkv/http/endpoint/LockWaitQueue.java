@@ -156,9 +156,9 @@ final class LockWaitQueue {
         }
 
         OptionalLong grantedRevision() {
-            return exchange.status() == 201
+            return exchange.response().status() == 201
                     ? OptionalLong.of(Long.parseLong(
-                            exchange.responseHeader(HttpHeader.ETAG).replace("\"", "")))
+                            exchange.response().header(HttpHeader.ETAG).replace("\"", "")))
                     : OptionalLong.empty();
         }
 
@@ -167,7 +167,7 @@ final class LockWaitQueue {
                 try {
                     task.run();
                 } catch (RuntimeException e) {
-                    exchange.fail(e);
+                    exchange.rerouteOrFail(e);
                 }
             });
         }
@@ -274,7 +274,7 @@ final class LockWaitQueue {
 
         @Override
         public void disconnect() {
-            exchange.disconnect();
+            exchange.connection().disconnect();
         }
     }
 }

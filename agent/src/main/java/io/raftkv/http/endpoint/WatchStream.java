@@ -77,12 +77,12 @@ final class WatchStream implements WatchSink {
 
     /** @return false if the request received a different response */
     private boolean begin() {
-        exchange.responseHeader(Exchange.NO_BUFFERING);
+        exchange.response().header(Exchange.NO_BUFFERING);
         if (exchange.method().equals("HEAD")) {
             exchange.respond(200, NDJSON, Exchange.EMPTY);
             return false;
         }
-        Response started = exchange.stream(NDJSON);
+        Response started = exchange.response().stream(NDJSON);
         if (started == null) {
             return false;
         }
@@ -105,7 +105,7 @@ final class WatchStream implements WatchSink {
             }
             write(true, JsonWatchEncoder.finalLines(watchTermination), subscription, () -> {
                 if (finish(reason(watchTermination.code()))) {
-                    exchange.succeeded();
+                    exchange.response().succeeded();
                 }
                 subscription.close();
             });
@@ -156,8 +156,8 @@ final class WatchStream implements WatchSink {
 
     private void abort(StreamEndReason endReason) {
         if ((response != null || begin()) && finish(endReason)) {
-            exchange.disconnect();
-            exchange.failed(new EofException("the stream was dropped"));
+            exchange.connection().disconnect();
+            exchange.response().failed(new EofException("the stream was dropped"));
         }
     }
 
@@ -166,7 +166,7 @@ final class WatchStream implements WatchSink {
         boolean first = finished.compareAndSet(false, true);
         if (first) {
             metrics.streamEnded(endReason);
-            exchange.recordStreamedBytes(sentBytes.get());
+            exchange.response().recordStreamedBytes(sentBytes.get());
         }
         return first;
     }

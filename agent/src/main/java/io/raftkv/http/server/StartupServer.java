@@ -8,10 +8,10 @@ import io.raftkv.api.Json;
 import io.raftkv.api.cluster.InitStatus;
 import io.raftkv.api.node.HealthResponse;
 import io.raftkv.config.AgentConfig;
-import io.raftkv.http.ConsulError;
-import io.raftkv.http.ConsulProtocol;
+import io.raftkv.http.ApiProtocol;
 import io.raftkv.http.Exchange;
 import io.raftkv.http.JettyTls;
+import io.raftkv.http.ProtocolError;
 import io.raftkv.http.RawTargetConnection;
 import io.raftkv.http.RequestIdGenerator;
 import java.io.IOException;
@@ -170,11 +170,13 @@ public final class StartupServer implements AutoCloseable {
                             null);
             byte[] content = Json.mapper().writeValueAsBytes(body);
             response.setStatus(ErrorCode.NOT_READY.httpStatus());
-            if (ConsulProtocol.handles(path) && body instanceof ApiError error) {
-                ConsulError translated = ConsulError.of(ErrorCode.NOT_READY, error.error(), false);
-                content = translated.body();
-                response.setStatus(translated.status());
-                response.getHeaders().put(ConsulError.TEXT);
+            Optional<ProtocolError> translated = body instanceof ApiError error
+                    ? ApiProtocol.of(path).translate(ErrorCode.NOT_READY, error.error())
+                    : Optional.empty();
+            if (translated.isPresent()) {
+                content = translated.get().body();
+                response.setStatus(translated.get().status());
+                response.getHeaders().put(translated.get().contentType());
             }
             response.getHeaders().put(HttpHeader.RETRY_AFTER, RETRY_AFTER_SECONDS);
             response.getHeaders().put(HttpHeader.CONTENT_LENGTH, content.length);

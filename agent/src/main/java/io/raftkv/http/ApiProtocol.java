@@ -1,0 +1,44 @@
+package io.raftkv.http;
+
+import io.raftkv.api.ErrorCode;
+import java.util.Optional;
+import org.eclipse.jetty.http.HttpFields;
+
+/** The conventions in which the agent's APIs differ before a request reaches its endpoint, and after it fails. */
+public sealed interface ApiProtocol permits NativeProtocol, ConsulProtocol {
+    ApiProtocol NATIVE = NativeProtocol.INSTANCE;
+
+    /** Returns the protocol of a request's path or a route's template. */
+    static ApiProtocol of(String path) {
+        return ConsulProtocol.handles(path) ? ConsulProtocol.INSTANCE : NATIVE;
+    }
+
+    /** Returns the request's credentials in the form of an {@code Authorization} header, or {@code null} if it has none. */
+    String authorization(HttpFields headers, String query);
+
+    /** Returns the location to which a request is redirected instead of being routed. */
+    Optional<String> redirect(String method, RawRequestTarget target);
+
+    QueryParameters parameters(String query, Route route);
+
+    /** Returns whether a route serves client data rather than cluster administration. */
+    boolean isData(Route route);
+
+    /** Returns whether a request with this query may block for a change for as long as the client wants. */
+    boolean mayWait(Route route, String query);
+
+    /** Returns the query with which a request is forwarded to the leader, with its question mark, or an empty string. */
+    String forwardedQuery(Exchange exchange);
+
+    /** Returns whether the response to a write can contain values, and therefore be large. */
+    boolean writesReturnValues();
+
+    /** Returns whether clients try another node. Otherwise, a drained node keeps serving, and reads wait for an election. */
+    boolean clientsFailOver();
+
+    /** Translates an error response from this node or the leader, or returns empty to send it unchanged. */
+    Optional<ProtocolError> translate(int status, byte[] body, Exchange exchange);
+
+    /** Translates an error that occurs before a request is dispatched, or returns empty to send it in native form. */
+    Optional<ProtocolError> translate(ErrorCode code, String message);
+}

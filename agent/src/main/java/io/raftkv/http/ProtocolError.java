@@ -1,0 +1,12 @@
+package io.raftkv.http;
+
+import org.eclipse.jetty.http.HttpField;
+
+/** An error in the form that the clients of an {@link ApiProtocol} expect. */
+public interface ProtocolError {
+    int status();
+
+    HttpField contentType();
+
+    byte[] body();
+}

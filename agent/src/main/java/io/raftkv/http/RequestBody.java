@@ -1,0 +1,66 @@
+package io.raftkv.http;
+
+import java.util.function.Consumer;
+import org.eclipse.jetty.server.Request;
+
+/** A request's body, which is read within a memory budget, or discarded if the response was sent first. */
+final class RequestBody {
+    private final Request request;
+    private final BodyMemoryBudget budget;
+    private byte[] content = Exchange.EMPTY;
+    private BodyReader reader;
+    private volatile boolean complete;
+    private volatile RequestBodyDrainer drainer;
+
+    RequestBody(Request request, BodyMemoryBudget budget) {
+        this.request = request;
+        this.budget = budget;
+    }
+
+    void read(BodySizeLimit limit, Runnable next, Consumer<Throwable> onFailure) {
+        reader = new BodyReader(
+                request,
+                limit,
+                budget,
+                received -> {
+                    content = received;
+                    complete = true;
+                    next.run();
+                },
+                onFailure);
+        reader.start();
+    }
+
+    byte[] content() {
+        return content;
+    }
+
+    boolean isBeingRead() {
+        return reader != null && !complete;
+    }
+
+    boolean hasUnreadRest() {
+        return RequestBodyDrainer.isNeeded(request, complete);
+    }
+
+    /** @param onDone receives {@code null}, or the reason that the connection cannot be reused */
+    void discardRest(Consumer<Throwable> onDone) {
+        drainer = new RequestBodyDrainer(request, onDone);
+        drainer.run();
+    }
+
+    /** Stops {@link #discardRest}, or returns false if it has not been called. */
+    boolean abortDiscarding() {
+        RequestBodyDrainer started = drainer;
+        if (started != null) {
+            started.abort();
+        }
+        return started != null;
+    }
+
+    void releaseBudget() {
+        if (reader != null) {
+            budget.release(reader.reservedBytes());
+        }
+    }
+}
