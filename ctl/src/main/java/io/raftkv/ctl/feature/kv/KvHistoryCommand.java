@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
                     + " source covers are shown as gaps. This machine needs raftkv-agent and enough disk space for"
                     + " all of the cluster's data.",
             "Deletions caused by an expired TTL or the end of a session are marked. The history does not"
-                    + " record who made a change; 'raftkvctl timeline' shows who deleted many keys.",
+                    + " record who made a change; 'raftkvctl timeline' shows who changed many keys.",
             "Exits with code 3 if a backup could not be read or no node was reachable."
         },
         footer = {
