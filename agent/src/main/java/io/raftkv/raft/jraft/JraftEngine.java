@@ -12,6 +12,7 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.error.RaftError;
+import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
@@ -187,13 +188,16 @@ public final class JraftEngine implements RaftEngine {
                 : null;
         String groupId = JraftOptionsFactory.groupId(options);
         PeerId self = PeerConverter.toEngine(options.self());
-        service = new RaftGroupService(
-                groupId, self, JraftOptionsFactory.nodeOptions(options, log, term, stateMachine, tls), port);
+        NodeOptions nodeOptions = JraftOptionsFactory.nodeOptions(options, log, term, stateMachine, tls);
+        // A sole voter elects itself during the start, which throws if a vote timeout has made it step down.
+        nodeOptions.getRaftOptions().setStepDownWhenVoteTimedout(false);
+        service = new RaftGroupService(groupId, self, nodeOptions, port);
         try {
             node = (NodeImpl) service.start(false);
         } catch (IllegalStateException e) {
             throw new IOException("the Raft engine cannot load its files; see its log lines above for the reason", e);
         }
+        node.getRaftOptions().setStepDownWhenVoteTimedout(true); // Later retries need a pre-vote.
         lock = EngineInternals.field(node, "readLock", Lock.class);
         replicators = EngineInternals.field(node, "replicatorGroup", ReplicatorGroup.class);
         proposals = new DirectAppender(node);

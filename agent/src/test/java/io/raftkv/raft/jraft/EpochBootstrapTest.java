@@ -6,11 +6,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.raft.Await;
 import io.raftkv.raft.EngineRole;
+import io.raftkv.raft.ReplicatedStateMachine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,6 +75,54 @@ final class EpochBootstrapTest {
                 assertThat(next.local("key" + i)).isEqualTo("value" + i);
             }
         }
+    }
+
+    @Test
+    void shouldStartASoleVoterWhoseFirstElectionTimesOut() throws Exception {
+        try (TestCluster cluster = TestCluster.of(1, directory, Duration.ofMillis(100))) {
+            TestMember member = cluster.awaitLeader();
+            member.putNow("old", "value");
+            Await.result(member.engine().snapshot());
+            member.stop();
+            deleteLog(member.dataDirectory());
+            // As after a restore, the log now begins directly after the snapshot.
+            member.refound(2);
+            cluster.awaitLeader();
+            // After the stall, the starting thread races with the timer, and only one order causes the failure.
+            for (int start = 0; start < 12; start++) {
+                member.stop();
+                AtomicBoolean stalled = new AtomicBoolean();
+                member.decorateState(real -> stallingUntilVoteTimeout(real, stalled));
+
+                member.restart(2);
+
+                assertThat(stalled).isTrue();
+                assertThat(cluster.awaitLeader().read("old")).isEqualTo("value");
+            }
+        }
+    }
+
+    /** Stalls the first call from the engine's log thread, for which an election waits. */
+    private static ReplicatedStateMachine stallingUntilVoteTimeout(ReplicatedStateMachine real, AtomicBoolean stalled) {
+        return (ReplicatedStateMachine) Proxy.newProxyInstance(
+                real.getClass().getClassLoader(),
+                new Class<?>[] {ReplicatedStateMachine.class},
+                (proxy, method, arguments) -> {
+                    if (Thread.currentThread().getName().contains("LogManager") && !stalled.getAndSet(true)) {
+                        Await.until(
+                                "the vote has timed out",
+                                () -> Thread.getAllStackTraces().values().stream()
+                                        .anyMatch(stack -> Arrays.stream(stack)
+                                                .map(StackTraceElement::getMethodName)
+                                                .toList()
+                                                .containsAll(List.of("handleVoteTimeout", "getLastLogId"))));
+                    }
+                    try {
+                        return method.invoke(real, arguments);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
     }
 
     @Test

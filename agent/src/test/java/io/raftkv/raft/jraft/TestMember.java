@@ -22,6 +22,7 @@ import io.raftkv.raft.Membership;
 import io.raftkv.raft.PeerAddress;
 import io.raftkv.raft.ProposalResult;
 import io.raftkv.raft.RaftEngine;
+import io.raftkv.raft.ReplicatedStateMachine;
 import io.raftkv.raft.TermAndVote;
 import io.raftkv.rocks.RebuildableKeySpace;
 import io.raftkv.rocks.RocksOptions;
@@ -46,6 +47,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
 
 /**
  * One member of a {@link TestCluster}: an engine over real files, restartable, with the start rules in their simplest
@@ -65,6 +67,7 @@ final class TestMember implements EngineListener {
 
     private Optional<CertificateReloader> tls = Optional.empty();
     private Duration electionTimeout = EngineOptions.DEFAULT_ELECTION_TIMEOUT;
+    private UnaryOperator<ReplicatedStateMachine> stateDecorator = UnaryOperator.identity();
     private RebuildableKeySpace state;
     private SnapshotStore snapshots;
     private RecoveredWal wal;
@@ -92,6 +95,10 @@ final class TestMember implements EngineListener {
 
     void electionTimeout(Duration timeout) {
         electionTimeout = timeout;
+    }
+
+    void decorateState(UnaryOperator<ReplicatedStateMachine> decorator) {
+        stateDecorator = decorator;
     }
 
     void tls(CertificateReloader files) {
@@ -197,7 +204,7 @@ final class TestMember implements EngineListener {
                         0,
                         wal,
                         new LogCompactionPolicy(true, MARGIN_ENTRIES),
-                        replicated,
+                        stateDecorator.apply(replicated),
                         peer -> 0,
                         this),
                 tls,
