@@ -7,6 +7,7 @@ import io.raftkv.node.member.PeerStats;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -85,9 +86,11 @@ final class EventDetector {
         lastContact.keySet().retainAll(ids);
         unreachable.retainAll(ids);
         for (PeerStats peer : peers) {
+            Instant known = lastContact.getOrDefault(peer.id(), now);
+            // A reelected leader still has the contact time from its previous term.
             Instant last = peer.lastContactMillis() == null
-                    ? lastContact.getOrDefault(peer.id(), now)
-                    : now.minusMillis(peer.lastContactMillis());
+                    ? known
+                    : Collections.max(List.of(known, now.minusMillis(peer.lastContactMillis())));
             lastContact.put(peer.id(), last);
             if (hasLasted(last, now) ? unreachable.add(peer.id()) : unreachable.remove(peer.id())) {
                 String code = unreachable.contains(peer.id()) ? HistoryEvent.MEMBER_SILENT : HistoryEvent.MEMBER_BACK;

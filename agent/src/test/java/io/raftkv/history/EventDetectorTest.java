@@ -55,6 +55,12 @@ final class EventDetectorTest {
     }
 
     @Test
+    void shouldNotDateASilenceToBeforeThisNodeBecameLeader() {
+        assertThat(minute(second -> member(second, (second + 600) * 1000L)))
+                .containsExactly(HistoryEvent.of(at(0), HistoryEvent.MEMBER_SILENT, "member", "node2"));
+    }
+
+    @Test
     void shouldReportMemberThatNeverRespondedToThisLeader() {
         assertThat(minute(second -> member(second, null)))
                 .containsExactly(
