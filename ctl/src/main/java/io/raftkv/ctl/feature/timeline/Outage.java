@@ -1,6 +1,7 @@
 package io.raftkv.ctl.feature.timeline;
 
 import io.raftkv.api.history.HistoryEvent;
+import io.raftkv.ctl.service.history.ClusterRebuild;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -149,7 +150,11 @@ final class Outage {
         return now
                 + start.detail("epoch")
                         .filter(epoch -> restored)
-                        .map(epoch -> " in the new epoch " + epoch)
+                        .map(epoch -> (ClusterRebuild.isEarlierEpoch(
+                                                epoch, previousDetail("epoch").orElseThrow())
+                                        ? " in the earlier epoch "
+                                        : " in the new epoch ")
+                                + epoch)
                         .orElse("");
     }
 

@@ -243,7 +243,10 @@ final class TimelineBuilder {
                         null,
                         rebuild.describe())
                 .append(age.isNegative() ? "" : ", in which the last change was " + HumanDuration.format(age) + " old")
-                .append("; its members had been " + String.join(", ", rebuild.members()));
+                .append(
+                        rebuild.rolledBack()
+                                ? "; this was later rolled back"
+                                : "; its members had been " + String.join(", ", rebuild.members()));
     }
 
     private static TimelineEntry entry(LeaderlessPeriod period) {

@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param stateTime the time of the last change that the new epoch inherited
  * @param members the members at that time
  * @param eventsPreserved whether the restore replaced a running cluster, and saved its event log
+ * @param rolledBack whether the node later returned to its previous data
  */
 public record ClusterRebuild(
         Instant time,
@@ -23,7 +24,8 @@ public record ClusterRebuild(
         boolean isRestore,
         Instant stateTime,
         List<String> members,
-        boolean eventsPreserved) {
+        boolean eventsPreserved,
+        boolean rolledBack) {
     /** Returns the rebuilds, oldest first. A node that crashes while it opens an epoch records that epoch twice. */
     public static List<ClusterRebuild> of(List<NodeHistory> histories) {
         Map<String, ClusterRebuild> byEpoch = new HashMap<>();
@@ -41,7 +43,8 @@ public record ClusterRebuild(
                                     isRestore,
                                     Instant.ofEpochMilli(Long.parseLong(stateMillis)),
                                     event.nodeIds("members"),
-                                    Boolean.parseBoolean(event.details().get("events_preserved"))));
+                                    Boolean.parseBoolean(event.details().get("events_preserved")),
+                                    isRolledBack(history, event)));
                 }
             }
         }
@@ -50,9 +53,24 @@ public record ClusterRebuild(
                 .toList();
     }
 
+    private static boolean isRolledBack(NodeHistory history, HistoryEvent opening) {
+        return history.events().stream()
+                .filter(event -> event.code().equals(HistoryEvent.STARTED) && event.timeMillis() > opening.timeMillis())
+                .anyMatch(start -> isEarlierEpoch(
+                        start.details().getOrDefault("epoch", ""),
+                        opening.details().getOrDefault("new_epoch", "")));
+    }
+
+    /** Compares the epochs in two events' details, and returns false if either is unknown. */
+    public static boolean isEarlierEpoch(String epoch, String other) {
+        return epoch.matches("\\d{1,18}")
+                && other.matches("\\d{1,18}")
+                && Long.parseLong(epoch) < Long.parseLong(other);
+    }
+
     /** Returns the period whose records the restore could not bring back. */
     public Optional<EventLogGap> gap() {
-        return isRestore && !eventsPreserved
+        return isRestore && !eventsPreserved && !rolledBack
                 ? Optional.of(new EventLogGap(
                         stateTime.toEpochMilli(),
                         time.toEpochMilli(),

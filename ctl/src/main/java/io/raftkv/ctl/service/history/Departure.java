@@ -24,6 +24,7 @@ public record Departure(String node, Instant time, boolean removed) {
         }
         for (ClusterRebuild rebuild : ClusterRebuild.of(histories)) {
             rebuild.members().stream()
+                    .filter(member -> !rebuild.rolledBack())
                     .filter(member -> rebuild.isRestore() || !member.equals(rebuild.node()))
                     .forEach(member -> departures.add(new Departure(member, rebuild.time(), false)));
         }

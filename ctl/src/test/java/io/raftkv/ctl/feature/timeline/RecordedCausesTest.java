@@ -123,6 +123,27 @@ final class RecordedCausesTest {
     }
 
     @Test
+    void shouldReportNoMissingRecordsAfterARestoreIsRolledBack() {
+        cluster.event("01:00", "node1", HistoryEvent.STARTED, "epoch", "9")
+                .event(
+                        "01:00:01",
+                        "node1",
+                        HistoryEvent.RESTORED,
+                        "new_epoch",
+                        "9",
+                        "state_ms",
+                        "1",
+                        "members",
+                        "node1,node2,")
+                .event("01:05", "node1", HistoryEvent.STARTED, "epoch", "1");
+
+        assertThat(String.join("\n", cluster.reported()))
+                .containsSubsequence("this was later rolled back", "in the earlier epoch 1");
+        assertThat(LostHistory.of(cluster.sources().allHistories(), TimelineFixture.at("00:00")))
+                .isEmpty();
+    }
+
+    @Test
     void shouldNotExpectContactWithARemovedNode() {
         cluster.event("01:00", "node2", HistoryEvent.MEMBER_REMOVED, "member", "node3")
                 .formerMember("node3")
