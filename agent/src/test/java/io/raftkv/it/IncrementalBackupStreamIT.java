@@ -57,7 +57,11 @@ final class IncrementalBackupStreamIT {
 
     @Test
     void shouldServeIncrementalBackupWhileLogIsRetained() throws Exception {
-        cluster.equip(with -> with.set("wal.segment_size", "64KiB").set("wal.compaction_margin", "0"));
+        cluster.equip(with -> {
+            with.set("wal.segment_size", "64KiB").set("wal.compaction_margin", "0");
+            // The hashes are compared across requests, so the node must not write its own events in between.
+            with.setEnvironment("JAVA_OPTS", TestNode.JAVA_OPTS + " -Draftkv.eventLogMillis=86400000");
+        });
         node = cluster.single();
         write("a", 20);
         Path first = cluster.home().resolve("first.tar.gz");
