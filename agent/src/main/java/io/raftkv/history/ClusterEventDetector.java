@@ -7,6 +7,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -14,6 +17,10 @@ import java.util.stream.Collectors;
  * history may be lost with the leader. Not thread-safe.
  */
 final class ClusterEventDetector {
+    private final Function<String, Optional<Instant>> removalTime;
+    /** {@code null} before the first call. */
+    private Instant firstPoll;
+
     private List<String> members = List.of();
     /** {@code null} while the node has a leader. */
     private Instant leaderlessSince;
@@ -22,17 +29,19 @@ final class ClusterEventDetector {
 
     private boolean reported;
 
+    ClusterEventDetector(Function<String, Optional<Instant>> removalTime) {
+        this.removalTime = removalTime;
+    }
+
     /** @param peers the other members */
     List<HistoryEvent> detect(Instant now, boolean hasLeader, List<PeerStats> peers) {
         List<HistoryEvent> events = new ArrayList<>();
         List<String> current = peers.stream().map(PeerStats::id).toList();
-        // A member is listed under its host name until its ID is known, so a changed name alone is not a removal.
-        if (hasLeader && current.size() < members.size()) {
-            members.stream()
-                    .filter(id -> !current.contains(id))
-                    .forEach(id -> events.add(HistoryEvent.of(now, HistoryEvent.MEMBER_REMOVED, "member", id)));
-        }
+        firstPoll = Objects.requireNonNullElse(firstPoll, now);
         if (hasLeader) {
+            members.stream()
+                    .filter(id -> !current.contains(id) && wasRemovedSinceStart(id))
+                    .forEach(id -> events.add(HistoryEvent.of(now, HistoryEvent.MEMBER_REMOVED, "member", id)));
             if (reported) {
                 events.add(HistoryEvent.of(now, HistoryEvent.LEADER_FOUND));
             }
@@ -59,5 +68,10 @@ final class ClusterEventDetector {
                 .map(peer -> peer.id() + ",")
                 .sorted()
                 .collect(Collectors.joining());
+    }
+
+    /** A member also leaves the configuration of a node that replays the log from before that member joined. */
+    private boolean wasRemovedSinceStart(String member) {
+        return removalTime.apply(member).filter(firstPoll::isBefore).isPresent();
     }
 }

@@ -19,13 +19,14 @@ final class EventPoller {
     private final ProblemSampler problemSource;
     private final ProblemDetector problemEvents = new ProblemDetector();
     private final EventDetector nodeEvents;
-    private final ClusterEventDetector clusterEvents = new ClusterEventDetector();
+    private final ClusterEventDetector clusterEvents;
     private final SlowFsyncDetector slowFsyncs = new SlowFsyncDetector();
     private HistogramCounts previousFsyncs = HistogramCounts.NONE;
 
     /** @param earlier the events of previous processes */
     EventPoller(MetricsSampler source, ProblemSampler problemSource, List<HistoryEvent> earlier) {
         this.source = source;
+        this.clusterEvents = new ClusterEventDetector(source.cluster()::removalTime);
         this.problemSource = problemSource;
         this.nodeEvents = new EventDetector(earlier);
     }

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -105,7 +106,7 @@ final class EventDetectorTest {
 
     @Test
     void shouldRecordSilentMembersWhileLeaderlessAndLaterRemovals() {
-        ClusterEventDetector detector = new ClusterEventDetector();
+        ClusterEventDetector detector = new ClusterEventDetector(member -> Optional.of(at(49)));
 
         assertThat(minute(second -> {
                     List<PeerStats> peers = List.of(
@@ -118,6 +119,18 @@ final class EventDetectorTest {
                         HistoryEvent.of(at(10), HistoryEvent.NO_LEADER, "silent", "node3,"),
                         HistoryEvent.of(at(30), HistoryEvent.LEADER_FOUND),
                         HistoryEvent.of(at(50), HistoryEvent.MEMBER_REMOVED, "member", "node3"));
+    }
+
+    @Test
+    void shouldRecordNoRemovalWhileANewNodeReplaysOldConfigurations() {
+        Map<String, Instant> earlierRemovals = Map.of("node2", at(-5));
+        ClusterEventDetector detector =
+                new ClusterEventDetector(member -> Optional.ofNullable(earlierRemovals.get(member)));
+        List<PeerStats> peers = List.of(
+                new PeerStats("node2", null, null, 0, 0, 0, 0, 0), new PeerStats("node3", null, null, 0, 0, 0, 0, 0));
+
+        assertThat(minute(second -> detector.detect(at(second), true, second == 2 ? List.of() : peers)))
+                .isEmpty();
     }
 
     @Test

@@ -15,7 +15,9 @@ import io.raftkv.api.cluster.TransferResponse;
 import io.raftkv.node.member.ClusterService;
 import io.raftkv.node.member.PeerStats;
 import io.raftkv.node.member.TestNodeDescriptions;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -93,5 +95,10 @@ final class FakeCluster implements ClusterService {
         lastRequest = request;
         lastLease = lease;
         return before.get().thenApply(ignored -> response);
+    }
+
+    @Override
+    public Optional<Instant> removalTime(String nodeId) {
+        return Optional.empty();
     }
 }

@@ -12,7 +12,9 @@ import io.raftkv.api.cluster.RemoveResponse;
 import io.raftkv.api.cluster.TransferRequest;
 import io.raftkv.api.cluster.TransferResponse;
 import io.raftkv.node.cluster.LeaseService;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
@@ -36,6 +38,9 @@ public interface ClusterService {
 
     /** Returns statistics for each other member, by ID, from local state and without blocking. */
     List<PeerStats> peers();
+
+    /** Returns the time of a member's removal on the leader's clock, from local state, unless it has joined again. */
+    Optional<Instant> removalTime(String nodeId);
 
     /**
      * @param fromMember whether the sender has the cluster token; only then is the token sent to the URL in the request

@@ -22,6 +22,7 @@ import io.raftkv.raft.PeerProgress;
 import io.raftkv.raft.PeerTraffic;
 import io.raftkv.raft.RaftEngine;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -125,6 +126,11 @@ public final class ClusterView {
                             peerTraffic.heartbeatNanos());
                 })
                 .toList();
+    }
+
+    Optional<Instant> removalTime(String nodeId) {
+        return Optional.ofNullable(directory.contents().tombstones().get(nodeId))
+                .map(tombstone -> Instant.ofEpochMilli(tombstone.value().removedMillis()));
     }
 
     /** Returns the recorded match index of a member that is unreachable or waiting for a snapshot. */

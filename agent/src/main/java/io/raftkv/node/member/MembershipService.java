@@ -17,6 +17,7 @@ import io.raftkv.node.cluster.LeaderTracker;
 import io.raftkv.node.cluster.OperationLeaseService;
 import io.raftkv.node.cluster.ServingGate;
 import io.raftkv.node.fencing.HelloVerifier;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -73,6 +74,11 @@ public final class MembershipService implements ClusterService {
     @Override
     public List<PeerStats> peers() {
         return view.peers();
+    }
+
+    @Override
+    public Optional<Instant> removalTime(String nodeId) {
+        return view.removalTime(nodeId);
     }
 
     @Override

@@ -131,7 +131,7 @@ final class LabIncidentIT {
                 find("kv undo --prefix .*", history) + " --yes",
                 "eva@.*: kv undo --prefix orders/ --since-index \\d+ --until-index \\d+");
         softly.assertThat(operator.keys()).hasSize(200);
-        // A follower served the key history, so that line is later lost with the follower's audit log.
+
         softly.assertThat(ctl("timeline --since " + start))
                 .containsSubsequence("deleted 200 keys", "kv history (data export)", "kv undo")
                 .doesNotContain(": backup");
@@ -158,14 +158,22 @@ final class LabIncidentIT {
         softly.assertThat(duringOutage).contains("ongoing  node1 had no leader and no contact with node2, node3");
 
         String consent = find("--accept-data-loss=[0-9a-f-]+", ctl("recover quorum --dry-run"));
+        Instant recovery = Instant.now();
         scripted(
                 "recover quorum --lost node2,node3 --yes " + consent,
-                "eva@.*: recover quorum .*; restarted node1 in the new epoch \\d+; node1 became leader");
+                "eva@.*: recover quorum .*; restarted node1 in the new epoch \\d+");
+        expect("node1 became leader, replacing node2 .*", recovery, Duration.ZERO);
     }
 
     private void checkTimeline(JsonNode timeline) {
-        JsonNode entries = timeline.path("entries");
-        softly.assertThat(entries.findValuesAsText("text")).hasSameSizeAs(script);
+        // The load starts in the same second as the slow disk, so its line has no fixed position.
+        List<JsonNode> entries = new ArrayList<>();
+        timeline.path("entries").forEach(entries::add);
+        softly.assertThat(entries.removeIf(
+                        entry -> entry.path("text").asText().startsWith("billing at 198.18.79.13 overwrote")))
+                .as("the load is attributed")
+                .isTrue();
+        softly.assertThat(entries).hasSameSizeAs(script);
         for (int i = 0; i < Math.min(script.size(), entries.size()); i++) {
             ExpectedLine expected = script.get(i);
             softly.assertThat(entries.get(i).path("text").asText()).matches(expected.pattern());
