@@ -35,6 +35,8 @@
     <disruptor.version>3.4.4</disruptor.version>
     <dropwizard-metrics.version>4.2.30</dropwizard-metrics.version>
     <errorprone.version>2.42.0</errorprone.version>
+    <etcd-java.version>0.0.24</etcd-java.version>
+    <grpc.version>1.84.1</grpc.version>
     <guava.version>33.4.8-jre</guava.version>
     <jackson.version>2.21.8</jackson.version>
     <jansi.version>3.30.16</jansi.version>
@@ -471,6 +473,7 @@
         <maven.clean.skip>true</maven.clean.skip>
         <maven.antrun.skip>true</maven.antrun.skip>
         <mdep.skip>true</mdep.skip>
+        <protoc.skip>true</protoc.skip>
         <jdeb.skip>true</jdeb.skip>
         <rpm.skip>true</rpm.skip>
         <raftkv.classArchive.skip>true</raftkv.classArchive.skip>

@@ -88,6 +88,22 @@ public final class Authenticator {
         return jwt.caller();
     }
 
+    /** Identifies a caller by the common name of its verified certificate. It fails as {@link #authenticate} does. */
+    public Caller authenticateCertificate(String commonName) throws AuthException {
+        if (jwts.isEmpty()) {
+            return Caller.UNRESTRICTED;
+        }
+        try {
+            return authenticateToken(TokenSecretFormat.certificateHash(commonName));
+        } catch (AuthException e) {
+            throw new AuthException(
+                            e.failure(),
+                            "the client certificate has no valid token. Remedy: raftkvctl token create " + commonName
+                                    + " --certificate, with its grants")
+                    .attributedTo(commonName);
+        }
+    }
+
     private Caller authenticateToken(String sha256) throws AuthException {
         Optional<StoredToken> found = tokenStore.find(sha256);
         if (found.isEmpty()) {

@@ -29,13 +29,16 @@ public final class AccessControl {
     private final Authenticator authenticator;
     private final boolean anonymousAdmin;
     private final OriginCheck originCheck;
+    private final ForwardingAuthenticator mark;
     private final ClientRateLimiter failureLimiter;
 
     public AccessControl(
             Authenticator authenticator,
             boolean anonymousAdmin,
             OriginCheck originCheck,
-            ClientRateLimiter failureLimiter) {
+            ClientRateLimiter failureLimiter,
+            ForwardingAuthenticator mark) {
+        this.mark = mark;
         this.authenticator = authenticator;
         this.anonymousAdmin = anonymousAdmin;
         this.originCheck = originCheck;
@@ -55,23 +58,23 @@ public final class AccessControl {
         if (route.role() == Role.PUBLIC) {
             return;
         }
-        String authorization = exchange.authorization();
+        Credentials credentials = new Credentials(exchange.authorization(), certificateName(exchange));
         long changes = authenticator.changeCount();
-        Caller caller = authenticate(exchange, authorization);
+        Caller caller = authenticate(exchange, credentials);
         if (caller.kind() == CallerKind.TOLERATED) {
             originCheck.check(exchange.method(), exchange.request().getHeaders());
         }
         exchange.caller(caller);
         boolean mayOnlyRead = route.effect() == RouteEffect.READS || route.role() == Role.READ;
         if (authenticator.enabled() && !anonymousAdmin && (mayOnlyRead || exchange.isParked())) {
-            exchange.setAuthRecheck(new AuthRecheck(authorization, caller, changes));
+            exchange.setAuthRecheck(new AuthRecheck(credentials, caller, changes));
         }
         boolean allowed = switch (route.audience()) {
             case ROLE -> caller.hasRole(route.role());
             case PER_KEY ->
                 caller.hasRole(route.role()) || !caller.prefixesOf(route.role()).isEmpty();
             case MEMBERS_TOO -> {
-                exchange.fromMember(authenticator.isMember(authorization));
+                exchange.fromMember(authenticator.isMember(credentials.authorization()));
                 yield caller.hasRole(route.role()) || caller.kind() == CallerKind.CLUSTER_TOKEN;
             }
         };
@@ -85,12 +88,12 @@ public final class AccessControl {
      * a read, and a watch can outlive many token changes.
      */
     private final class AuthRecheck implements BooleanSupplier {
-        private final String authorization;
+        private final Credentials credentials;
         private Caller caller;
         private long changeCount;
 
-        AuthRecheck(String authorization, Caller caller, long changeCount) {
-            this.authorization = authorization;
+        AuthRecheck(Credentials credentials, Caller caller, long changeCount) {
+            this.credentials = credentials;
             this.caller = caller;
             this.changeCount = changeCount;
         }
@@ -102,7 +105,7 @@ public final class AccessControl {
                 return true;
             }
             try {
-                Caller currentCaller = authenticator.authenticate(authorization);
+                Caller currentCaller = credentials.authenticate(authenticator);
                 if (!currentCaller.grants().equals(caller.grants())) {
                     return false;
                 }
@@ -115,19 +118,30 @@ public final class AccessControl {
         }
     }
 
-    private Caller authenticate(Exchange exchange, String authorization) throws AuthException {
+    /** Only the etcd API accepts certificates: from its own port, or as a name that a follower has signed and sent over TLS. */
+    private String certificateName(Exchange exchange) {
+        if (!exchange.protocol().acceptsCertificates() || !exchange.connection().isEncrypted()) {
+            return null;
+        }
+        return exchange.connection()
+                .certificateName()
+                .or(() -> mark.verifiedIdentity(exchange.request().getHeaders()))
+                .orElse(null);
+    }
+
+    private Caller authenticate(Exchange exchange, Credentials credentials) throws AuthException {
         if (!authenticator.enabled()) {
-            return authenticator.authenticate(authorization);
+            return credentials.authenticate(authenticator);
         }
         if (anonymousAdmin) {
-            return authenticateLeniently(authorization);
+            return authenticateLeniently(credentials);
         }
         InetSocketAddress network = network(exchange);
-        if (failureLimiter.isExhausted(network) && authenticator.isExpensiveToVerify(authorization)) {
+        if (failureLimiter.isExhausted(network) && authenticator.isExpensiveToVerify(credentials.authorization())) {
             throw new ApiException(ErrorCode.RATE_LIMITED, "too many failed authentication attempts from this address");
         }
         try {
-            return authenticator.authenticate(authorization);
+            return credentials.authenticate(authenticator);
         } catch (AuthException rejected) {
             failureLimiter.admit(network);
             exchange.caller(rejected.rejectedCaller());
@@ -136,9 +150,9 @@ public final class AccessControl {
     }
 
     /** Treats invalid credentials as absent, because an unsecured node would also have served the request. */
-    private Caller authenticateLeniently(String authorization) {
+    private Caller authenticateLeniently(Credentials credentials) {
         try {
-            Caller caller = authenticator.authenticate(authorization);
+            Caller caller = credentials.authenticate(authenticator);
             return caller.kind() == CallerKind.NONE ? Caller.TOLERATED : caller;
         } catch (AuthException invalid) {
             return Caller.TOLERATED;

@@ -277,6 +277,9 @@ public final class AgentAuditLog {
                 "take_over",
                 "ttl_ms",
                 "datacenter",
+                "max_age_ms",
+                "max_bytes",
+                "revision_above",
                 "level",
                 "logger");
 

@@ -5,16 +5,43 @@ import java.util.Optional;
 import org.eclipse.jetty.http.HttpFields;
 
 /** The conventions in which the agent's APIs differ before a request reaches its endpoint, and after it fails. */
-public sealed interface ApiProtocol permits NativeProtocol, ConsulProtocol {
+public sealed interface ApiProtocol permits NativeProtocol, ConsulProtocol, EtcdProtocol {
     ApiProtocol NATIVE = NativeProtocol.INSTANCE;
 
     /** Returns the protocol of a request's path or a route's template. */
     static ApiProtocol of(String path) {
+        if (path.startsWith(RoutePaths.ETCD_PREFIX)) {
+            return EtcdProtocol.INSTANCE;
+        }
         return ConsulProtocol.handles(path) ? ConsulProtocol.INSTANCE : NATIVE;
     }
 
     /** Returns the request's credentials in the form of an {@code Authorization} header, or {@code null} if it has none. */
     String authorization(HttpFields headers, String query);
+
+    /** Returns whether a client certificate can take the place of a token. */
+    default boolean acceptsCertificates() {
+        return false;
+    }
+
+    /** Returns whether this protocol's routes exist on the request's port. */
+    default boolean isServedTo(Exchange exchange) {
+        return true;
+    }
+
+    default BodySizeLimit bodyLimit(Route route, BodySizeLimit configured) {
+        return configured;
+    }
+
+    /** Returns whether followers may forward a route's writes in batches: they change one key or session. */
+    default boolean isBatchable(Route route) {
+        return route.hasPathVariable() || route.template().equals(RoutePaths.SESSIONS);
+    }
+
+    /** Returns the trailers that end a successful response. */
+    default Optional<HttpFields> trailers(Exchange exchange) {
+        return Optional.empty();
+    }
 
     /** Returns the location to which a request is redirected instead of being routed. */
     Optional<String> redirect(String method, RawRequestTarget target);

@@ -24,10 +24,7 @@ final class BatchResponseReader implements Response.Listener {
 
     @Override
     public void onContent(Response response, ByteBuffer content) {
-        unread = ByteBuffer.allocate(unread.remaining() + content.remaining())
-                .put(unread)
-                .put(content)
-                .flip();
+        append(content);
         try {
             if (response.getStatus() != HttpStatus.OK_200) {
                 Check.argument(unread.remaining() <= ERROR_BYTES_MAX, "the error response is too large");
@@ -40,6 +37,18 @@ final class BatchResponseReader implements Response.Listener {
         } catch (IllegalArgumentException malformed) {
             response.abort(malformed);
         }
+    }
+
+    /** Grows the buffer geometrically, because one response may arrive in hundreds of parts. */
+    private void append(ByteBuffer content) {
+        if (BufferUtil.space(unread) < content.remaining()) {
+            unread = ByteBuffer.allocate(2 * unread.remaining() + content.remaining())
+                    .put(unread)
+                    .flip();
+        }
+        int start = unread.position();
+        int end = unread.limit();
+        unread.limit(end + content.remaining()).position(end).put(content).position(start);
     }
 
     @Override

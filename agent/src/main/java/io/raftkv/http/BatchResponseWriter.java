@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.server.Response;
-import org.eclipse.jetty.util.BufferUtil;
 import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.util.thread.Invocable.InvocationType;
 
@@ -35,29 +34,11 @@ final class BatchResponseWriter {
 
     /** Returns the response for the request at this position. Its body must be written in one piece. */
     Response responseAt(int position) {
-        return new Response.Wrapper(batch.request(), stream) {
-            private final HttpFields.Mutable headers = HttpFields.build();
-            private int status;
-
+        return new BufferedResponse(batch.request(), stream) {
             @Override
-            public int getStatus() {
-                return status;
-            }
-
-            @Override
-            public void setStatus(int code) {
-                status = code;
-            }
-
-            @Override
-            public HttpFields.Mutable getHeaders() {
-                return headers;
-            }
-
-            @Override
-            public void write(boolean last, ByteBuffer content, Callback callback) {
-                HttpFields relayed = PendingForward.relayedHeaders(headers);
-                add(new Part(new ForwardedResponse(position, status, relayed, BufferUtil.toArray(content)), callback));
+            void onComplete(byte[] body, Callback callback) {
+                HttpFields relayed = PendingForward.relayedHeaders(getHeaders());
+                add(new Part(new ForwardedResponse(position, getStatus(), relayed, body), callback));
             }
         };
     }

@@ -89,7 +89,8 @@ final class BodyReader implements Runnable, Invocable {
             return;
         }
         if (request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING)
-                && !((RawTargetConnection) request.getConnectionMetaData().getConnection()).isLastChunkSeen()) {
+                && request.getConnectionMetaData().getConnection() instanceof RawTargetConnection http
+                && !http.isLastChunkSeen()) {
             onFailure.accept(new EOFException("the body ended before its last chunk"));
             return;
         }

@@ -5,4 +5,4 @@ package io.raftkv.http;
  *
  * @param reason the text that follows "the most that" in the error message
  */
-record BodySizeLimit(long bytes, String reason) {}
+public record BodySizeLimit(long bytes, String reason) {}

@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Streams a JSON response of any size. A chunk is produced only after the previous chunk has been written, so a slow
+ * Streams a response of any size. A chunk is produced only after the previous chunk has been written, so a slow
  * client occupies one chunk of the response budget and no thread. After a failure, the connection is closed without
  * the terminating chunk, which marks the response as incomplete (RFC 9112, section 8).
  */
@@ -52,9 +52,9 @@ public final class ChunkedResponse {
     }
 
     /** Starts the response. The extra header is omitted if an error is sent instead. */
-    public void start(ResponseChunk first, HttpField extraHeader) {
+    public void start(ResponseChunk first, HttpField contentType, HttpField extraHeader) {
         if (tryReserve(first)) {
-            response = exchange.response().stream(Exchange.JSON);
+            response = exchange.response().stream(contentType);
         } else {
             exchange.error(ErrorCode.OVERLOADED, ResponseWriter.BUDGET_EXHAUSTED, null);
         }

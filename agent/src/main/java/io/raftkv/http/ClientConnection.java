@@ -1,31 +1,63 @@
 package io.raftkv.http;
 
 import java.net.InetSocketAddress;
+import java.util.Optional;
 import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.io.ssl.SslConnection;
 import org.eclipse.jetty.server.Request;
 
-/** One request's use of its HTTP/1.1 connection. */
+/** One request's use of its connection. */
 public final class ClientConnection {
     private final Request request;
+    /** {@code null} for HTTP/1.1. */
+    private final MultiplexedRequest stream;
 
     /** The connection's idle timeout before a wait or large response changed it, or 0 if unchanged. */
     private long savedIdleTimeoutMillis;
 
     ClientConnection(Request request) {
         this.request = request;
+        this.stream = Request.as(request, MultiplexedRequest.class);
     }
 
-    RawTargetConnection http() {
+    private RawTargetConnection http() {
         return (RawTargetConnection) request.getConnectionMetaData().getConnection();
     }
 
     public ClientSocket socket() {
-        return http().socket();
+        return stream == null ? http().socket() : ClientSocket.of(endPoint());
+    }
+
+    String target() {
+        return stream == null ? http().target() : request.getHttpURI().getPathQuery();
+    }
+
+    public boolean isMultiplexed() {
+        return stream != null;
+    }
+
+    boolean isEncrypted() {
+        return endPoint() instanceof SslConnection.SslEndPoint;
+    }
+
+    Optional<String> certificateName() {
+        return stream == null ? Optional.empty() : stream.certificateName();
+    }
+
+    /** Frees memory that a connection does not need while its only request waits. */
+    void shrink() {
+        if (stream == null) {
+            http().disableHeaderCache();
+        }
     }
 
     /** Runs a task on the connection's thread. */
     void execute(Runnable task) {
-        http().execute(task);
+        if (stream == null) {
+            http().execute(task);
+        } else {
+            socket().execute(task);
+        }
     }
 
     /**
@@ -35,13 +67,16 @@ public final class ClientConnection {
      * @return the previous timeout; restore it before the response ends, because the connection may be reused
      */
     public long setIdleTimeout(long millis) {
-        EndPoint connection = request.getConnectionMetaData().getConnection().getEndPoint();
+        EndPoint connection = endPoint();
         long before = connection.getIdleTimeout();
         connection.setIdleTimeout(millis);
         return before;
     }
 
     void setIdleTimeoutUntilComplete(long millis) {
+        if (stream != null) {
+            return; // each stream has its own idle timeout
+        }
         long before = setIdleTimeout(millis);
         if (savedIdleTimeoutMillis == 0) {
             savedIdleTimeoutMillis = before;
@@ -54,14 +89,22 @@ public final class ClientConnection {
         }
     }
 
-    /** Closes the connection of a client that has stopped reading. */
+    /** Drops a client that has stopped reading. Its other streams continue, unless the whole socket is blocked. */
     public void disconnect() {
-        request.getConnectionMetaData().getConnection().getEndPoint().close();
+        if (stream == null || socket().getWriteFlusher().isPending()) {
+            endPoint().close();
+        } else {
+            stream.reset();
+        }
     }
 
     String remoteAddress() {
         return request.getConnectionMetaData().getRemoteSocketAddress() instanceof InetSocketAddress address
                 ? address.getAddress().getHostAddress()
                 : "";
+    }
+
+    private EndPoint endPoint() {
+        return request.getConnectionMetaData().getConnection().getEndPoint();
     }
 }

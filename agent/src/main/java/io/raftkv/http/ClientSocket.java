@@ -61,7 +61,7 @@ public final class ClientSocket extends SocketChannelEndPoint {
     }
 
     /** Returns the socket underlying an endpoint, unwrapping TLS if necessary. */
-    static ClientSocket of(EndPoint endPoint) {
+    public static ClientSocket of(EndPoint endPoint) {
         EndPoint socket = endPoint;
         while (socket instanceof EndPoint.Wrapper wrapper) {
             socket = wrapper.unwrap();

@@ -62,7 +62,7 @@ public final class ConnectionLimiter implements Connection.Listener {
     }
 
     private int count() {
-        return sockets.size() - inFlight.parked();
+        return Math.max(0, sockets.size() - inFlight.parked());
     }
 
     /**

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.eclipse.jetty.http.HttpField;
+import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.PreEncodedHttpField;
 import org.eclipse.jetty.server.Request;
@@ -57,6 +58,7 @@ public final class Exchange {
     private String authorization;
     private BooleanSupplier authRecheck;
     private QueryParameters parameters;
+    private volatile Consumer<HttpFields> relayListener;
     private volatile boolean parked;
     private volatile boolean readOnly;
     private volatile RetryableConditionalWrite waiting;
@@ -216,6 +218,17 @@ public final class Exchange {
     /** See {@link RetryableConditionalWrite#continueWaiting}. */
     public boolean continueWaiting() {
         return waiting != null && waiting.continueWaiting();
+    }
+
+    /** @param listener receives the leader's response headers before the client does, if this request is forwarded */
+    public void onRelayed(Consumer<HttpFields> listener) {
+        relayListener = listener;
+    }
+
+    void notifyRelayed(HttpFields headers) {
+        if (relayListener != null) {
+            relayListener.accept(headers);
+        }
     }
 
     /** Restarts the timeouts for finding the leader and receiving its response. */

@@ -107,6 +107,7 @@ public final class ExchangeResponse implements Callback {
         // Blocking is safe: backups are the only audited streams, and they run on their own threads.
         context.recorder().audit(exchange, 200, Exchange.EMPTY).ifPresent(CompletableFuture::join);
         setHeaders(contentType, null);
+        exchange.protocol().trailers(exchange).ifPresent(writer::trailers);
         return writer.stream();
     }
 
@@ -127,6 +128,9 @@ public final class ExchangeResponse implements Callback {
                 return;
             }
             setHeaders(contentType, extraHeader);
+            if (status == 200) {
+                exchange.protocol().trailers(exchange).ifPresent(writer::trailers);
+            }
             if (ResponseWriter.weight(content) > 0) {
                 // A buffered response gets a shorter timeout than an idle connection between requests.
                 exchange.connection().setIdleTimeoutUntilComplete(ResponseWriter.WRITE_TIMEOUT.toMillis());
@@ -163,6 +167,7 @@ public final class ExchangeResponse implements Callback {
         translated.ifPresent(error -> {
             untranslatedStatus = status;
             setHeaders(error.contentType(), error.status() == status ? extraHeader : null);
+            error.headers().forEach(writer::header);
             writer.send(error.status(), error.body(), 0, this);
         });
         return translated.isPresent();

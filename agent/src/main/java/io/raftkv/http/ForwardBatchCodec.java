@@ -17,7 +17,7 @@ import org.eclipse.jetty.http.HttpStatus;
 final class ForwardBatchCodec {
     static final int REQUESTS_MAX = 128;
     static final int HEADERS_MAX = 32;
-    private static final int RESPONSE_BYTES_MAX = 1 << 20;
+    private static final int RESPONSE_BYTES_MAX = 16 << 20;
     private static final int INITIAL_CAPACITY = 4096;
 
     private ByteBuffer out = ByteBuffer.allocate(INITIAL_CAPACITY);

@@ -7,6 +7,7 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.eclipse.jetty.http.HttpFields;
@@ -19,20 +20,24 @@ import org.eclipse.jetty.http.HttpFields;
 public final class ForwardingAuthenticator {
     static final String HEADER = "X-Raftkv-Forwarded";
 
+    static final String IDENTITY_HEADER = "X-Raftkv-Identity";
     static final String UNVERIFIED = "1";
     private static final String ALGORITHM = "HmacSHA256";
     private static final String PURPOSE = "raftkv forwarded request, version 1";
 
+    private static final String IDENTITY_PURPOSE = "raftkv forwarded identity, version 1: ";
+
+    private final List<Secret> clusterTokens;
     private final List<String> proofs;
 
-    private ForwardingAuthenticator(List<String> proofs) {
-        this.proofs = proofs;
+    private ForwardingAuthenticator(List<Secret> clusterTokens) {
+        this.clusterTokens = List.copyOf(clusterTokens);
+        this.proofs = clusterTokens.stream().map(token -> mac(token, PURPOSE)).toList();
     }
 
     /** @param clusterTokens the members' shared tokens, the active one first; if empty, no mark can be verified */
     public static ForwardingAuthenticator of(List<Secret> clusterTokens) {
-        return new ForwardingAuthenticator(
-                clusterTokens.stream().map(ForwardingAuthenticator::proof).toList());
+        return new ForwardingAuthenticator(clusterTokens);
     }
 
     /** Returns the header value for requests that this node forwards. */
@@ -60,11 +65,35 @@ public final class ForwardingAuthenticator {
                                 proof.getBytes(StandardCharsets.UTF_8), sent.getBytes(StandardCharsets.UTF_8)));
     }
 
-    private static String proof(Secret clusterToken) {
+    /** Signs the name in a client's certificate. The result is a credential, so it must be sent only over TLS. */
+    Optional<String> signIdentity(String name) {
+        return clusterTokens.stream().findFirst().map(token -> signedIdentity(token, name));
+    }
+
+    /** Returns the certificate name that a member has signed, if there is one. */
+    Optional<String> verifiedIdentity(HttpFields headers) {
+        String sent = headers.get(IDENTITY_HEADER);
+        if (sent == null) {
+            return Optional.empty();
+        }
+        String name = sent.substring(sent.indexOf(' ') + 1);
+        return clusterTokens.stream()
+                .filter(token -> MessageDigest.isEqual(
+                        signedIdentity(token, name).getBytes(StandardCharsets.UTF_8),
+                        sent.getBytes(StandardCharsets.UTF_8)))
+                .findFirst()
+                .map(token -> name);
+    }
+
+    private static String signedIdentity(Secret clusterToken, String name) {
+        return mac(clusterToken, IDENTITY_PURPOSE + name) + " " + name;
+    }
+
+    private static String mac(Secret clusterToken, String text) {
         try {
             Mac mac = Mac.getInstance(ALGORITHM);
             mac.init(new SecretKeySpec(clusterToken.value().getBytes(StandardCharsets.UTF_8), ALGORITHM));
-            return HexFormat.of().formatHex(mac.doFinal(PURPOSE.getBytes(StandardCharsets.UTF_8)));
+            return HexFormat.of().formatHex(mac.doFinal(text.getBytes(StandardCharsets.UTF_8)));
         } catch (GeneralSecurityException e) {
             throw new InvariantViolation("unavailable algorithm: " + ALGORITHM, e);
         }

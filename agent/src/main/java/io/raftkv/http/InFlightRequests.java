@@ -22,6 +22,8 @@ public final class InFlightRequests {
     private final Set<Exchange> parked = ConcurrentHashMap.newKeySet();
     private final Duration timeout;
     private final int parkedMax;
+    /** Watches that share a parked exchange. */
+    private final AtomicInteger multiplexedWatches = new AtomicInteger();
 
     /** @param parkedMax {@code watch.max_streams} */
     public InFlightRequests(Duration timeout, int parkedMax) {
@@ -31,14 +33,28 @@ public final class InFlightRequests {
 
     /** @throws ApiException OVERLOADED */
     synchronized void park(Exchange exchange) {
-        if (parked.size() >= parkedMax) {
+        requireParkingSpace();
+        parked.add(exchange);
+        remove(exchange);
+        exchange.park();
+    }
+
+    /** @throws ApiException OVERLOADED */
+    public synchronized void addMultiplexedWatch() {
+        requireParkingSpace();
+        multiplexedWatches.incrementAndGet();
+    }
+
+    public void removeMultiplexedWatch() {
+        multiplexedWatches.decrementAndGet();
+    }
+
+    private void requireParkingSpace() {
+        if (parked.size() + multiplexedWatches.get() >= parkedMax) {
             throw new ApiException(
                     ErrorCode.OVERLOADED,
                     "more than watch.max_streams = " + parkedMax + " watches and waiting requests");
         }
-        parked.add(exchange);
-        remove(exchange);
-        exchange.park();
     }
 
     public int parked() {

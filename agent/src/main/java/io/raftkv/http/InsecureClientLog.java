@@ -83,7 +83,8 @@ public final class InsecureClientLog implements SslHandshakeListener {
         if (!enabled) {
             return;
         }
-        InetAddress address = addressOf(exchange.connection().http().getRemoteSocketAddress());
+        InetAddress address =
+                addressOf(exchange.request().getConnectionMetaData().getRemoteSocketAddress());
         if (exchange.route().template().equals(RoutePaths.HELLO)
                 || exchange.route().template().equals(EventRecords.SUBMIT_PATH)) {
             if (address != null && agents.size() < AGENTS_MAX) {
@@ -91,7 +92,7 @@ public final class InsecureClientLog implements SslHandshakeListener {
             }
             return;
         }
-        boolean plain = tlsMigrating && !exchange.connection().http().isEncrypted();
+        boolean plain = tlsMigrating && !exchange.connection().isEncrypted();
         Caller caller = exchange.caller();
         boolean anonymous = caller.kind() == CallerKind.TOLERATED;
         if (!(plain || anonymous)

@@ -39,6 +39,14 @@ public final class JettyTls {
                 new JettyTls(new CertificateReloader(files.get()), config.tls().clientAuth()));
     }
 
+    /** Returns the settings of an etcd port that requires certificates from its own CAs. */
+    static Optional<JettyTls> ofEtcd(AgentConfig config) throws IOException {
+        Optional<PortTlsFiles> files = PortTlsFilesResolver.etcd(config);
+        return files.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new JettyTls(new CertificateReloader(files.get()), true));
+    }
+
     CertificateReloader files() {
         return files;
     }

@@ -105,7 +105,11 @@ public final class LeaderClient implements AutoCloseable {
      */
     void send(Exchange exchange, String leaderHttp, Runnable onNoEffect) {
         String url = calls.resolveRecordedUrl(leaderHttp);
-        PendingForward forward = new PendingForward(exchange, url, proofFor(url), onNoEffect);
+        Optional<String> identity = exchange.connection()
+                .certificateName()
+                .filter(name -> url.startsWith("https://"))
+                .flatMap(mark::signIdentity);
+        PendingForward forward = new PendingForward(exchange, url, proofFor(url), identity, onNoEffect);
         ForwardBatcher batcher = batchers.computeIfAbsent(url, unused -> new ForwardBatcher(this::sendBatch));
         if (batcher.accepts(forward)) {
             batcher.add(forward);

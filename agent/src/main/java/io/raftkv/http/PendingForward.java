@@ -50,15 +50,17 @@ final class PendingForward {
     /**
      * @param proof the value that authenticates this node. It is empty if no secrets may be sent, in which case the
      *     leader accepts anonymous requests and this node has already authorized the client.
+     * @param identity the signed name of the client's certificate
      * @param onNoEffect called if the target is unreachable, drained or not the leader
      */
-    PendingForward(Exchange exchange, String url, Optional<String> proof, Runnable onNoEffect) {
+    PendingForward(
+            Exchange exchange, String url, Optional<String> proof, Optional<String> identity, Runnable onNoEffect) {
         this.exchange = exchange;
         this.socket = exchange.connection().socket();
         this.url = url;
         this.onNoEffect = onNoEffect;
         this.request = new ForwardedRequest(
-                exchange.method(), pathAndQuery(exchange), headers(exchange, proof), exchange.body());
+                exchange.method(), pathAndQuery(exchange), headers(exchange, proof, identity), exchange.body());
     }
 
     Exchange exchange() {
@@ -108,6 +110,7 @@ final class PendingForward {
             reset();
             onNoEffect.run();
         } else if (status != ErrorCode.CONDITION_FAILED.httpStatus() || !exchange.continueWaiting()) {
+            exchange.notifyRelayed(headers);
             relayedHeaders(headers).forEach(exchange.response()::header);
             exchange.respond(status, null, body);
         }
@@ -169,7 +172,7 @@ final class PendingForward {
         return path + exchange.protocol().forwardedQuery(exchange);
     }
 
-    private static HttpFields headers(Exchange exchange, Optional<String> proof) {
+    private static HttpFields headers(Exchange exchange, Optional<String> proof, Optional<String> identity) {
         HttpFields.Mutable headers = HttpFields.build();
         for (HttpHeader header : FORWARDED_HEADERS) {
             for (String value : exchange.request().getHeaders().getValuesList(header)) {
@@ -184,6 +187,7 @@ final class PendingForward {
         }
         headers.add(Exchange.REQUEST_ID, exchange.requestId());
         headers.add(ForwardingAuthenticator.HEADER, proof.orElse(ForwardingAuthenticator.UNVERIFIED));
+        identity.ifPresent(signed -> headers.add(ForwardingAuthenticator.IDENTITY_HEADER, signed));
         if (proof.isPresent() && exchange.authorization() != null) {
             headers.add(HttpHeader.AUTHORIZATION, exchange.authorization());
         }

@@ -27,18 +27,21 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Reloads the TLS certificates of the HTTP and Raft ports and reports their status. */
+/** Reloads the TLS certificates of all ports and reports their status. */
 public final class PortCertificateMonitor implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     private final Optional<JettyTls> http;
+    private final Optional<JettyTls> etcd;
     private final Optional<CertificateReloader> raft;
     private final List<CertificateReloader> reloaders;
     /** A dedicated thread, because the file system may hang. It is not started without TLS. */
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory("certificates"));
 
-    private PortCertificateMonitor(Optional<JettyTls> http, Optional<CertificateReloader> raft) {
+    private PortCertificateMonitor(
+            Optional<JettyTls> http, Optional<CertificateReloader> raft, Optional<JettyTls> etcd) {
+        this.etcd = etcd;
         this.http = http;
         this.raft = raft;
         this.reloaders =
@@ -47,9 +50,10 @@ public final class PortCertificateMonitor implements AutoCloseable {
 
     /** @throws IOException if a port's TLS files are unusable */
     public static PortCertificateMonitor watch(AgentConfig config) throws IOException {
-        PortCertificateMonitor ports = new PortCertificateMonitor(JettyTls.of(config), forRaftPort(config));
+        PortCertificateMonitor ports =
+                new PortCertificateMonitor(JettyTls.of(config), forRaftPort(config), JettyTls.ofEtcd(config));
         long millis = POLL_INTERVAL.toMillis();
-        for (CertificateReloader port : ports.reloaders) {
+        for (CertificateReloader port : ports.withEtcdPort().toList()) {
             ports.thread.scheduleWithFixedDelay(port::reloadIfChanged, millis, millis, TimeUnit.MILLISECONDS);
         }
         return ports;
@@ -64,6 +68,15 @@ public final class PortCertificateMonitor implements AutoCloseable {
         return http;
     }
 
+    public Optional<JettyTls> etcd() {
+        return etcd.or(this::http);
+    }
+
+    /** The etcd port presents the HTTP port's certificate, so it is not reported as another certificate in use. */
+    private Stream<CertificateReloader> withEtcdPort() {
+        return Stream.concat(reloaders.stream(), etcd.map(JettyTls::files).stream());
+    }
+
     /** Returns the Raft port's certificate reloader. */
     public Optional<CertificateReloader> raft() {
         return raft;
@@ -71,7 +84,7 @@ public final class PortCertificateMonitor implements AutoCloseable {
 
     /** Returns the problems for {@code /health}. Ports that share files report a single problem. */
     public List<HealthProblem> problems() {
-        return reloaders.stream()
+        return withEtcdPort()
                 .flatMap(port -> port.problem().stream())
                 .distinct()
                 .map(reason -> new HealthProblem(

@@ -1,6 +1,7 @@
 package io.raftkv.http;
 
 import org.eclipse.jetty.http.HttpField;
+import org.eclipse.jetty.http.HttpFields;
 
 /** An error in the form that the clients of an {@link ApiProtocol} expect. */
 public interface ProtocolError {
@@ -9,4 +10,8 @@ public interface ProtocolError {
     HttpField contentType();
 
     byte[] body();
+
+    default HttpFields headers() {
+        return HttpFields.EMPTY;
+    }
 }

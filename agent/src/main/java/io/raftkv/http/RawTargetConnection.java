@@ -6,7 +6,6 @@ import org.eclipse.jetty.http.HttpCompliance;
 import org.eclipse.jetty.http.HttpParser;
 import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.io.EndPoint;
-import org.eclipse.jetty.io.ssl.SslConnection;
 import org.eclipse.jetty.server.Connector;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.internal.HttpConnection;
@@ -56,10 +55,6 @@ public final class RawTargetConnection extends HttpConnection {
      */
     void disableHeaderCache() {
         getParser().setHeaderCacheSize(0);
-    }
-
-    boolean isEncrypted() {
-        return getEndPoint() instanceof SslConnection.SslEndPoint;
     }
 
     /** Returns the current request's target exactly as sent. */

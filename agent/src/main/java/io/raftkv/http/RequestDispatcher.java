@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BiConsumer;
 import org.eclipse.jetty.http.HttpField;
+import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
@@ -76,6 +78,22 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking {
         }
     }
 
+    /** See {@link StreamMessageDispatcher}. */
+    public void serveMessage(
+            Exchange stream, Response response, String path, byte[] body, BiConsumer<HttpFields, byte[]> onResponse) {
+        Request carrier = stream.request();
+        accept(
+                new BatchedRequest(carrier, new ForwardedRequest("POST", path, carrier.getHeaders(), body)),
+                new BufferedResponse(carrier, response) {
+                    @Override
+                    void onComplete(byte[] content, Callback callback) {
+                        onResponse.accept(getHeaders(), content);
+                        callback.succeeded();
+                    }
+                },
+                Callback.NOOP);
+    }
+
     private void accept(Request request, Response response, Callback callback) {
         String requestId = requestIdGenerator.resolve(request.getHeaders().get(Exchange.REQUEST_ID));
         Exchange exchange = new Exchange(context, request, response, callback, requestId);
@@ -100,7 +118,7 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking {
         exchange.target(RawRequestTarget.parse(
                 exchange.request() instanceof BatchedRequest batched
                         ? batched.target()
-                        : exchange.connection().http().target()));
+                        : exchange.connection().target()));
         Route route = route(exchange);
         if (route == null) {
             return;
@@ -122,7 +140,12 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking {
         }
         if (route.body()) {
             exchange.requestBody()
-                    .read(exchange.isParked() ? waitingBodyLimit : bodyLimit, () -> serve(exchange), exchange::fail);
+                    .read(
+                            exchange.isParked()
+                                    ? waitingBodyLimit
+                                    : exchange.protocol().bodyLimit(route, bodyLimit),
+                            () -> serve(exchange),
+                            exchange::fail);
         } else {
             serve(exchange);
         }
@@ -135,7 +158,7 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking {
             return null;
         }
         Map<String, Route> methods = table.routesFor(exchange.target().path());
-        if (methods == null) {
+        if (methods == null || !exchange.protocol().isServedTo(exchange)) {
             exchange.error(
                     ErrorCode.UNKNOWN_PATH,
                     "there is no such path; api.md in the documentation of raftkv-agent lists all routes",

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -31,6 +32,8 @@ public final class RequestRecorder {
 
     // Populated before the server starts and read-only afterward.
     private final Map<Route, RouteMeter> meters = new IdentityHashMap<>();
+    /** The series of the etcd API appear on first use, because most clusters never use it. */
+    private final Map<String, RouteMeter> etcdMeters = new ConcurrentHashMap<>();
 
     /** @param audit {@code null} for none */
     public RequestRecorder(
@@ -53,7 +56,9 @@ public final class RequestRecorder {
             AccessLog.enable();
         }
         for (Route route : routes) {
-            meters.put(route, metrics.route(route.method(), route.template()));
+            if (!route.template().startsWith(RoutePaths.ETCD_PREFIX)) {
+                meters.put(route, metrics.route(route.method(), route.template()));
+            }
         }
     }
 
@@ -73,7 +78,7 @@ public final class RequestRecorder {
             writeFailureDetector.record(exchange.response().nativeStatus());
         }
         long nanos = System.nanoTime() - exchange.startNanos();
-        RouteMeter meter = exchange.route() == null ? metrics.unmatched() : meters.get(exchange.route());
+        RouteMeter meter = exchange.route() == null ? metrics.unmatched() : meterOf(route);
         if (exchange.isParked()) {
             meter.finished(exchange.response().nativeStatus());
         } else {
@@ -83,7 +88,7 @@ public final class RequestRecorder {
                     exchange.body().length,
                     exchange.response().bytes());
         }
-        if (exchange.response().status() >= 400
+        if (exchange.response().nativeStatus() >= 400
                 && !ForwardingAuthenticator.isPresentIn(exchange.request().getHeaders())) {
             usage.recordResponse(
                     exchange.response().nativeStatus(),
@@ -95,6 +100,13 @@ public final class RequestRecorder {
         if (accessLog) {
             AccessLog.write(exchange, nanos);
         }
+    }
+
+    private RouteMeter meterOf(Route route) {
+        RouteMeter meter = meters.get(route);
+        return meter != null
+                ? meter
+                : etcdMeters.computeIfAbsent(route.template(), template -> metrics.route(route.method(), template));
     }
 
     /** Records a request that was rejected before reaching its endpoint. */

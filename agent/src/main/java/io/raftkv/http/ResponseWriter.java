@@ -3,6 +3,7 @@ package io.raftkv.http;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import org.eclipse.jetty.http.HttpField;
+import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
@@ -43,6 +44,10 @@ final class ResponseWriter {
 
     void header(HttpField field) {
         response.getHeaders().put(field);
+    }
+
+    void trailers(HttpFields fields) {
+        response.setTrailersSupplier(() -> fields);
     }
 
     String header(HttpHeader header) {

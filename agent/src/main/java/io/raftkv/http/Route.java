@@ -95,11 +95,10 @@ public record Route(
     }
 
     /**
-     * Returns whether followers may forward this route in batches: it writes one key or session, so its response is
-     * small.
+     * Returns whether followers may forward this route in batches.
      */
     boolean isBatchable() {
-        return effect == RouteEffect.WRITES && isData() && (hasPathVariable() || template.equals(RoutePaths.SESSIONS));
+        return effect == RouteEffect.WRITES && isData() && protocol().isBatchable(this);
     }
 
     public ApiProtocol protocol() {

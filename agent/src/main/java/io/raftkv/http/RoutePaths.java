@@ -11,5 +11,8 @@ public final class RoutePaths {
     public static final String WATCH = "/watch";
     public static final String SESSIONS = "/sessions";
 
+    public static final String ETCD_PREFIX = "/etcdserverpb.";
+    public static final String ETCD_AUTHENTICATE = ETCD_PREFIX + "Auth/Authenticate";
+
     private RoutePaths() {}
 }

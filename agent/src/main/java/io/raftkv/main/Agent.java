@@ -6,6 +6,7 @@ import io.raftkv.auth.Authenticator;
 import io.raftkv.auth.JwtCodec;
 import io.raftkv.auth.TokenLookup;
 import io.raftkv.config.AgentConfig;
+import io.raftkv.config.EtcdConfig;
 import io.raftkv.config.LoadedConfig;
 import io.raftkv.config.MemoryBudget;
 import io.raftkv.config.Secret;
@@ -163,6 +164,7 @@ final class Agent {
                         node.keyValues(),
                         node.sessions(),
                         node.consul(),
+                        node.revisions(),
                         node.cluster(),
                         node.leases(),
                         node.records(),
@@ -275,7 +277,8 @@ final class Agent {
                 identity.epoch(),
                 identity.instanceId(),
                 BootIdCodec.of(identity.bootCounter(), new SecureRandom().nextLong()),
-                build.version());
+                build.version(),
+                config.etcd().map(EtcdConfig::advertiseUrl).orElse(null));
     }
 
     private static RebuildableKeySpace state(AgentConfig config, Disk disk, PreparedNode prepared)

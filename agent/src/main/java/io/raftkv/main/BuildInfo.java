@@ -67,6 +67,6 @@ record BuildInfo(String version, String revision) {
     AgentBinaryInfo formats() {
         Map<String, Integer> writable = new HashMap<>(FORMATS);
         writable.put(TokenApi.FORMAT, TokenApi.FORMAT_VERSION);
-        return new AgentBinaryInfo(version, revision, writable, OLDEST_READABLE_FORMATS, AgentFormats.WITH_CONSUL);
+        return new AgentBinaryInfo(version, revision, writable, OLDEST_READABLE_FORMATS, AgentFormats.WITH_HISTORY);
     }
 }

@@ -95,6 +95,10 @@ public enum MetricsCatalog {
             "raftkv_consul_tombstones",
             GAUGE,
             "Deletion records kept for the indexes of the Consul API. The leader prunes them above 100,000."),
+    REVISIONS_ENABLED("raftkv_revisions_enabled", GAUGE, "1 if the revision history is enabled, otherwise 0."),
+    REVISIONS_CHANGES("raftkv_revisions_changes", GAUGE, "Changes in the revision history."),
+    REVISIONS_BYTES("raftkv_revisions_bytes", GAUGE, "Uncompressed size of the revision history."),
+    REVISIONS_MAX_BYTES("raftkv_revisions_max_bytes", GAUGE, "Size above which the oldest changes are pruned."),
 
     AUDIT_ENTRIES("raftkv_audit_entries_total", COUNTER, "Lines written to the audit log."),
     AUDIT_ERRORS("raftkv_audit_errors_total", COUNTER, "Lines that could not be written to the audit log or fsynced."),

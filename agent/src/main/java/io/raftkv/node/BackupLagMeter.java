@@ -6,10 +6,10 @@ import io.raftkv.api.cluster.BackupPosition;
 import io.raftkv.command.Command;
 import io.raftkv.command.CommandCodec;
 import io.raftkv.command.KeyNamespace;
+import io.raftkv.command.KeyRange;
 import io.raftkv.command.Mutation;
 import io.raftkv.node.cluster.ClusterRecordCache;
 import io.raftkv.node.fencing.MatchIndexCache;
-import io.raftkv.statemachine.KeyRange;
 import io.raftkv.wal.Wal;
 import io.raftkv.wal.WalEntry;
 import io.raftkv.wal.WalEntryType;
@@ -100,6 +100,8 @@ final class BackupLagMeter {
                     .map(Mutation::key)
                     .allMatch(key -> key.equals(MatchIndexCache.KEY) || POSITION_KEYS.contains(key));
         }
-        return command.equals(Command.Expire.TICK) || command instanceof Command.Prune;
+        return command.equals(Command.Expire.TICK)
+                || command instanceof Command.Prune
+                || command instanceof Command.PruneHistory;
     }
 }

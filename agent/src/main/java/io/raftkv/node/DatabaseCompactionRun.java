@@ -8,6 +8,7 @@ import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotFileEntry;
 import io.raftkv.snapshot.SnapshotHold;
 import io.raftkv.snapshot.SnapshotVerificationLevel;
+import io.raftkv.statemachine.RevisionsRecord;
 import io.raftkv.wal.Wal;
 import java.io.IOException;
 import java.time.Duration;
@@ -32,6 +33,8 @@ final class DatabaseCompactionRun {
     private final DiskReserveGuard reserve;
     private final Wal wal;
     private final Set<SnapshotFileEntry> verified = new HashSet<>();
+    private volatile Optional<Long> purgeRevision = Optional.empty();
+    private long startRevision;
 
     DatabaseCompactionRun(NodeResources parts, RaftEngine engine, DiskReserveGuard reserve) {
         this.parts = parts;
@@ -48,6 +51,8 @@ final class DatabaseCompactionRun {
         }
         // A follower must first apply every delete that was acknowledged before the request.
         new ReadBarrier(engine, ENTRY_TIMEOUT).await().join();
+        awaitHistoryPruned();
+        startRevision = parts.state().header().revision();
         long lastOldIndex = appliedIndex();
         compactInRounds();
         return new CompactResponse(
@@ -56,6 +61,40 @@ final class DatabaseCompactionRun {
                 freeBytes(),
                 TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos),
                 describeRetainedData(lastOldIndex).orElse(null));
+    }
+
+    /** Returns the revision up to which the leader must prune the revision history for this run. */
+    Optional<Long> purgeRevision() {
+        return purgeRevision;
+    }
+
+    /** Returns the revision of the state that this run has compacted. */
+    long startRevision() {
+        return startRevision;
+    }
+
+    /** Waits until the revision history holds none of the values that have been replaced so far. */
+    private void awaitHistoryPruned() throws InterruptedException {
+        long revision = parts.state().header().revision();
+        long prunedBelow = 0;
+        long deadline = 0;
+        while (true) {
+            Optional<RevisionsRecord> unpruned = RevisionsRecord.read(parts.state())
+                    .filter(history -> history.changes() > 0 && history.prunedBelow() <= revision);
+            purgeRevision = unpruned.map(history -> revision);
+            if (unpruned.isEmpty()) {
+                return;
+            }
+            if (unpruned.get().prunedBelow() > prunedBelow) {
+                prunedBelow = unpruned.get().prunedBelow();
+                deadline = System.nanoTime() + ENTRY_TIMEOUT.toNanos();
+            } else if (System.nanoTime() - deadline > 0) {
+                throw new ApiException(
+                        ErrorCode.CONFLICT,
+                        "the leader did not prune the revision history: check that the leader is not drained, and that it can reach this node's HTTP port");
+            }
+            Thread.sleep(POLL.toMillis());
+        }
     }
 
     private void compactInRounds() throws IOException, InterruptedException {

@@ -6,6 +6,7 @@ import io.raftkv.node.watch.WatchHub;
 import io.raftkv.raft.EngineListener;
 import io.raftkv.snapshot.SnapshotManifest;
 import io.raftkv.statemachine.ApplyResult;
+import io.raftkv.statemachine.ChangeRecord;
 import io.raftkv.statemachine.KeySpaceReader;
 import java.util.List;
 import java.util.Optional;
@@ -91,7 +92,7 @@ public final class EngineEventDispatcher implements EngineListener {
         run.changes().forEach((key, value) -> {
             if (key.space() == KeyNamespace.DATA) {
                 cache.applied(key.key(), value);
-            } else {
+            } else if (!ChangeRecord.isHistoryKey(key.key())) {
                 records.forEach(subscriber -> subscriber.onApplied(key.key(), value));
             }
         });

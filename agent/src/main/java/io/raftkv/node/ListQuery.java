@@ -1,6 +1,6 @@
 package io.raftkv.node;
 
-import io.raftkv.statemachine.KeyRange;
+import io.raftkv.command.KeyRange;
 
 /**
  * The parameters of a key listing.

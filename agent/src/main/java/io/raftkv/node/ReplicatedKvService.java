@@ -8,8 +8,6 @@ import io.raftkv.command.CommandResult;
 import io.raftkv.command.Condition;
 import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.Mutation;
-import io.raftkv.command.StepType;
-import io.raftkv.command.TransactionStep;
 import io.raftkv.node.cluster.LeaderTracker;
 import io.raftkv.node.write.CommandSubmitter;
 import io.raftkv.node.write.RequestPhase;
@@ -144,15 +142,13 @@ final class ReplicatedKvService implements KvService, TransactionService {
     }
 
     @Override
-    public CompletableFuture<CommandResult> transact(List<TransactionStep> steps, RequestTrace trace) {
-        // Releasing a lock must work on a full disk, or the lock's next holder would wait for the session's end.
-        boolean grows = steps.stream().anyMatch(step -> step.type().setsValue() && step.type() != StepType.UNLOCK);
+    public CompletableFuture<CommandResult> propose(Command command, boolean grows, RequestTrace trace) {
         Optional<ApiException> rejection =
                 servingError.get().or(leaderTracker::notLeader).or(grows ? diskSpaceError : Optional::empty);
         if (rejection.isPresent()) {
             return CompletableFuture.failedFuture(new StacklessRejection(rejection.get()));
         }
-        return writer.submit(new Command.Transaction(steps), trace);
+        return writer.submit(command, trace);
     }
 
     private <T> CompletableFuture<T> readView(

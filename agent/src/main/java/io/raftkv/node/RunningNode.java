@@ -47,7 +47,7 @@ import io.raftkv.node.fencing.StartupFenceCheck;
 import io.raftkv.node.fencing.StoppedEngine;
 import io.raftkv.node.member.ClusterService;
 import io.raftkv.node.member.ClusterView;
-import io.raftkv.node.member.CompactionNoOpWriter;
+import io.raftkv.node.member.CompactionSupportTask;
 import io.raftkv.node.member.EpochInitializer;
 import io.raftkv.node.member.HelloHandler;
 import io.raftkv.node.member.JoinProbe;
@@ -140,6 +140,7 @@ public final class RunningNode implements AutoCloseable {
     private final ExpiryScheduler expiry;
     private final RaftSessionService raftSessionService;
     private final ConsulServices consul;
+    private final RevisionServices revisions;
     private final MembershipService membership;
     private final LocalNodeService status;
 
@@ -228,7 +229,7 @@ public final class RunningNode implements AutoCloseable {
                         config.storage().snapshotsKeep()),
                 divergenceDetector,
                 Long.getLong(STATE_HASH_INTERVAL, DivergenceDetector.INTERVAL_ENTRIES));
-        WatchNodeAdapter watched = new WatchNodeAdapter(gate);
+        WatchNodeAdapter watched = new WatchNodeAdapter(gate, expiryState.revisions());
         watches = options.watches()
                 .map(limits -> new WatchHub(watched, parts.state().header().revision(), limits));
         events = new EngineEventDispatcher(
@@ -291,7 +292,8 @@ public final class RunningNode implements AutoCloseable {
         voterDiskMonitor = new VoterDiskMonitor(self, this::storage, engine, view, transfer, System::nanoTime);
         leaderExecutor.addPeriodicTask(voterDiskMonitor::check);
         reclaimer = new SpaceReclaimer(parts, engine, reserve, backupRetention, gate, onFatalError);
-        leaderExecutor.addPeriodicTask(new CompactionNoOpWriter(reclaimer::isCompacting, view, changes));
+        leaderExecutor.addPeriodicTask(
+                new CompactionSupportTask(this::storage, view, changes, expiryState.revisions()));
         stalls = new StallMonitor(config.storage().dataDir(), engine, proposer::hasEntriesInFlight, view::isStalled);
         drainController = new DrainController(self, gate, transfer, leaderExecutor);
         leases = new OperationLeaseService(
@@ -372,7 +374,7 @@ public final class RunningNode implements AutoCloseable {
                         scanners,
                         timeout);
         keyValues = keysBehind.apply(gate::rejection);
-        watched.attach(engine, leaderTracker, keyValues, timeout);
+
         FeatureGate features = new FeatureGate(directory, changes, writer, leases, leaderExecutor, gate);
         TtlActivator formats = new TtlActivator(features, expiryState::isInUse);
         ReadIndexBatcher rounds =
@@ -381,12 +383,13 @@ public final class RunningNode implements AutoCloseable {
                 engine, gate::rejection, leaderTracker, rounds, writer, formats, this::diskSpaceError);
         expiry = new ExpiryScheduler(expiryState, expiryNode, System::nanoTime);
         raftSessionService = new RaftSessionService(expiryState, expiryNode, expiry, parts.state(), readers);
-        ReplicatedKvService consulKeys = keysBehind.apply(gate::rejectionIgnoringDrain);
+        ReplicatedKvService keysIgnoringDrain = keysBehind.apply(gate::rejectionIgnoringDrain);
+        watched.attach(engine, leaderTracker, keyValues, keysIgnoringDrain, timeout);
         consul = new ConsulServices(
                 expiryState::consul,
                 features,
-                consulKeys,
-                consulKeys,
+                keysIgnoringDrain,
+                keysIgnoringDrain,
                 raftSessionService.admittedBy(new ExpiryNodeAdapter(
                         engine,
                         gate::rejectionIgnoringDrain,
@@ -395,6 +398,8 @@ public final class RunningNode implements AutoCloseable {
                         writer,
                         formats,
                         this::diskSpaceError)));
+        revisions = new RevisionServices(
+                expiryState.revisions()::record, state::header, features, keysIgnoringDrain, consul.sessions());
         membership = new MembershipService(
                 view,
                 gate,
@@ -475,6 +480,10 @@ public final class RunningNode implements AutoCloseable {
 
     public ConsulServices consul() {
         return consul;
+    }
+
+    public RevisionServices revisions() {
+        return revisions;
     }
 
     public ClusterService cluster() {
@@ -609,6 +618,9 @@ public final class RunningNode implements AutoCloseable {
         if (expiryState.consul().isPresent()) {
             raised.putAll(AgentFormats.WITH_CONSUL);
         }
+        if (expiryState.revisions().record().isPresent()) {
+            raised.putAll(AgentFormats.WITH_HISTORY);
+        }
         if (access.isUsed()) {
             raised.put(TokenApi.FORMAT, TokenApi.FORMAT_VERSION);
         }
@@ -621,7 +633,8 @@ public final class RunningNode implements AutoCloseable {
                 reserve.reserveBytes(),
                 dataDirMonitor.isLossConfirmed(),
                 engine.diskStall().isPresent(),
-                reclaimer.isCompacting());
+                reclaimer.isCompacting(),
+                reclaimer.purgeRevision().orElse(null));
     }
 
     /** Returns the error for a request that needs disk space, if this node or the cluster has too little. */

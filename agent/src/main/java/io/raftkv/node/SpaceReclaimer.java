@@ -7,9 +7,11 @@ import io.raftkv.disk.FsyncFailedException;
 import io.raftkv.node.cluster.ServingGate;
 import io.raftkv.raft.RaftEngine;
 import io.raftkv.statemachine.KeySpaceException;
+import io.raftkv.statemachine.RevisionsRecord;
 import io.raftkv.util.DaemonThreads;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executors;
@@ -40,7 +42,7 @@ final class SpaceReclaimer implements AutoCloseable {
     private CompletableFuture<CompactResponse> requested = CompletableFuture.completedFuture(null);
     private long nextRunNanos = System.nanoTime();
     private long compactedRevision = NEVER;
-    private volatile boolean compacting;
+    private volatile Optional<DatabaseCompactionRun> running = Optional.empty();
 
     SpaceReclaimer(
             NodeResources parts,
@@ -62,7 +64,11 @@ final class SpaceReclaimer implements AutoCloseable {
     }
 
     boolean isCompacting() {
-        return compacting;
+        return running.isPresent();
+    }
+
+    Optional<Long> purgeRevision() {
+        return running.flatMap(DatabaseCompactionRun::purgeRevision);
     }
 
     synchronized CompletableFuture<CompactResponse> compact() {
@@ -84,7 +90,7 @@ final class SpaceReclaimer implements AutoCloseable {
             long startNanos = System.nanoTime();
             if (!reserve.isLow()) {
                 parts.state().flushTombstones();
-            } else if (parts.state().header().revision() != compactedRevision && mayRestoreReserve()) {
+            } else if (hasChangedSinceCompaction() && mayRestoreReserve()) {
                 run();
             }
             long now = System.nanoTime();
@@ -95,6 +101,13 @@ final class SpaceReclaimer implements AutoCloseable {
                 log.warn("automatic compaction failed, will retry error={}", e.getMessage());
             }
         }
+    }
+
+    private boolean hasChangedSinceCompaction() {
+        return parts.state().header().revision() != compactedRevision
+                || RevisionsRecord.read(parts.state())
+                        .filter(history -> history.changes() > 0)
+                        .isPresent();
     }
 
     /**
@@ -111,12 +124,13 @@ final class SpaceReclaimer implements AutoCloseable {
     }
 
     private CompactResponse run() {
-        long revision = parts.state().header().revision();
-        compacting = true;
+        DatabaseCompactionRun compaction = new DatabaseCompactionRun(parts, engine, reserve);
+        running = Optional.of(compaction);
         backupRetention.setSuspended(true);
         try {
-            CompactResponse result = new DatabaseCompactionRun(parts, engine, reserve).run();
-            compactedRevision = revision;
+            CompactResponse result = compaction.run();
+            // The compaction's own pruning advances the revision, which must not trigger another run.
+            compactedRevision = compaction.startRevision();
             log.info(
                     "data compacted free_bytes_before={} free_bytes_after={} duration_ms={}",
                     result.freeBytesBefore(),
@@ -133,7 +147,7 @@ final class SpaceReclaimer implements AutoCloseable {
             throw new ApiException(ErrorCode.NOT_READY, "this node is stopping");
         } finally {
             backupRetention.setSuspended(false);
-            compacting = false;
+            running = Optional.empty();
         }
     }
 

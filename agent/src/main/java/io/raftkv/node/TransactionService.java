@@ -1,6 +1,8 @@
 package io.raftkv.node;
 
+import io.raftkv.command.Command;
 import io.raftkv.command.CommandResult;
+import io.raftkv.command.StepType;
 import io.raftkv.command.TransactionStep;
 import io.raftkv.node.write.RequestTrace;
 import io.raftkv.statemachine.KeySpaceReader;
@@ -27,5 +29,16 @@ public interface TransactionService {
     StalenessMeter staleness();
 
     /** Proposes a transaction. The Consul API must be enabled. */
-    CompletableFuture<CommandResult> transact(List<TransactionStep> steps, RequestTrace trace);
+    default CompletableFuture<CommandResult> transact(List<TransactionStep> steps, RequestTrace trace) {
+        // Releasing a lock must work on a full disk, or the lock's next holder would wait for the session's end.
+        boolean grows = steps.stream().anyMatch(step -> step.type().setsValue() && step.type() != StepType.UNLOCK);
+        return propose(new Command.Transaction(steps), grows, trace);
+    }
+
+    /**
+     * Proposes a command whose format version is enabled.
+     *
+     * @param grows whether to reject the command if disk space is low
+     */
+    CompletableFuture<CommandResult> propose(Command command, boolean grows, RequestTrace trace);
 }

@@ -1,16 +1,20 @@
 package io.raftkv.node;
 
 import io.raftkv.api.ApiException;
+import io.raftkv.command.KeyRange;
 import io.raftkv.node.cluster.LeaderTracker;
 import io.raftkv.node.cluster.ServingGate;
+import io.raftkv.node.revision.RevisionPruner;
 import io.raftkv.node.watch.KeyChangeEvent;
 import io.raftkv.node.watch.RangeContents;
 import io.raftkv.node.watch.WatchBackend;
 import io.raftkv.raft.RaftEngine;
-import io.raftkv.statemachine.KeyRange;
+import io.raftkv.statemachine.KeySpaceReader;
+import io.raftkv.statemachine.RevisionsRecord;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * Adapts this node to the interface that watches use. Watches are created before the engine, which applies entries
@@ -18,17 +22,24 @@ import java.util.concurrent.CompletableFuture;
  */
 final class WatchNodeAdapter implements WatchBackend {
     private final ServingGate gate;
+    private final RevisionPruner revisions;
     private volatile Running running;
 
-    private record Running(ReadBarrier barrier, LeaderTracker leadership, KvService keys) {}
+    private record Running(ReadBarrier barrier, LeaderTracker leadership, KvService keys, TransactionService views) {}
 
-    WatchNodeAdapter(ServingGate gate) {
+    WatchNodeAdapter(ServingGate gate, RevisionPruner revisions) {
+        this.revisions = revisions;
         this.gate = gate;
     }
 
     /** Attaches the running engine. Must be called before the first client request. */
-    void attach(RaftEngine engine, LeaderTracker leaderTracker, KvService keys, Duration requestTimeout) {
-        running = new Running(new ReadBarrier(engine, requestTimeout), leaderTracker, keys);
+    void attach(
+            RaftEngine engine,
+            LeaderTracker leaderTracker,
+            KvService keys,
+            TransactionService views,
+            Duration requestTimeout) {
+        running = new Running(new ReadBarrier(engine, requestTimeout), leaderTracker, keys, views);
     }
 
     @Override
@@ -55,5 +66,15 @@ final class WatchNodeAdapter implements WatchBackend {
                                 .map(item -> KeyChangeEvent.initial(item.key(), item.revision(), item.value()))
                                 .toList(),
                         !page.hasMore()));
+    }
+
+    @Override
+    public Optional<Long> historyFloor() {
+        return revisions.record().map(RevisionsRecord::floor);
+    }
+
+    @Override
+    public <T> CompletableFuture<T> lookUp(Function<KeySpaceReader, T> query) {
+        return running.views().lookUp(ReadConsistency.STALE, query);
     }
 }

@@ -18,7 +18,8 @@ import java.util.Locale;
  * @param what {@code put}, {@code delete}, {@code if_revision}, {@code if_exists}, {@code open_epoch},
  *     {@code open_session}, {@code close_session}, {@code expire_session}, {@code expire}, {@code tick},
  *     {@code enable_consul}, {@code raise_floor}, {@code prune}, or {@code transaction}, which precedes its steps.
- *     A step is named after its {@link StepType}
+ *     A step is named after its {@link StepType}.
+ *     The revision history adds {@code enable_history}, {@code prune_history} and a {@link RangeTransactionDump}
  * @param space {@code data}, or {@code system} for the cluster's own records
  * @param sizeBytes the size of a put's value
  * @param value the value, or {@code null} unless values were requested
@@ -146,6 +147,10 @@ record DumpedChange(
             case "enable_consul" -> "enables the Consul API for datacenter " + datacenter;
             case "transaction" -> "transaction with " + number + (number == 1 ? " step:" : " steps:");
             case "raise_floor" -> "raises the revision floor to at least " + number;
+            case "enable_history" -> "enables the revision history, or changes its limits";
+            case "prune_history" -> "prunes the revision history below revision " + number;
+            case "then", "else" -> what + " " + number + (number == 1 ? " operation:" : " operations:");
+            case "compare_with" -> "  with " + number;
             default -> what + place + operands();
         };
     }

@@ -120,6 +120,21 @@ record DumpedEntry(
             }
 
             @Override
+            public List<DumpedChange> enableHistory(Command.EnableHistory enable) {
+                return List.of(DumpedChange.numbered("enable_history", null));
+            }
+
+            @Override
+            public List<DumpedChange> pruneHistory(Command.PruneHistory prune) {
+                return List.of(DumpedChange.numbered("prune_history", prune.floor()));
+            }
+
+            @Override
+            public List<DumpedChange> rangeTransaction(Command.RangeTransaction transaction) {
+                return RangeTransactionDump.of(transaction, values);
+            }
+
+            @Override
             public List<DumpedChange> prune(Command.Prune prune) {
                 List<DumpedChange> changes = new ArrayList<>();
                 changes.add(DumpedChange.numbered("raise_floor", prune.floor()));

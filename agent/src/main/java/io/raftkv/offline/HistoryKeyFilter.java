@@ -1,7 +1,7 @@
 package io.raftkv.offline;
 
 import io.raftkv.command.Bytes;
-import io.raftkv.statemachine.KeyRange;
+import io.raftkv.command.KeyRange;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedSet;

@@ -2,12 +2,17 @@ package io.raftkv.offline;
 
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Command;
+import io.raftkv.command.KeyComparison;
+import io.raftkv.command.KeyField;
 import io.raftkv.command.KeyNamespace;
+import io.raftkv.command.KeyRange;
 import io.raftkv.command.Mutation;
+import io.raftkv.command.RangeCondition;
+import io.raftkv.command.RangeOperation;
 import io.raftkv.command.StateHeader;
 import io.raftkv.command.TransactionStep;
+import io.raftkv.statemachine.ChangeRecord;
 import io.raftkv.statemachine.ChangeSet;
-import io.raftkv.statemachine.KeyRange;
 import io.raftkv.statemachine.KeySpace;
 import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.KeySpaceView;
@@ -17,6 +22,7 @@ import io.raftkv.statemachine.StoredValue;
 import io.raftkv.util.Sha256;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -64,7 +70,38 @@ final class MetadataKeySpace implements KeySpace {
                             step.session()))
                     .toList());
         }
+        if (command instanceof Command.RangeTransaction transaction) {
+            return new Command.RangeTransaction(
+                    transaction.conditions().stream()
+                            .map(MetadataKeySpace::withPlaceholder)
+                            .toList(),
+                    withPlaceholders(transaction.success()),
+                    withPlaceholders(transaction.failure()));
+        }
         return command;
+    }
+
+    private static List<RangeOperation> withPlaceholders(List<RangeOperation> branch) {
+        return branch.stream()
+                .map(operation -> operation instanceof RangeOperation.Put put
+                        ? new RangeOperation.Put(
+                                put.key(),
+                                placeholder(put.value()),
+                                put.session(),
+                                put.keepsValue(),
+                                put.keepsExpiry(),
+                                put.returnsPrevious())
+                        : operation)
+                .toList();
+    }
+
+    private static RangeCondition withPlaceholder(RangeCondition condition) {
+        KeyComparison comparison = condition.comparison();
+        return comparison.field() == KeyField.VALUE
+                ? new RangeCondition(
+                        condition.range(),
+                        new KeyComparison(KeyField.VALUE, comparison.operator(), 0, placeholder(comparison.bytes())))
+                : condition;
     }
 
     @Override
@@ -94,6 +131,9 @@ final class MetadataKeySpace implements KeySpace {
     @Override
     public void commit(ChangeSet changeSet, StateHeader next) {
         changeSet.forEach((key, value) -> {
+            if (key.space() == KeyNamespace.SYSTEM && ChangeRecord.isHistoryKey(key.key())) {
+                return; // no key, member or revision number depends on the stored history
+            }
             if (value == null) {
                 overlay.remove(key.space(), key.key());
             } else {
@@ -135,13 +175,7 @@ final class MetadataKeySpace implements KeySpace {
         if (stored == null || namespace == KeyNamespace.SYSTEM) {
             return stored;
         }
-        return new StoredValue(
-                stored.revision(),
-                conversion.apply(stored.value()),
-                stored.expiry(),
-                stored.createRevision(),
-                stored.flags(),
-                stored.lockCount());
+        return stored.withValue(conversion.apply(stored.value()));
     }
 
     /** Reads the snapshot's values in the form in which the overlay stores values. */

@@ -2,7 +2,7 @@ package io.raftkv.offline;
 
 import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyNamespace;
-import io.raftkv.statemachine.KeyRange;
+import io.raftkv.command.KeyRange;
 import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.StoredValue;
 import java.util.ArrayDeque;

@@ -1,7 +1,7 @@
 package io.raftkv.rocks;
 
 import io.raftkv.command.Bytes;
-import io.raftkv.statemachine.KeyRange;
+import io.raftkv.command.KeyRange;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

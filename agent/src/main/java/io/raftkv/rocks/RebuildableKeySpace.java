@@ -2,10 +2,10 @@ package io.raftkv.rocks;
 
 import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyNamespace;
+import io.raftkv.command.KeyRange;
 import io.raftkv.command.StateHeader;
 import io.raftkv.disk.Disk;
 import io.raftkv.statemachine.ChangeSet;
-import io.raftkv.statemachine.KeyRange;
 import io.raftkv.statemachine.KeySpaceException;
 import io.raftkv.statemachine.KeySpaceView;
 import io.raftkv.statemachine.ScanVisitor;

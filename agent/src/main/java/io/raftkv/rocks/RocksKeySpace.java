@@ -2,9 +2,9 @@ package io.raftkv.rocks;
 
 import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyNamespace;
+import io.raftkv.command.KeyRange;
 import io.raftkv.command.StateHeader;
 import io.raftkv.statemachine.ChangeSet;
-import io.raftkv.statemachine.KeyRange;
 import io.raftkv.statemachine.KeySpace;
 import io.raftkv.statemachine.KeySpaceException;
 import io.raftkv.statemachine.KeySpaceView;

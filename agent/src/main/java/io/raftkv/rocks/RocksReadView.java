@@ -2,8 +2,8 @@ package io.raftkv.rocks;
 
 import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyNamespace;
+import io.raftkv.command.KeyRange;
 import io.raftkv.command.StateHeader;
-import io.raftkv.statemachine.KeyRange;
 import io.raftkv.statemachine.KeySpaceException;
 import io.raftkv.statemachine.KeySpaceView;
 import io.raftkv.statemachine.KeyVisitor;
@@ -78,6 +78,20 @@ final class RocksReadView implements KeySpaceView {
                 }
             }
         });
+    }
+
+    /** Copies neither keys nor values out of RocksDB. */
+    @Override
+    public long count(KeyRange range) {
+        long[] count = {0};
+        if (!range.isEmpty()) {
+            iterate(KeyNamespace.DATA, range, iterator -> {
+                for (iterator.seekToFirst(); iterator.isValid(); iterator.next()) {
+                    count[0]++;
+                }
+            });
+        }
+        return count[0];
     }
 
     /** Copies only each value's revision out of RocksDB. */

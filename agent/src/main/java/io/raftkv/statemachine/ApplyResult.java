@@ -8,7 +8,7 @@ import java.util.List;
  * The result of applying a batch of entries.
  *
  * @param results for each entry, one result per command; empty for a skipped entry
- * @param changes the net effect of all entries
+ * @param changes the net effect of all entries, which may omit records of the revision history
  */
 public record ApplyResult(
         List<List<CommandResult>> results, ChangeSet changes, AppliedChanges appliedChanges, StateHeader header) {}

@@ -7,17 +7,24 @@ import io.raftkv.command.CommandResult;
 import io.raftkv.command.Condition;
 import io.raftkv.command.ExpiryPolicy;
 import io.raftkv.command.KeyNamespace;
+import io.raftkv.command.KeyRange;
 import io.raftkv.command.Mutation;
 import io.raftkv.command.MutationResult;
+import io.raftkv.command.RangeResult;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Implements the commands. It applies a batch of entries to a {@link PendingState}. */
 final class BatchApplier implements Command.Visitor<CommandResult> {
+    /** Later results with values are discarded. Results are not part of the state, so replicas may differ in this. */
+    private static final long RESULT_BYTES_MAX = 2L * Command.Transaction.RESULT_BYTES_MAX;
+
     private final PendingState pending;
     private final KeySpaceReader state;
     /** The service clock, which is set from the first entry with a timed command onward. */
     private long clockMillis;
+
+    private long resultBytes;
 
     BatchApplier(PendingState pending) {
         this.pending = pending;
@@ -144,10 +151,46 @@ final class BatchApplier implements Command.Visitor<CommandResult> {
     @Override
     public CommandResult transaction(Command.Transaction transaction) {
         return new TransactionEvaluator(state, pending.revision(), clockMillis)
-                .run(
-                        transaction.steps(),
-                        (key, next) -> pending.store(
-                                KeyNamespace.DATA, key, pending.metadata(KeyNamespace.DATA, key), next, null));
+                .run(transaction.steps(), this::storeData);
+    }
+
+    @Override
+    public CommandResult rangeTransaction(Command.RangeTransaction transaction) {
+        CommandResult result =
+                new RangeTransactionEvaluator(state, pending.revision()).run(transaction, this::storeData);
+        if (result instanceof CommandResult.Branched branched) {
+            long bytes = 0;
+            for (RangeResult operation : branched.results().orElseThrow()) {
+                bytes += operation.sizeBytes();
+            }
+            if (resultBytes + bytes > RESULT_BYTES_MAX) {
+                return branched.withoutResults();
+            }
+            resultBytes += bytes;
+        }
+        return result;
+    }
+
+    private void storeData(Bytes key, StoredValue next) {
+        pending.store(KeyNamespace.DATA, key, pending.metadata(KeyNamespace.DATA, key), next, null);
+    }
+
+    @Override
+    public CommandResult enableHistory(Command.EnableHistory enable) {
+        pending.advanceRevision();
+        if (pending.revision() <= enable.revisionAbove()) {
+            // The other store's clients resume one revision after their last, which must be below the floor.
+            pending.jumpTo(enable.revisionAbove() + 2);
+        }
+        pending.history().enable(enable.maxAgeMillis(), enable.maxBytes());
+        return new CommandResult.Done();
+    }
+
+    @Override
+    public CommandResult pruneHistory(Command.PruneHistory prune) {
+        pending.advanceRevision();
+        pending.history().prune(prune.floor());
+        return new CommandResult.Done();
     }
 
     @Override

@@ -2,11 +2,12 @@ package io.raftkv.statemachine;
 
 import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyNamespace;
+import io.raftkv.command.KeyRange;
 import io.raftkv.util.Check;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -17,17 +18,18 @@ import java.util.function.BiConsumer;
  * The net effect of a sequence of entries on the key space: each changed key's new value, or {@code null} for a
  * removal.
  */
-public final class ChangeSet {
+public final class ChangeSet implements KeyOverlay {
 
     // Sorted, because the state machine's iteration order must never depend on hash codes.
     private final SortedMap<SpaceKey, StoredValue> byKey = new TreeMap<>();
     private final SortedMap<String, Bytes> local = new TreeMap<>();
 
+    @Override
     public boolean contains(KeyNamespace keyNamespace, Bytes key) {
         return byKey.containsKey(new SpaceKey(keyNamespace, key));
     }
 
-    /** Returns the pending value, or {@code null} for a removal. Check {@link #contains} first. */
+    @Override
     public StoredValue get(KeyNamespace keyNamespace, Bytes key) {
         return byKey.get(new SpaceKey(keyNamespace, key));
     }
@@ -56,20 +58,23 @@ public final class ChangeSet {
         byKey.forEach(visitor);
     }
 
-    /** Returns the puts in a range, in key order. */
-    Iterator<Map.Entry<SpaceKey, StoredValue>> putsIn(KeyNamespace keyNamespace, KeyRange range) {
-        List<Map.Entry<SpaceKey, StoredValue>> puts = new ArrayList<>();
-        for (Map.Entry<SpaceKey, StoredValue> change :
-                byKey.tailMap(new SpaceKey(keyNamespace, range.start())).entrySet()) {
-            if (change.getKey().space() != keyNamespace
-                    || !range.contains(change.getKey().key())) {
+    @Override
+    public Iterator<Bytes> keysIn(KeyNamespace keyNamespace, KeyRange range, boolean reverse) {
+        Deque<Bytes> keys = new ArrayDeque<>();
+        for (SpaceKey changed :
+                byKey.tailMap(new SpaceKey(keyNamespace, range.start())).keySet()) {
+            if (changed.space() != keyNamespace || !range.contains(changed.key())) {
                 break;
             }
-            if (change.getValue() != null) {
-                puts.add(change);
-            }
+            keys.add(changed.key());
         }
-        return puts.iterator();
+        return reverse ? keys.descendingIterator() : keys.iterator();
+    }
+
+    /** Drops the changes in a range that has an end. */
+    public void discard(KeyNamespace keyNamespace, KeyRange range) {
+        byKey.subMap(new SpaceKey(keyNamespace, range.start()), new SpaceKey(keyNamespace, range.end()))
+                .clear();
     }
 
     /** Returns the changes in key order. A {@code null} value is a removal. */

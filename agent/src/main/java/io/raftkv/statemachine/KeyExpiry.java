@@ -1,6 +1,7 @@
 package io.raftkv.statemachine;
 
 import io.raftkv.command.Bytes;
+import io.raftkv.command.KeyRange;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 

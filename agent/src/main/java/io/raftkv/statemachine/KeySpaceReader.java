@@ -2,6 +2,7 @@ package io.raftkv.statemachine;
 
 import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyNamespace;
+import io.raftkv.command.KeyRange;
 import io.raftkv.command.StateHeader;
 import java.util.List;
 
@@ -35,6 +36,25 @@ public interface KeySpaceReader {
             }
             return next[0] != null;
         });
+    }
+
+    /** Scans client keys. A single key is looked up, which is much faster. */
+    default void scanData(KeyRange range, boolean reverse, ScanVisitor visitor) {
+        if (range.isSingleKey()) {
+            StoredValue value = get(KeyNamespace.DATA, range.start());
+            if (value != null) {
+                visitor.visit(range.start(), value);
+            }
+        } else if (!range.isEmpty()) {
+            scan(KeyNamespace.DATA, range, reverse, visitor);
+        }
+    }
+
+    /** Returns the number of client keys in a range. */
+    default long count(KeyRange range) {
+        long[] count = {0};
+        scanData(range, false, (key, value) -> ++count[0] > 0);
+        return count[0];
     }
 
     /** Returns the highest revision of a range's keys, or 0 if the range is empty. */

@@ -26,6 +26,7 @@ public final class KvStateMachine {
     private final ValueMetadataCache recent =
             new ValueMetadataCache(Runtime.getRuntime().maxMemory());
     private Optional<ConsulRecord> consul = Optional.empty();
+    private Optional<RevisionsRecord> revisions = Optional.empty();
     private Lineage lineage = Lineage.UNKNOWN;
     /** Hash of the state that the cached fields reflect, or {@code null} during an apply. */
     private StateHash cachedStateHash;
@@ -60,7 +61,7 @@ public final class KvStateMachine {
     }
 
     /**
-     * Applies entries in order in a single commit, with the same result as applying them individually. Indexes must
+     * Applies entries in order, usually in one commit, with the same result as applying them individually. Indexes must
      * increase, but may have gaps for entries without commands.
      */
     public ApplyResult apply(List<CommittedEntry> entries) {
@@ -69,13 +70,18 @@ public final class KvStateMachine {
             // This is the first batch, or a snapshot replaced the state.
             recent.clear();
             consul = ConsulRecord.read(keySpace);
+            revisions = RevisionsRecord.read(keySpace);
             lineage = lineage(keySpace);
         }
         cachedStateHash = null;
-        PendingState pending = new PendingState(keySpace, before, consul, recent, hasher, listener);
+        PendingState pending = new PendingState(keySpace, before, consul, revisions, recent, hasher, listener);
         BatchApplier applier = new BatchApplier(pending);
         List<List<CommandResult>> results = new ArrayList<>(entries.size());
         for (CommittedEntry entry : entries) {
+            if (pending.history().needsCommit()) {
+                keySpace.commit(pending.changes(), pending.header());
+                pending.history().onCommitted();
+            }
             results.add(
                     isApplied(entry.position(), pending.position())
                             ? List.of()
@@ -86,6 +92,7 @@ public final class KvStateMachine {
             keySpace.commit(pending.changes(), after);
         }
         consul = pending.consul();
+        revisions = pending.history().record();
         cachedStateHash = after.hash();
         return new ApplyResult(results, pending.changes(), pending.appliedChanges(), after);
     }

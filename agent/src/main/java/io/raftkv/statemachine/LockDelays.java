@@ -1,6 +1,7 @@
 package io.raftkv.statemachine;
 
 import io.raftkv.command.Bytes;
+import io.raftkv.command.KeyRange;
 
 /**
  * The system records that prevent a key from being locked for a time after its holder's session has ended. The delay

@@ -2,13 +2,14 @@ package io.raftkv.statemachine;
 
 import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyNamespace;
+import io.raftkv.command.KeyRange;
 import io.raftkv.command.StateHeader;
-import io.raftkv.util.Check;
+import java.util.Comparator;
 import java.util.Iterator;
-import java.util.Map;
+import java.util.function.Function;
 
 /** Reads the keys of a state as if pending changes were committed. The header and local values ignore the changes. */
-public record OverlayReader(KeySpaceReader base, ChangeSet pending) implements KeySpaceReader {
+public record OverlayReader(KeySpaceReader base, KeyOverlay pending) implements KeySpaceReader {
     @Override
     public StoredValue get(KeyNamespace namespace, Bytes key) {
         return pending.contains(namespace, key) ? pending.get(namespace, key) : base.get(namespace, key);
@@ -24,50 +25,58 @@ public record OverlayReader(KeySpaceReader base, ChangeSet pending) implements K
         return base.local(name);
     }
 
-    /** Scans in ascending order only. The visitor must not modify the pending changes. */
+    /** The visitor must not modify the pending changes. */
     @Override
     public void scan(KeyNamespace namespace, KeyRange range, boolean reverse, ScanVisitor visitor) {
-        Check.argument(!reverse, "pending changes cannot be scanned in reverse");
-        Merge merge = new Merge(pending.putsIn(namespace, range), visitor);
+        if (range.isEmpty()) {
+            return;
+        }
+        Merge merge = new Merge(
+                pending.keysIn(namespace, range, reverse), key -> pending.get(namespace, key), reverse, visitor);
         base.scan(
                 namespace,
                 range,
-                false,
-                (key, value) ->
-                        merge.visitPutsBefore(key) && (pending.contains(namespace, key) || merge.visit(key, value)));
-        merge.visitPutsBefore(null);
+                reverse,
+                (key, value) -> merge.visitChangesBefore(key) && (key.equals(merge.next) || merge.visit(key, value)));
+        merge.visitChangesBefore(null);
     }
 
     private static final class Merge {
-        private final Iterator<Map.Entry<SpaceKey, StoredValue>> puts;
+        private final Iterator<Bytes> changedKeys;
+        private final Function<Bytes, StoredValue> changedValue;
+        private final Comparator<Bytes> order;
         private final ScanVisitor visitor;
-        private Map.Entry<SpaceKey, StoredValue> next;
+        private Bytes next;
         private boolean wantsMore = true;
 
-        Merge(Iterator<Map.Entry<SpaceKey, StoredValue>> puts, ScanVisitor visitor) {
-            this.puts = puts;
+        Merge(
+                Iterator<Bytes> changedKeys,
+                Function<Bytes, StoredValue> changedValue,
+                boolean reverse,
+                ScanVisitor visitor) {
+            this.changedKeys = changedKeys;
+            this.changedValue = changedValue;
+            this.order = reverse ? Comparator.reverseOrder() : Comparator.naturalOrder();
             this.visitor = visitor;
             advance();
         }
 
-        /** @param limit {@code null} to visit all remaining puts */
-        boolean visitPutsBefore(Bytes limit) {
-            while (wantsMore
-                    && next != null
-                    && (limit == null || next.getKey().key().compareTo(limit) < 0)) {
-                visit(next.getKey().key(), next.getValue());
+        /** @param limit {@code null} to visit all remaining changes */
+        boolean visitChangesBefore(Bytes limit) {
+            while (wantsMore && next != null && (limit == null || order.compare(next, limit) < 0)) {
+                visit(next, changedValue.apply(next));
                 advance();
             }
             return wantsMore;
         }
 
         boolean visit(Bytes key, StoredValue value) {
-            wantsMore = visitor.visit(key, value);
+            wantsMore = value == null || visitor.visit(key, value);
             return wantsMore;
         }
 
         private void advance() {
-            next = puts.hasNext() ? puts.next() : null;
+            next = changedKeys.hasNext() ? changedKeys.next() : null;
         }
     }
 }

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 
 /**
  * Accumulates a batch's changes in memory, without modifying the underlying key space. It keeps the revision, totals,
- * hash, expiry indexes and tombstones consistent with each change.
+ * hash, expiry indexes, tombstones and revision history consistent with each change.
  */
 final class PendingState {
     /** Far exceeds the revision increase for one epoch. */
@@ -31,6 +31,7 @@ final class PendingState {
     private final StateHasher hasher;
     private final Consumer<KeyChange> listener;
     private final ChangeSet changeSet = new ChangeSet();
+    private final PendingHistory history;
 
     private AppliedChanges appliedChanges;
     private LogPosition position;
@@ -57,10 +58,12 @@ final class PendingState {
             KeySpaceReader before,
             StateHeader header,
             Optional<ConsulRecord> consul,
+            Optional<RevisionsRecord> revisions,
             ValueMetadataCache recent,
             StateHasher hasher,
             Consumer<KeyChange> listener) {
-        this.state = new OverlayReader(before, changeSet);
+        this.state = new OverlayReader(revisions.isPresent() ? new LastValueCache(before) : before, changeSet);
+        this.history = new PendingHistory(this, revisions);
         this.recent = recent;
         this.hasher = hasher;
         this.listener = listener;
@@ -87,6 +90,7 @@ final class PendingState {
     }
 
     void endEntry() {
+        history.endEntry();
         if (consulChanged) {
             replaceDerivedRecord(ConsulRecord.KEY, consul.orElseThrow().encode());
             consulChanged = false;
@@ -95,6 +99,14 @@ final class PendingState {
 
     LogPosition position() {
         return position;
+    }
+
+    long entryStampMillis() {
+        return entryStampMillis;
+    }
+
+    PendingHistory history() {
+        return history;
     }
 
     ChangeSet changes() {
@@ -136,21 +148,29 @@ final class PendingState {
     CommandResult.EpochOpened openEpoch(Command.OpenEpoch openEpoch) {
         if (openEpoch.epoch() > epoch) {
             epoch = openEpoch.epoch();
-            revision = openEpoch.revisionAfter(revisionPlus(REVISIONS_LEFT_MIN) - REVISIONS_LEFT_MIN);
-            appliedChanges = new AppliedChanges(revision, new ArrayList<>());
-            // After a restore, every prefix may differ from what a client has seen.
-            consul.ifPresent(record -> setConsul(record.withFloorAtLeast(revision)));
+            jumpTo(openEpoch.revisionAfter(revisionPlus(REVISIONS_LEFT_MIN) - REVISIONS_LEFT_MIN));
         }
         return new CommandResult.EpochOpened(epoch, revision);
+    }
+
+    /** Skips revisions that clients may have seen before a restore or migration. Those clients must read all keys again. */
+    void jumpTo(long higherRevision) {
+        revision = higherRevision;
+        appliedChanges = new AppliedChanges(revision, new ArrayList<>());
+        consul.ifPresent(record -> setConsul(record.withFloorAtLeast(revision)));
+        history.restart();
     }
 
     /**
      * Replaces or deletes a key at the next revision.
      *
-     * @param next {@code null} for a deletion
+     * @param value {@code null} for a deletion
      */
     MutationResult store(
-            KeyNamespace keyNamespace, Bytes key, ValueMetadata current, StoredValue next, ExpiryCause cause) {
+            KeyNamespace keyNamespace, Bytes key, ValueMetadata current, StoredValue value, ExpiryCause cause) {
+        boolean versioned = keyNamespace == KeyNamespace.DATA && history.isEnabled();
+        StoredValue replaced = versioned && current != null ? state.get(keyNamespace, key) : null;
+        StoredValue next = replaced == null || value == null ? value : value.succeeding(replaced);
         boolean first = revision == commandStartRevision;
         advanceRevision();
         if (listener != NO_LISTENER) {
@@ -166,10 +186,12 @@ final class PendingState {
         }
         if (keyNamespace == KeyNamespace.DATA) {
             long previous = current == null ? 0 : current.revision();
-            appliedChanges
-                    .steps()
-                    .add(new AppliedKeyChange(
-                            revision, previous, first, key, next == null ? null : next.value(), cause));
+            AppliedKeyChange change =
+                    new AppliedKeyChange(revision, previous, first, key, next == null ? null : next.value(), cause);
+            appliedChanges.steps().add(change);
+            if (versioned) {
+                history.add(change, replaced);
+            }
         }
         if (current != null) {
             hash = hash.minus(current.hash());
@@ -215,9 +237,21 @@ final class PendingState {
         if (next == null) {
             changeSet.remove(KeyNamespace.SYSTEM, key);
         } else {
-            changeSet.put(KeyNamespace.SYSTEM, key, next);
-            hash = hash.plus(hasher.of(KeyNamespace.SYSTEM, key, next));
+            addDerivedRecord(key, next);
         }
+    }
+
+    /** Adds a derived record that does not exist, and returns its share of the state hash. */
+    StateHash addDerivedRecord(Bytes key, StoredValue value) {
+        StateHash share = hasher.of(KeyNamespace.SYSTEM, key, value);
+        changeSet.put(KeyNamespace.SYSTEM, key, value);
+        hash = hash.plus(share);
+        return share;
+    }
+
+    void removeDerivedRecord(Bytes key, StateHash share) {
+        changeSet.remove(KeyNamespace.SYSTEM, key);
+        hash = hash.minus(share);
     }
 
     /** Sets a derived record and returns its previous value, or {@code null}. */

@@ -2,6 +2,7 @@ package io.raftkv.statemachine;
 
 import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyNamespace;
+import io.raftkv.command.KeyRange;
 import io.raftkv.command.SessionOptions;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;

@@ -2,6 +2,7 @@ package io.raftkv.statemachine;
 
 import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyNamespace;
+import io.raftkv.command.KeyRange;
 
 /**
  * The system records that hold the revision of each key's last deletion. Without them, the revision of a prefix would

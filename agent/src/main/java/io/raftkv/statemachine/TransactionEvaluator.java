@@ -5,6 +5,7 @@ import io.raftkv.command.Command;
 import io.raftkv.command.CommandResult;
 import io.raftkv.command.KeyEntry;
 import io.raftkv.command.KeyNamespace;
+import io.raftkv.command.KeyRange;
 import io.raftkv.command.SessionOptions;
 import io.raftkv.command.StepFailure;
 import io.raftkv.command.StepType;
@@ -17,28 +18,22 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
-/** Runs a transaction's steps on an overlay, so that a failed transaction leaves nothing to undo. */
+/** Runs the steps of a {@link Command.Transaction}. */
 public final class TransactionEvaluator {
-    private final ChangeSet pending = new ChangeSet();
+    private final TransactionOverlay overlay;
     private final KeySpaceReader state;
-    private final long startRevision;
+
     private final long clockMillis;
-    private final List<Write> writes = new ArrayList<>();
+
     private final List<KeyEntry> entries = new ArrayList<>();
     private final SortedMap<Integer, StepFailure> failures = new TreeMap<>();
     private int stepIndex;
-    private int deletes;
-    private int overwrites;
-    private int prefixKeys;
-    private long resultBytes;
+
     private boolean keysLeft;
 
-    /** @param value {@code null} for a deletion */
-    private record Write(Bytes key, StoredValue value) {}
-
     TransactionEvaluator(KeySpaceReader before, long revision, long clockMillis) {
-        this.state = new OverlayReader(before, pending);
-        this.startRevision = revision;
+        this.overlay = new TransactionOverlay(before, revision);
+        this.state = overlay.state();
         this.clockMillis = clockMillis;
     }
 
@@ -57,8 +52,8 @@ public final class TransactionEvaluator {
         if (!failures.isEmpty()) {
             return new CommandResult.Aborted(failures);
         }
-        writes.forEach(write -> writer.accept(write.key(), write.value()));
-        return new CommandResult.Committed(entries, writes.size() - deletes, overwrites, deletes, keysLeft);
+        overlay.commit(writer);
+        return new CommandResult.Committed(entries, overlay.puts(), overlay.overwrites(), overlay.deletes(), keysLeft);
     }
 
     private void evaluate(TransactionStep step) {
@@ -73,7 +68,7 @@ public final class TransactionEvaluator {
             case UNLOCK -> set(step, current, null);
             case DELETE, DELETE_IF_REVISION -> {
                 if (current != null) {
-                    delete(key);
+                    overlay.delete(key);
                 }
             }
             case DELETE_PREFIX, DELETE_PREFIX_PART -> deletePrefix(step);
@@ -84,7 +79,7 @@ public final class TransactionEvaluator {
                         KeyRange.prefix(key),
                         false,
                         (found, value) ->
-                                require(countPrefixKey(), StepFailure.TOO_LARGE) && addResult(value.toEntry(found)));
+                                require(overlay.countKey(), StepFailure.TOO_LARGE) && addResult(value.toEntry(found)));
             case CHECK_REVISION, CHECK_HOLDER ->
                 entries.add(current.toEntry(key).withoutValue());
             case CHECK_ABSENT -> {}
@@ -150,7 +145,7 @@ public final class TransactionEvaluator {
                 || !current.value().equals(step.value())
                 || current.flags() != step.flags()
                 || !Objects.equals(current.expiry(), lock)) {
-            long revision = startRevision + writes.size() + 1;
+            long revision = overlay.revision() + 1;
             long lockCount =
                     (current == null ? 0 : current.lockCount()) + (lock != null && holder(current) == 0 ? 1 : 0);
             next = new StoredValue(
@@ -160,9 +155,7 @@ public final class TransactionEvaluator {
                     current == null ? revision : current.createRevision(),
                     step.flags(),
                     lockCount);
-            pending.put(KeyNamespace.DATA, step.key(), next);
-            writes.add(new Write(step.key(), next));
-            overwrites += current == null ? 0 : 1;
+            overlay.put(step.key(), next, current != null);
         }
         entries.add(next.toEntry(step.key()).withoutValue());
     }
@@ -170,32 +163,17 @@ public final class TransactionEvaluator {
     private void deletePrefix(TransactionStep step) {
         List<Bytes> keys = new ArrayList<>();
         state.scan(KeyNamespace.DATA, KeyRange.prefix(step.key()), false, (key, value) -> {
-            if (countPrefixKey() && countBytes(key.length())) {
+            if (overlay.countKey() && overlay.countBytes(key.length())) {
                 return keys.add(key);
             }
             keysLeft = require(step.type() == StepType.DELETE_PREFIX_PART, StepFailure.TOO_LARGE);
             return false;
         });
-        keys.forEach(this::delete);
-    }
-
-    private void delete(Bytes key) {
-        pending.remove(KeyNamespace.DATA, key);
-        writes.add(new Write(key, null));
-        deletes++;
-    }
-
-    private boolean countPrefixKey() {
-        return ++prefixKeys <= Command.Transaction.PREFIX_KEYS_MAX;
-    }
-
-    private boolean countBytes(int bytes) {
-        resultBytes += bytes;
-        return resultBytes <= Command.Transaction.RESULT_BYTES_MAX;
+        keys.forEach(overlay::delete);
     }
 
     private boolean addResult(KeyEntry entry) {
-        return require(countBytes(entry.key().length() + entry.value().length()), StepFailure.TOO_LARGE)
+        return require(overlay.countBytes(entry.key().length() + entry.value().length()), StepFailure.TOO_LARGE)
                 && entries.add(entry);
     }
 }

@@ -40,8 +40,19 @@ final class ArchitectureTest {
                 .resideOutsideOfPackage("io.raftkv.raft.jraft..")
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("com.alipay..", "com.google.protobuf..")
+                .resideInAPackage("com.alipay..")
                 .because("another engine could take its place behind RaftEngine (ADR 1)")
+                .check(AGENT);
+    }
+
+    @Test
+    void shouldKeepProtobufOutOfTheStoredFormats() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages("io.raftkv.raft.jraft..", "io.raftkv.http.etcd..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("com.google.protobuf..", "io.raftkv.http.etcd.proto..")
                 .check(AGENT);
     }
 

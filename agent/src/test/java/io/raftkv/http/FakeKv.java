@@ -5,6 +5,7 @@ import io.raftkv.command.Bytes;
 import io.raftkv.command.CommandResult;
 import io.raftkv.command.Condition;
 import io.raftkv.command.ExpiryPolicy;
+import io.raftkv.command.KeyRange;
 import io.raftkv.command.LogPosition;
 import io.raftkv.command.Mutation;
 import io.raftkv.command.MutationResult;
@@ -23,7 +24,7 @@ import io.raftkv.node.write.RequestTrace;
 import io.raftkv.statemachine.AppliedChanges;
 import io.raftkv.statemachine.AppliedKeyChange;
 import io.raftkv.statemachine.KeyExpiry;
-import io.raftkv.statemachine.KeyRange;
+import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.StoredValue;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +33,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** A key space in memory with the rules of the real one; {@link #before} lets a test get in the way. */
@@ -181,5 +183,15 @@ public final class FakeKv implements KvService, WatchBackend {
             bytes += query.values() ? entry.getValue().value().length() : 0;
         }
         return new ListPage(items, false, revision);
+    }
+
+    @Override
+    public Optional<Long> historyFloor() {
+        return Optional.empty();
+    }
+
+    @Override
+    public <T> CompletableFuture<T> lookUp(Function<KeySpaceReader, T> query) {
+        throw new UnsupportedOperationException("this fake has no revision history");
     }
 }

@@ -6,6 +6,7 @@ import io.raftkv.command.Command;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.command.CommandResult;
 import io.raftkv.command.LogPosition;
+import io.raftkv.command.StateHeader;
 import io.raftkv.command.StepType;
 import io.raftkv.command.TransactionStep;
 import io.raftkv.node.ReadConsistency;
@@ -17,6 +18,7 @@ import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.KeySpaceView;
 import io.raftkv.statemachine.KvStateMachine;
 import io.raftkv.statemachine.MemoryKeySpace;
+import io.raftkv.statemachine.RevisionsRecord;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -40,6 +42,14 @@ public final class FakeTransactions implements TransactionService {
 
     synchronized Optional<ConsulRecord> settings() {
         return ConsulRecord.read(state);
+    }
+
+    synchronized Optional<RevisionsRecord> revisions() {
+        return RevisionsRecord.read(state);
+    }
+
+    synchronized StateHeader header() {
+        return state.header();
     }
 
     public synchronized CommandResult apply(Command command) {
@@ -96,7 +106,7 @@ public final class FakeTransactions implements TransactionService {
     }
 
     @Override
-    public CompletableFuture<CommandResult> transact(List<TransactionStep> steps, RequestTrace trace) {
-        return kv.beforeWrites.get().thenApply(committed -> apply(new Command.Transaction(steps)));
+    public CompletableFuture<CommandResult> propose(Command command, boolean grows, RequestTrace trace) {
+        return kv.beforeWrites.get().thenApply(committed -> apply(command));
     }
 }

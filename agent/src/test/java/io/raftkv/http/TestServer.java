@@ -25,6 +25,7 @@ import io.raftkv.http.server.EndpointServices;
 import io.raftkv.http.server.HttpServer;
 import io.raftkv.metrics.Metrics;
 import io.raftkv.node.ConsulServices;
+import io.raftkv.node.RevisionServices;
 import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.node.expiry.SteppedExpiry;
 import io.raftkv.node.watch.WatchHub;
@@ -89,6 +90,8 @@ public final class TestServer implements AutoCloseable {
                         kv,
                         sessions.service,
                         new ConsulServices(transactions::settings, null, kv, transactions, sessions.service),
+                        new RevisionServices(
+                                transactions::revisions, transactions::header, null, transactions, sessions.service),
                         cluster,
                         leases,
                         records,
@@ -154,7 +157,8 @@ public final class TestServer implements AutoCloseable {
                 limits,
                 new WatchConfig(Optional.of(streamsMax), 1 << 20),
                 log,
-                audit);
+                audit,
+                Optional.empty());
     }
 
     private static Path freshDirectory() {

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.command.Bytes;
+import io.raftkv.command.KeyRange;
 import io.raftkv.node.write.RequestTrace;
 import io.raftkv.raft.RaftEngineStub;
-import io.raftkv.statemachine.KeyRange;
 import io.raftkv.statemachine.MemoryKeySpace;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyNamespace;
+import io.raftkv.command.KeyRange;
 import io.raftkv.statemachine.ChangeSet;
-import io.raftkv.statemachine.KeyRange;
 import io.raftkv.statemachine.StateTotals;
 import io.raftkv.statemachine.StoredValue;
 import java.nio.file.Path;

@@ -2,6 +2,7 @@ package io.raftkv.simulation;
 
 import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyNamespace;
+import io.raftkv.command.KeyRange;
 import io.raftkv.command.LogPosition;
 import io.raftkv.command.StateHash;
 import io.raftkv.command.StateHeader;
@@ -11,7 +12,6 @@ import io.raftkv.disk.DiskFile;
 import io.raftkv.rocks.CheckpointFiles;
 import io.raftkv.rocks.CheckpointableKeySpace;
 import io.raftkv.statemachine.ChangeSet;
-import io.raftkv.statemachine.KeyRange;
 import io.raftkv.statemachine.KeySpaceException;
 import io.raftkv.statemachine.KeySpaceView;
 import io.raftkv.statemachine.MemoryKeySpace;

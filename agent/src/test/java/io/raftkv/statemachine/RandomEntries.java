@@ -5,20 +5,27 @@ import io.raftkv.command.ClockReading;
 import io.raftkv.command.Command;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.command.CommandResult;
+import io.raftkv.command.ComparisonOperator;
 import io.raftkv.command.Condition;
 import io.raftkv.command.ExpiryPolicy;
+import io.raftkv.command.KeyComparison;
+import io.raftkv.command.KeyField;
 import io.raftkv.command.KeyNamespace;
+import io.raftkv.command.KeyRange;
 import io.raftkv.command.LogPosition;
 import io.raftkv.command.Mutation;
+import io.raftkv.command.RangeCondition;
+import io.raftkv.command.RangeOperation;
 import io.raftkv.command.SessionOptions;
 import io.raftkv.command.StepType;
 import io.raftkv.command.TransactionStep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Generates random logs over so few keys that writes conflict often. Most logs enable the Consul API along the way. */
+/** Generates random logs over so few keys that writes conflict often. Most logs enable the Consul API and the revision history. */
 public final class RandomEntries {
     /** Prefixes of all keys, half of the keys, one key and no key. */
     public static final List<Bytes> PREFIXES =
@@ -65,6 +72,9 @@ public final class RandomEntries {
     }
 
     private Command command() {
+        if (RevisionsRecord.read(machine.keySpace()).isPresent() && random.nextInt(3) == 0) {
+            return historyCommand();
+        }
         if (ConsulRecord.read(machine.keySpace()).isPresent() && random.nextBoolean()) {
             return consulCommand();
         }
@@ -74,8 +84,68 @@ public final class RandomEntries {
             case 3 -> new Command.EndSession(session(), random.nextBoolean() ? 0 : term - random.nextInt(2));
             case 4, 5 -> expire();
             case 6 -> random.nextInt(3) == 0 ? new Command.EnableConsul(value()) : write();
+            case 7 ->
+                random.nextInt(3) == 0
+                        ? new Command.EnableHistory(1000, 100 + random.nextInt(4000), random.nextInt(300))
+                        : write();
             default -> write();
         };
+    }
+
+    private Command historyCommand() {
+        if (random.nextInt(10) == 0) {
+            return new Command.PruneHistory(machine.keySpace().header().revision() - random.nextInt(30));
+        }
+        return new Command.RangeTransaction(
+                upTo(
+                        2,
+                        () -> new RangeCondition(
+                                range(),
+                                random.nextInt(4) == 0
+                                        ? new KeyComparison(KeyField.VALUE, ComparisonOperator.NOT_EQUAL, 0, value())
+                                        : comparison())),
+                upTo(3, this::operation),
+                upTo(2, this::operation));
+    }
+
+    private RangeOperation operation() {
+        return switch (random.nextInt(5)) {
+            case 0 ->
+                new RangeOperation.Read(
+                        range(),
+                        upTo(1, this::comparison),
+                        KeyField.REVISION,
+                        random.nextBoolean(),
+                        random.nextInt(4),
+                        random.nextBoolean());
+            case 1 -> new RangeOperation.Delete(range(), random.nextBoolean(), random.nextBoolean());
+            default ->
+                new RangeOperation.Put(
+                        key(),
+                        value(),
+                        random.nextInt(5) == 0 ? session() : 0,
+                        random.nextInt(8) == 0,
+                        random.nextInt(8) == 0,
+                        random.nextBoolean());
+        };
+    }
+
+    private KeyComparison comparison() {
+        return new KeyComparison(
+                KeyField.VERSION, ComparisonOperator.values()[random.nextInt(4)], random.nextInt(3), Bytes.EMPTY);
+    }
+
+    /** Returns one key, a prefix, or the possibly empty range between two keys. */
+    public KeyRange range() {
+        return switch (random.nextInt(3)) {
+            case 0 -> KeyRange.only(key());
+            case 1 -> new KeyRange(key(), key());
+            default -> KeyRange.prefix(PREFIXES.get(random.nextInt(PREFIXES.size())));
+        };
+    }
+
+    private <T> List<T> upTo(int count, Supplier<T> element) {
+        return Stream.generate(element).limit(random.nextInt(count + 1)).toList();
     }
 
     private Command consulCommand() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.CommandResult;
 import io.raftkv.command.KeyNamespace;
+import io.raftkv.command.KeyRange;
 import io.raftkv.command.StateHeader;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,6 +2,7 @@ package io.raftkv.backup;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import io.raftkv.command.FormatVersions;
 import io.raftkv.command.Lineage;
 import io.raftkv.command.LogPosition;
 import io.raftkv.snapshot.SnapshotMember;
@@ -53,10 +54,10 @@ public record BackupManifest(
         Long currentAtMillis) {
     public static final int FORMAT_VERSION = 2;
     /**
-     * The version of an archive whose WAL contains commands of format 3. The fields are those of version 2. Older
-     * binaries do not decode the WAL before a point-in-time restore replaces the data, but they reject this version.
+     * From version 3, an archive has the version of the newest command in its WAL, and the fields of version 2. Older
+     * binaries do not decode the WAL before a point-in-time restore replaces the data, but they reject such a version.
      */
-    public static final int FORMAT_VERSION_CONSUL = 3;
+    public static final int FORMAT_VERSION_NEWEST = FormatVersions.HISTORY;
 
     public static final String FILE_NAME = "MANIFEST.json";
 
@@ -66,11 +67,11 @@ public record BackupManifest(
 
     public BackupManifest {
         Check.argument(
-                formatVersion >= FORMAT_VERSION_FIRST && formatVersion <= FORMAT_VERSION_CONSUL,
+                formatVersion >= FORMAT_VERSION_FIRST && formatVersion <= FORMAT_VERSION_NEWEST,
                 "format version %s, supported versions are %s to %s",
                 formatVersion,
                 FORMAT_VERSION_FIRST,
-                FORMAT_VERSION_CONSUL);
+                FORMAT_VERSION_NEWEST);
         Check.argument(group == 0, "group %s, this version supports only group 0", group);
         Objects.requireNonNull(clusterId, "cluster ID");
         Check.argument(epoch >= 0, "negative epoch: %s", epoch);

@@ -1,6 +1,5 @@
 package io.raftkv.backup;
 
-import io.raftkv.command.FormatVersions;
 import io.raftkv.command.LogPosition;
 import io.raftkv.disk.Disk;
 import io.raftkv.util.Sha256;
@@ -70,7 +69,7 @@ public final class PreparedBackup implements BackupContent {
         List<BackupFileEntry> files = new ArrayList<>(base.files());
         files.addAll(segments.entries);
         BackupManifest manifest = new BackupManifest(
-                segments.hasConsulCommands ? BackupManifest.FORMAT_VERSION_CONSUL : BackupManifest.FORMAT_VERSION,
+                segments.formatVersion,
                 base.clusterId(),
                 Math.max(base.epoch(), log.epoch()),
                 0,
@@ -169,14 +168,16 @@ public final class PreparedBackup implements BackupContent {
         private String name;
         private Sha256 digest;
         private long sizeBytes;
-        private boolean hasConsulCommands;
+        private int formatVersion = BackupManifest.FORMAT_VERSION;
 
         @Override
         public void onEntry(WalEntry entry) {
             // A command group begins with its format version.
-            hasConsulCommands |= entry.type() == WalEntryType.DATA
+            if (entry.type() == WalEntryType.DATA
                     && entry.payload().length > 0
-                    && entry.payload()[0] == FormatVersions.CONSUL;
+                    && entry.payload()[0] <= BackupManifest.FORMAT_VERSION_NEWEST) {
+                formatVersion = Math.max(formatVersion, entry.payload()[0]);
+            }
         }
 
         @Override

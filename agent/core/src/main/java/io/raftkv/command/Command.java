@@ -1,7 +1,9 @@
 package io.raftkv.command;
 
 import io.raftkv.util.Check;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** One deterministic change to the state, as written to the log. */
 public sealed interface Command {
@@ -37,6 +39,12 @@ public sealed interface Command {
         R transaction(Transaction transaction);
 
         R prune(Prune prune);
+
+        R enableHistory(EnableHistory enable);
+
+        R pruneHistory(PruneHistory prune);
+
+        R rangeTransaction(RangeTransaction transaction);
     }
 
     /**
@@ -249,6 +257,117 @@ public sealed interface Command {
         @Override
         public int formatVersion() {
             return FormatVersions.CONSUL;
+        }
+    }
+
+    /**
+     * Switches the state to format version 4, which retains replaced values. Repeating it changes the limits.
+     *
+     * @param revisionAbove a number that all later revisions exceed. If the counter must jump, the history starts again
+     */
+    record EnableHistory(long maxAgeMillis, long maxBytes, long revisionAbove) implements Command {
+        /** Keeps revisions exact in JSON, and below the range of any epoch that a restore opens. */
+        public static final long REVISION_ABOVE_MAX = 1L << 50;
+
+        public EnableHistory {
+            Check.argument(maxAgeMillis > 0 && maxBytes > 0, "the history's limits must be positive");
+            Check.argument(
+                    revisionAbove >= 0 && revisionAbove <= REVISION_ABOVE_MAX, "invalid revision: %s", revisionAbove);
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.enableHistory(this);
+        }
+
+        @Override
+        public int formatVersion() {
+            return FormatVersions.HISTORY;
+        }
+    }
+
+    /** Raises the history's floor, and removes up to {@link #CHANGES_MAX} of the changes below the floor. */
+    record PruneHistory(long floor) implements Command {
+        public static final int CHANGES_MAX = 5000;
+
+        @Override
+        public int loadedBytesMax() {
+            return 256 * CHANGES_MAX;
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.pruneHistory(this);
+        }
+
+        @Override
+        public int formatVersion() {
+            return FormatVersions.HISTORY;
+        }
+    }
+
+    /**
+     * Runs one of two branches atomically, depending on whether all conditions hold. Each operation sees the earlier
+     * operations. The limits of {@link Transaction} apply.
+     */
+    record RangeTransaction(List<RangeCondition> conditions, List<RangeOperation> success, List<RangeOperation> failure)
+            implements Command {
+        public RangeTransaction {
+            conditions = List.copyOf(conditions);
+            success = List.copyOf(success);
+            failure = List.copyOf(failure);
+        }
+
+        public static RangeTransaction of(RangeOperation operation) {
+            return new RangeTransaction(List.of(), List.of(operation), List.of());
+        }
+
+        /** Returns the operations of both branches. */
+        public List<RangeOperation> operations() {
+            List<RangeOperation> both = new ArrayList<>(success);
+            both.addAll(failure);
+            return both;
+        }
+
+        public boolean writes() {
+            return anyOperation(RangeOperation::writes);
+        }
+
+        public boolean anyOperation(Predicate<RangeOperation> test) {
+            for (RangeOperation operation : operations()) {
+                if (test.test(operation)) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        /** Returns whether the result depends on the order of values, which an offline replay of the log does not know. */
+        public boolean ordersValues() {
+            return conditions.stream()
+                            .anyMatch(condition -> condition.comparison().ordersValues())
+                    || anyOperation(operation ->
+                            operation instanceof RangeOperation.Read read && read.sortBy() == KeyField.VALUE);
+        }
+
+        /** Reads are not counted, because nearly every transaction has one. The state machine limits their results. */
+        @Override
+        public int loadedBytesMax() {
+            return anyOperation(operation -> operation instanceof RangeOperation.Put put
+                            ? put.keepsValue()
+                            : operation.writes() && !operation.range().isSingleKey())
+                    ? Transaction.RESULT_BYTES_MAX
+                    : 0;
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.rangeTransaction(this);
+        }
+
+        @Override
+        public int formatVersion() {
+            return FormatVersions.HISTORY;
         }
     }
 }

@@ -17,7 +17,7 @@ public final class CommandCodec {
     /** The format version for a group without timed commands. */
     public static final int VERSION_FIRST = FormatVersions.INITIAL;
     /** The newest format version. */
-    public static final int VERSION = FormatVersions.CONSUL;
+    public static final int VERSION = FormatVersions.HISTORY;
 
     static final int HEADER_BYTES = 1 + Long.BYTES + Integer.BYTES;
     static final int KIND_WRITE = 1;
@@ -29,6 +29,9 @@ public final class CommandCodec {
     static final int KIND_OPEN_SESSION_WITH_OPTIONS = 7;
     static final int KIND_TRANSACTION = 8;
     static final int KIND_PRUNE = 9;
+    static final int KIND_ENABLE_HISTORY = 10;
+    static final int KIND_PRUNE_HISTORY = 11;
+    static final int KIND_RANGE_TRANSACTION = 12;
     static final int CONDITION_REVISION_IS = 1;
     static final int CONDITION_EXISTS = 2;
     static final int MUTATION_PUT = 1;
@@ -150,6 +153,10 @@ public final class CommandCodec {
                     new Command.OpenSession(source.getLong(), bytes(), bytes(), SessionOptions.decode(source));
                 case CommandCodec.KIND_TRANSACTION -> new Command.Transaction(list(STEP_BYTES_MIN, this::step));
                 case CommandCodec.KIND_PRUNE -> new Command.Prune(source.getLong(), list(Integer.BYTES, this::bytes));
+                case CommandCodec.KIND_ENABLE_HISTORY ->
+                    new Command.EnableHistory(source.getLong(), source.getLong(), source.getLong());
+                case CommandCodec.KIND_PRUNE_HISTORY -> new Command.PruneHistory(source.getLong());
+                case CommandCodec.KIND_RANGE_TRANSACTION -> RangeTransactionCodec.decode(this, source);
                 default -> throw unknown("command", kind);
             };
         }
@@ -164,7 +171,7 @@ public final class CommandCodec {
                     source.getLong());
         }
 
-        private <T> List<T> list(int elementBytesMin, Supplier<T> element) {
+        <T> List<T> list(int elementBytesMin, Supplier<T> element) {
             int count = count(elementBytesMin);
             List<T> elements = new ArrayList<>(count);
             for (int i = 0; i < count; i++) {
@@ -230,7 +237,7 @@ public final class CommandCodec {
             };
         }
 
-        private Bytes bytes() {
+        Bytes bytes() {
             byte[] bytes = new byte[count(1)];
             source.get(bytes);
             return Bytes.wrap(bytes);
@@ -245,7 +252,7 @@ public final class CommandCodec {
             return count;
         }
 
-        private CommandFormatException unknown(String element, int kind) {
+        CommandFormatException unknown(String element, int kind) {
             return new CommandFormatException(
                     "unknown " + element + " " + kind + " at byte " + (source.position() - 1));
         }
@@ -350,6 +357,25 @@ public final class CommandCodec {
             return null;
         }
 
+        @Override
+        public Void enableHistory(Command.EnableHistory enable) {
+            target.put((byte) CommandCodec.KIND_ENABLE_HISTORY);
+            target.putLong(enable.maxAgeMillis()).putLong(enable.maxBytes()).putLong(enable.revisionAbove());
+            return null;
+        }
+
+        @Override
+        public Void pruneHistory(Command.PruneHistory prune) {
+            target.put((byte) CommandCodec.KIND_PRUNE_HISTORY).putLong(prune.floor());
+            return null;
+        }
+
+        @Override
+        public Void rangeTransaction(Command.RangeTransaction transaction) {
+            RangeTransactionCodec.encode(transaction, target.put((byte) CommandCodec.KIND_RANGE_TRANSACTION));
+            return null;
+        }
+
         private void put(Mutation.Put put) {
             if (put.flags() != 0) {
                 target.put((byte) CommandCodec.MUTATION_FLAGS).putLong(put.flags());
@@ -451,6 +477,21 @@ public final class CommandCodec {
                 size = Math.addExact(size, lengthPrefixedSize(record));
             }
             return size;
+        }
+
+        @Override
+        public Integer enableHistory(Command.EnableHistory enable) {
+            return 1 + 3 * Long.BYTES;
+        }
+
+        @Override
+        public Integer pruneHistory(Command.PruneHistory prune) {
+            return 1 + Long.BYTES;
+        }
+
+        @Override
+        public Integer rangeTransaction(Command.RangeTransaction transaction) {
+            return 1 + RangeTransactionCodec.sizeBytes(transaction);
         }
 
         private static int lengthPrefixedSize(Bytes bytes) {

@@ -1,6 +1,7 @@
 package io.raftkv.command;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 
 /** The outcome of applying one command. Failures are represented as values, never as exceptions. */
@@ -57,6 +58,26 @@ public sealed interface CommandResult {
      */
     record Committed(List<KeyEntry> entries, int puts, int overwrites, int deletes, boolean keysLeft)
             implements CommandResult {}
+
+    /**
+     * A branch of a {@link Command.RangeTransaction} ran.
+     *
+     * @param succeeded whether the conditions held
+     * @param revision the revision counter after it
+     * @param results one result per operation, or empty if the results were discarded for lack of memory
+     */
+    record Branched(
+            boolean succeeded,
+            long revision,
+            Optional<List<RangeResult>> results,
+            int puts,
+            int overwrites,
+            int deletes)
+            implements CommandResult {
+        public Branched withoutResults() {
+            return new Branched(succeeded, revision, Optional.empty(), puts, overwrites, deletes);
+        }
+    }
 
     /**
      * A transaction changed nothing.

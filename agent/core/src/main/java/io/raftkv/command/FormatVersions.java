@@ -7,6 +7,8 @@ public final class FormatVersions {
     public static final int TTL = 2;
     /** Adds what the Consul API needs: flags, transactions, lock delays and tombstones. */
     public static final int CONSUL = 3;
+    /** Adds the revision history, key versions, and the transactions that the etcd API needs. */
+    public static final int HISTORY = 4;
 
     private FormatVersions() {}
 }

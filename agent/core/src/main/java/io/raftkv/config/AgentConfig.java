@@ -1,5 +1,7 @@
 package io.raftkv.config;
 
+import java.util.Optional;
+
 /**
  * The agent's resolved and validated configuration. {@code agent/docs/configuration.md} lists the keys and defaults.
  */
@@ -14,7 +16,8 @@ public record AgentConfig(
         LimitsConfig limits,
         WatchConfig watch,
         LoggingConfig log,
-        AuditConfig audit) {
+        AuditConfig audit,
+        Optional<EtcdConfig> etcd) {
 
     /** Returns whether the node requires authentication, and TLS on both ports. */
     public boolean isSecured() {

@@ -267,6 +267,22 @@ final class ConfigKeys {
             "plaintext HTTP requests during an access migration: `refused`, `accepted` (incoming only),"
                     + " or `used` (incoming and outgoing)");
 
+    static final ConfigKey<ListenAddress> ETCD_ADDR = derived(
+            "etcd.addr",
+            "none",
+            ValueParsers::listenAddress,
+            "listen address of the [etcd API](etcd-api.md), such as `:2379`; the port uses the `tls` settings");
+    static final ConfigKey<String> ETCD_ADVERTISE_URL = derived(
+            "etcd.advertise_url",
+            "from `etcd.addr` and `server.advertise_http`",
+            text -> text,
+            "URL at which etcd clients reach this node");
+    static final ConfigKey<Path> ETCD_CLIENT_CA = derived(
+            "etcd.client_ca",
+            "none",
+            ValueParsers::path,
+            "PEM file: CAs that sign the certificates of etcd clients; if set, every etcd client needs a certificate");
+
     static final ConfigKey<Long> MAX_REQUEST_SIZE = key(
             "limits.max_request_size",
             "1MiB",
@@ -359,7 +375,15 @@ final class ConfigKeys {
 
     /** Keys whose values are local paths. */
     static final Set<ConfigKey<Path>> PATHS = Set.of(
-            DATA_DIR, AUDIT_DIR, TLS_CERTIFICATE, TLS_KEY, TLS_CA, RAFT_TLS_CERTIFICATE, RAFT_TLS_KEY, RAFT_TLS_CA);
+            DATA_DIR,
+            AUDIT_DIR,
+            TLS_CERTIFICATE,
+            TLS_KEY,
+            TLS_CA,
+            RAFT_TLS_CERTIFICATE,
+            RAFT_TLS_KEY,
+            RAFT_TLS_CA,
+            ETCD_CLIENT_CA);
 
     /** Keys that accept one value or a list. */
     static final Set<String> LISTS = Set.of(JOIN_ADDR.name(), INITIAL_MEMBERS.name(), NAMES.name());

@@ -164,7 +164,8 @@ public final class ConfigLoader {
                 limits(),
                 WatchConfig.of(settings),
                 LoggingConfig.of(settings),
-                AuditConfig.of(settings, storage.dataDir()));
+                AuditConfig.of(settings, storage.dataDir()),
+                EtcdConfig.read(settings, addressResolver, advertiseHttp, tls));
     }
 
     private List<String> names() {

@@ -22,6 +22,14 @@ public final class PortTlsFilesResolver {
                         host, config.raft().enabled(), config.tls().clientAuth()));
     }
 
+    /** Returns the etcd port's files, or nothing unless they differ from the HTTP port's files. */
+    public static Optional<PortTlsFiles> etcd(AgentConfig config) {
+        return config.etcd()
+                .flatMap(EtcdConfig::clientCa)
+                .flatMap(ca ->
+                        http(config).map(http -> PortTlsFiles.ofHttp(http.certificate(), http.key(), Optional.of(ca))));
+    }
+
     /** Returns the Raft port's files, or nothing if there is no such port or it does not use TLS. */
     public static Optional<PortTlsFiles> raft(AgentConfig config) {
         return config.raft().enabled()

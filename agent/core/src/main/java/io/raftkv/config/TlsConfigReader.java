@@ -139,8 +139,7 @@ record TlsConfigReader(
                 .forEach(defect -> settings.addProblem(certificate, defect.message()));
     }
 
-    private static <T> Optional<T> tryRead(
-            SettingsParser settings, ConfigKey<Path> part, Path file, PemReader<T> reader) {
+    static <T> Optional<T> tryRead(SettingsParser settings, ConfigKey<Path> part, Path file, PemReader<T> reader) {
         try {
             return Optional.of(reader.read(file));
         } catch (NoSuchFileException e) {
@@ -159,7 +158,7 @@ record TlsConfigReader(
 
     /** Parses a PEM file. Exception messages name the file. */
     @FunctionalInterface
-    private interface PemReader<T> {
+    interface PemReader<T> {
         T read(Path file) throws IOException;
     }
 }

@@ -1,6 +1,7 @@
 package io.raftkv.http.consul;
 
 import io.raftkv.command.Bytes;
+import io.raftkv.command.KeyRange;
 import io.raftkv.http.ConsulError;
 import io.raftkv.http.Exchange;
 import io.raftkv.http.QueryParameters;
@@ -10,7 +11,6 @@ import io.raftkv.http.endpoint.KeySizeValidator;
 import io.raftkv.http.endpoint.WatchWriteScheduler;
 import io.raftkv.node.ReadConsistency;
 import io.raftkv.node.watch.WatchHub;
-import io.raftkv.statemachine.KeyRange;
 import io.raftkv.statemachine.StoredValue;
 import java.time.Duration;
 import java.util.Optional;

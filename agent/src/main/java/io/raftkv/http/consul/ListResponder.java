@@ -48,6 +48,9 @@ record ListResponder(TransactionService views, ConsulResponses responses) {
     private void stream(Exchange exchange, Listing listing, KeySpaceView view, ListHead head) {
         responses.addLeaderHeaders(exchange);
         new ChunkedResponse(exchange, from -> views.scan(view, reader -> listing.chunk(reader, from)), view::close)
-                .start(head.chunk(), ConsulResponses.indexHeader(head.index().value()));
+                .start(
+                        head.chunk(),
+                        Exchange.JSON,
+                        ConsulResponses.indexHeader(head.index().value()));
     }
 }

@@ -2,7 +2,7 @@ package io.raftkv.http.consul;
 
 import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyNamespace;
-import io.raftkv.statemachine.KeyRange;
+import io.raftkv.command.KeyRange;
 import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.Tombstones;
 import java.util.List;

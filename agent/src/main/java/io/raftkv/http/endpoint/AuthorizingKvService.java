@@ -7,6 +7,7 @@ import io.raftkv.auth.Caller;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.CommandResult;
 import io.raftkv.command.Condition;
+import io.raftkv.command.KeyRange;
 import io.raftkv.command.Mutation;
 import io.raftkv.http.QueryParameters;
 import io.raftkv.node.KvService;
@@ -19,7 +20,6 @@ import io.raftkv.node.watch.WatchRequest;
 import io.raftkv.node.watch.WatchSink;
 import io.raftkv.node.watch.WatchSubscription;
 import io.raftkv.node.write.RequestTrace;
-import io.raftkv.statemachine.KeyRange;
 import io.raftkv.statemachine.StoredValue;
 import java.util.List;
 import java.util.Optional;
@@ -127,16 +127,19 @@ public final class AuthorizingKvService {
                 || caller.prefixesOf(role).stream().anyMatch(prefix -> key.startsWith(Bytes.utf8(prefix)));
     }
 
+    public static boolean permits(Caller caller, Role role, KeyRange range) {
+        return caller.hasRole(role)
+                || caller.prefixesOf(role).stream()
+                        .anyMatch(prefix -> range.equals(range.intersect(KeyRange.prefix(Bytes.utf8(prefix)))));
+    }
+
     /**
      * Requires read access to the entire range. Ranges are never filtered, because a partial result would appear
      * complete.
      */
     private static void requireReadable(Caller caller, KeyRange range, String verb) {
-        if (caller.hasRole(Role.READ)) {
-            return;
-        }
-        List<String> prefixes = caller.prefixesOf(Role.READ);
-        if (prefixes.stream().noneMatch(prefix -> range.equals(range.intersect(KeyRange.prefix(Bytes.utf8(prefix)))))) {
+        if (!permits(caller, Role.READ, range)) {
+            List<String> prefixes = caller.prefixesOf(Role.READ);
             throw forbidden(caller, "", Role.READ, verb, prefixes.isEmpty() ? "" : ": add prefix=" + prefixes.get(0));
         }
     }

@@ -2,6 +2,7 @@ package io.raftkv.http.endpoint;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
+import io.raftkv.command.KeyRange;
 import io.raftkv.http.Exchange;
 import io.raftkv.node.ReadConsistency;
 import io.raftkv.node.watch.EncodedWatchResponse;
@@ -13,7 +14,6 @@ import io.raftkv.node.watch.WatchSink;
 import io.raftkv.node.watch.WatchSpec;
 import io.raftkv.node.watch.WatchSubscription;
 import io.raftkv.node.watch.WatchTermination;
-import io.raftkv.statemachine.KeyRange;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

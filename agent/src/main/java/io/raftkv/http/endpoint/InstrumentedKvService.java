@@ -94,6 +94,11 @@ public final class InstrumentedKvService implements KvService {
                     usage.deletes().add(committed.deletes());
                     trace.addDeletedKeys(committed.deletes());
                     trace.addOverwrites(committed.overwrites());
+                } else if (outcome instanceof CommandResult.Branched branched) {
+                    usage.puts().add(branched.puts());
+                    usage.deletes().add(branched.deletes());
+                    trace.addDeletedKeys(branched.deletes());
+                    trace.addOverwrites(branched.overwrites());
                 }
                 recordOperation(operation, outcome(operation, outcome), start);
                 record(trace);
@@ -111,6 +116,16 @@ public final class InstrumentedKvService implements KvService {
     @Override
     public CompletableFuture<ListPage> list(ListQuery query, ReadConsistency consistency) {
         return recordList(() -> kv.list(query, consistency));
+    }
+
+    /** Runs a read of one key that bypasses the read cache, and records its metrics. */
+    public <T> CompletableFuture<T> recordUncachedGet(Supplier<CompletableFuture<T>> read) {
+        long start = System.nanoTime();
+        return read.get()
+                .whenComplete((value, failure) -> recordOperation(
+                        StorageOperation.GET,
+                        failure == null ? StorageOutcome.CACHE_MISS : StorageOutcome.ERROR,
+                        start));
     }
 
     /** Runs a listing and records its metrics. */
@@ -144,6 +159,9 @@ public final class InstrumentedKvService implements KvService {
     }
 
     private static StorageOutcome outcome(StorageOperation operation, CommandResult result) {
+        if (result instanceof CommandResult.Branched branched) {
+            return branched.succeeded() ? StorageOutcome.SUCCESS : StorageOutcome.CONFLICT;
+        }
         if (!(result instanceof CommandResult.Written || result instanceof CommandResult.Committed)) {
             return StorageOutcome.CONFLICT;
         }

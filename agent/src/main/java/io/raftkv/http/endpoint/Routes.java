@@ -6,6 +6,7 @@ import static io.raftkv.http.EndpointExecutionMode.PROBE;
 import io.raftkv.api.Role;
 import io.raftkv.api.event.EventRecords;
 import io.raftkv.config.AuthConfig;
+import io.raftkv.http.EndpointExecutionMode;
 import io.raftkv.http.Route;
 import io.raftkv.http.RouteHandler;
 import io.raftkv.http.RoutePaths;
@@ -65,6 +66,16 @@ public final class Routes {
                                 .writing())
                 .map(Route::perKey)
                 .toList();
+    }
+
+    public static List<Route> revisions(RevisionAdminEndpoints revisions) {
+        return List.of(
+                Route.of("GET", "/admin/revisions", Role.MONITOR, revisions::show)
+                        .perKey(),
+                Route.of("PUT", "/admin/revisions", Role.ADMIN, revisions::enable)
+                        .withBody()
+                        .withExecution(EndpointExecutionMode.IN_POOL)
+                        .writing());
     }
 
     public static List<Route> sessions(SessionEndpoints sessions) {

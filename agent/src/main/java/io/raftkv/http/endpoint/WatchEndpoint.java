@@ -2,8 +2,10 @@ package io.raftkv.http.endpoint;
 
 import io.raftkv.api.ErrorCode;
 import io.raftkv.command.Bytes;
+import io.raftkv.command.KeyRange;
 import io.raftkv.http.Exchange;
 import io.raftkv.http.QueryParameters;
+import io.raftkv.metrics.StreamEndReason;
 import io.raftkv.metrics.WatchMetrics;
 import io.raftkv.node.watch.EncodedWatchResponse;
 import io.raftkv.node.watch.WatchRequest;
@@ -11,7 +13,6 @@ import io.raftkv.node.watch.WatchSink;
 import io.raftkv.node.watch.WatchSpec;
 import io.raftkv.node.watch.WatchSubscription;
 import io.raftkv.node.watch.WatchTermination;
-import io.raftkv.statemachine.KeyRange;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -56,6 +57,17 @@ public final class WatchEndpoint {
             WatchSubscription subscription = kv.watch(exchange.caller(), request, stream);
             exchange.onClientInput(() -> stream.onClientDisconnect(subscription));
         }
+    }
+
+    /** Classifies the error with which the node ends a stream, for the metrics. */
+    public static StreamEndReason endReason(ErrorCode code) {
+        return switch (code) {
+            case COMPACTED -> StreamEndReason.COMPACTED;
+            case NO_LEADER -> StreamEndReason.NO_LEADER;
+            case UNAUTHENTICATED -> StreamEndReason.UNAUTHENTICATED;
+            case DRAINING -> StreamEndReason.DRAINING;
+            default -> StreamEndReason.OTHER;
+        };
     }
 
     private KeyRange range(QueryParameters parameters) {

@@ -1,6 +1,5 @@
 package io.raftkv.http.endpoint;
 
-import io.raftkv.api.ErrorCode;
 import io.raftkv.http.Exchange;
 import io.raftkv.metrics.StreamEndReason;
 import io.raftkv.metrics.WatchMetrics;
@@ -104,7 +103,7 @@ final class WatchStream implements WatchSink {
                 return;
             }
             write(true, JsonWatchEncoder.finalLines(watchTermination), subscription, () -> {
-                if (finish(reason(watchTermination.code()))) {
+                if (finish(WatchEndpoint.endReason(watchTermination.code()))) {
                     exchange.response().succeeded();
                 }
                 subscription.close();
@@ -169,15 +168,5 @@ final class WatchStream implements WatchSink {
             exchange.response().recordStreamedBytes(sentBytes.get());
         }
         return first;
-    }
-
-    private static StreamEndReason reason(ErrorCode code) {
-        return switch (code) {
-            case COMPACTED -> StreamEndReason.COMPACTED;
-            case NO_LEADER -> StreamEndReason.NO_LEADER;
-            case UNAUTHENTICATED -> StreamEndReason.UNAUTHENTICATED;
-            case DRAINING -> StreamEndReason.DRAINING;
-            default -> StreamEndReason.OTHER;
-        };
     }
 }

@@ -5,6 +5,7 @@ import io.raftkv.node.BackupPositionService;
 import io.raftkv.node.ConsulServices;
 import io.raftkv.node.KvService;
 import io.raftkv.node.NodeService;
+import io.raftkv.node.RevisionServices;
 import io.raftkv.node.cluster.LeaseService;
 import io.raftkv.node.cluster.RecordService;
 import io.raftkv.node.event.EventLog;
@@ -23,6 +24,7 @@ public record EndpointServices(
         KvService kv,
         SessionService sessions,
         ConsulServices consul,
+        RevisionServices revisions,
         ClusterService cluster,
         LeaseService leases,
         RecordService records,

@@ -50,11 +50,14 @@ import io.raftkv.http.endpoint.LogLevelEndpoint;
 import io.raftkv.http.endpoint.MetricsEndpoint;
 import io.raftkv.http.endpoint.NodeEndpoints;
 import io.raftkv.http.endpoint.RecordEndpoints;
+import io.raftkv.http.endpoint.RevisionAdminEndpoints;
 import io.raftkv.http.endpoint.Routes;
 import io.raftkv.http.endpoint.SessionEndpoints;
 import io.raftkv.http.endpoint.TokenEndpoints;
 import io.raftkv.http.endpoint.WatchEndpoint;
 import io.raftkv.http.endpoint.WatchWriteScheduler;
+import io.raftkv.http.etcd.EtcdBackend;
+import io.raftkv.http.etcd.EtcdRoutes;
 import io.raftkv.metrics.HttpMetrics;
 import io.raftkv.metrics.Metrics;
 import io.raftkv.metrics.MetricsCatalog;
@@ -64,6 +67,7 @@ import io.raftkv.node.BackupPositionService;
 import io.raftkv.node.ConsulServices;
 import io.raftkv.node.KvService;
 import io.raftkv.node.NodeService;
+import io.raftkv.node.RevisionServices;
 import io.raftkv.node.cluster.LeaseService;
 import io.raftkv.node.cluster.PeerConnectionPolicy;
 import io.raftkv.node.cluster.RecordService;
@@ -103,6 +107,7 @@ final class HttpServerAssembler {
     private final KvService kv;
     private final SessionService sessions;
     private final ConsulServices consul;
+    private final RevisionServices revisions;
     private final Optional<WatchHub> watches;
     private final int streamsMax;
     private final ClusterService cluster;
@@ -128,6 +133,8 @@ final class HttpServerAssembler {
     /** Created after the routes, and before the first request. */
     private RequestDispatcher dispatcher;
 
+    private EtcdRoutes etcdRoutes;
+
     HttpServerAssembler(
             LoadedConfig loaded, EndpointServices services, PortCertificateMonitor certificates, Metrics metrics) {
         this.config = loaded.config();
@@ -135,6 +142,7 @@ final class HttpServerAssembler {
         this.kv = services.kv();
         this.sessions = services.sessions();
         this.consul = services.consul();
+        this.revisions = services.revisions();
         this.watches = services.watches();
         this.streamsMax =
                 JettySetup.streamsMax(config.watch(), Runtime.getRuntime().maxMemory());
@@ -173,7 +181,7 @@ final class HttpServerAssembler {
             LOG.warn(
                     "limits.max_request_size needs more limits.memory, larger requests get 413 bytes={}", bodyBytesMax);
         }
-        RouteTable table = new RouteTable(routes());
+        RouteTable table = new RouteTable(routes(authenticator));
         registerGauges();
 
         LeaderClient client = LeaderClient.start(
@@ -209,9 +217,15 @@ final class HttpServerAssembler {
                 authenticator,
                 config.auth().anonymousAdmin(),
                 new OriginCheck(config.server().names(), this::memberUrls),
-                new ClientRateLimiter(AccessControl.FAILURES_PER_SECOND, System::nanoTime));
+                new ClientRateLimiter(AccessControl.FAILURES_PER_SECOND, System::nanoTime),
+                mark);
         dispatcher = new RequestDispatcher(context, table, access, insecureClients, admission, bodyBytesMax);
         server.setHandler(dispatcher);
+        if (config.etcd().isPresent()) {
+            ConnectionLimiter etcdConnections =
+                    EtcdPort.addTo(server, config, certificates.etcd(), etcdRoutes, node, inFlight);
+            schedulePeriodic(CONNECTION_CHECK_MILLIS, etcdConnections::closeIdle);
+        }
         server.setErrorHandler(new JsonErrorHandler(context));
         startTimer(connections);
         return connector;
@@ -225,7 +239,7 @@ final class HttpServerAssembler {
                 .filter(Objects::nonNull);
     }
 
-    private List<Route> routes() {
+    private List<Route> routes(Authenticator authenticator) {
         int keySizeBytesMax = config.limits().maxKeySizeBytes();
         StorageMetrics storage = new StorageMetrics(metrics, config.cache().enabled());
         Function<KvService, InstrumentedKvService> instrumented =
@@ -259,6 +273,22 @@ final class HttpServerAssembler {
                         writeScheduler,
                         keySizeBytesMax)
                 .list());
+        RevisionAdminEndpoints revisionEndpoints = new RevisionAdminEndpoints(revisions);
+        revisionEndpoints.register(metrics);
+        routes.addAll(Routes.revisions(revisionEndpoints));
+        etcdRoutes = new EtcdRoutes(new EtcdBackend(
+                revisions,
+                instrumented.apply(kv),
+                cluster,
+                node,
+                authenticator,
+                watches,
+                watchMetrics,
+                inFlight,
+                (stream, response, path, body, onResponse) ->
+                        dispatcher.serveMessage(stream, response, path, body, onResponse),
+                keySizeBytesMax));
+        routes.addAll(etcdRoutes.list());
         routes.addAll(Routes.cluster(new ClusterEndpoints(cluster)));
         routes.addAll(Routes.forwarding(batch -> dispatcher.serveBatch(batch)));
         routes.addAll(Routes.lease(new LeaseEndpoints(leases)));

@@ -96,6 +96,11 @@ public final class JettySetup {
         return (int) Math.min(Math.min(desired, Integer.MAX_VALUE), openFilesMax() / 4 * 3);
     }
 
+    /** Returns the hard limit on the etcd port's sockets, which may take half of the remaining file descriptors. */
+    static int etcdSocketsMax(int connectionsMax) {
+        return (int) Math.min((long) connectionsMax + ConnectionLimiter.RESERVED_FOR_OPERATIONS, openFilesMax() / 8);
+    }
+
     private static long openFilesMax() {
         return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
                 ? unix.getMaxFileDescriptorCount()
@@ -110,6 +115,11 @@ public final class JettySetup {
         ConnectionFactory[] factories = tls.isEmpty()
                 ? new ConnectionFactory[] {http}
                 : withTls(tls.get(), config.tls().acceptsPlaintext(), http);
+        return connector(server, config.server().httpAddr(), config, acceptors, factories);
+    }
+
+    static ServerConnector connector(
+            Server server, ListenAddress address, AgentConfig config, int acceptors, ConnectionFactory[] factories) {
         ServerConnector connector = new ServerConnector(server, acceptors, selectors(), factories) {
             @Override
             protected SocketChannelEndPoint newEndPoint(
@@ -119,7 +129,7 @@ public final class JettySetup {
                 return socket;
             }
         };
-        ListenAddress address = config.server().httpAddr();
+
         connector.setHost(address.host().isEmpty() ? null : address.host());
         connector.setPort(address.port());
         connector.setIdleTimeout(config.server().idleTimeout().toMillis());

@@ -36,5 +36,9 @@ public final class AgentFormats {
     public static final Map<String, Integer> WITH_CONSUL =
             Map.of("command", FormatVersions.CONSUL, "snapshot", FormatVersions.CONSUL);
 
+    /** The versions that a cluster writes once the revision history is enabled. */
+    public static final Map<String, Integer> WITH_HISTORY =
+            Map.of("command", FormatVersions.HISTORY, "snapshot", FormatVersions.HISTORY);
+
     private AgentFormats() {}
 }

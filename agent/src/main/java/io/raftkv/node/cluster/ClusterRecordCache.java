@@ -6,7 +6,7 @@ import io.raftkv.api.Json;
 import io.raftkv.api.cluster.ClusterRecord;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyNamespace;
-import io.raftkv.statemachine.KeyRange;
+import io.raftkv.command.KeyRange;
 import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.StoredValue;
 import java.nio.charset.StandardCharsets;

@@ -11,7 +11,8 @@ import java.util.Optional;
 @SuppressWarnings("ImmutableEnumChecker") // The maps are unmodifiable.
 public enum GatedFeature {
     TTL("TTLs and sessions", AgentFormats.WITH_TTL),
-    CONSUL("the Consul API", AgentFormats.WITH_CONSUL);
+    CONSUL("the Consul API", AgentFormats.WITH_CONSUL),
+    HISTORY("the revision history", AgentFormats.WITH_HISTORY);
 
     private final String description;
     private final Map<String, Integer> formats;

@@ -31,7 +31,14 @@ public record MemberRecord(@JsonUnwrapped NodeDescription node, MemberIntent int
         NodeDescription now = hello.node();
         return new MemberRecord(
                 new NodeDescription(
-                        nodeId(), address(), now.http(), now.instanceId(), now.bootId(), now.version(), now.reads()),
+                        nodeId(),
+                        address(),
+                        now.http(),
+                        now.instanceId(),
+                        now.bootId(),
+                        now.version(),
+                        now.reads(),
+                        now.etcd()),
                 intent);
     }
 }

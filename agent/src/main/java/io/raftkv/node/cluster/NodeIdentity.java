@@ -11,6 +11,7 @@ import java.util.UUID;
  * @param http the base URL at which other nodes reach this node
  * @param instanceId the data directory's ID
  * @param bootId the ID of this run of the process; see {@code BootIdCodec}
+ * @param etcd the URL of the etcd API; {@code null} if the node has no such port
  */
 public record NodeIdentity(
         String nodeId,
@@ -20,11 +21,25 @@ public record NodeIdentity(
         long epoch,
         String instanceId,
         long bootId,
-        String version) {
+        String version,
+        String etcd) {
+
+    public NodeIdentity(
+            String nodeId,
+            PeerAddress address,
+            String http,
+            UUID clusterId,
+            long epoch,
+            String instanceId,
+            long bootId,
+            String version) {
+        this(nodeId, address, http, clusterId, epoch, instanceId, bootId, version, null);
+    }
+
     /** Returns the description that is sent to peers. */
     public NodeDescription description() {
         return new NodeDescription(
-                nodeId, address.toString(), http, instanceId, bootId, version, AgentFormats.READABLE);
+                nodeId, address.toString(), http, instanceId, bootId, version, AgentFormats.READABLE, etcd);
     }
 
     /** Returns {@code <cluster id>/<epoch>}. */

@@ -2,9 +2,9 @@ package io.raftkv.node.expiry;
 
 import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyNamespace;
+import io.raftkv.command.KeyRange;
 import io.raftkv.statemachine.ExpiryKind;
 import io.raftkv.statemachine.KeyExpiry;
-import io.raftkv.statemachine.KeyRange;
 import io.raftkv.statemachine.KeySpaceReader;
 import java.util.ArrayList;
 import java.util.List;

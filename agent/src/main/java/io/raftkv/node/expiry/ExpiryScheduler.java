@@ -118,11 +118,15 @@ public final class ExpiryScheduler implements AutoCloseable {
             boolean moreKeys = expireKeys(nowMillis);
             Optional<Command.Prune> prune = expiryState.pruner.next(nowMillis);
             prune.ifPresent(command -> node.submit(command).join());
+            Optional<Command> pruneHistory = expiryState
+                    .revisions()
+                    .next(System.currentTimeMillis(), node.diskSpaceError().isPresent());
+            pruneHistory.ifPresent(command -> node.submit(command).join());
             if (nowMillis - expiryState.storedMillis() >= TICK_MILLIS && expiryState.keys.hasDeadlines()) {
                 node.submit(Command.Expire.TICK).join();
             }
             lastFailure = "";
-            return moreSessions || moreKeys || prune.isPresent()
+            return moreSessions || moreKeys || prune.isPresent() || pruneHistory.isPresent()
                     ? Math.min(CHECK_INTERVAL_NANOS, PAUSE_FACTOR * (nanoClock.getAsLong() - startNanos))
                     : CHECK_INTERVAL_NANOS;
         } catch (RuntimeException failure) {

@@ -4,10 +4,12 @@ import io.raftkv.command.Bytes;
 import io.raftkv.command.ClockReading;
 import io.raftkv.command.KeyNamespace;
 import io.raftkv.node.cluster.SystemRecordCache;
+import io.raftkv.node.revision.RevisionPruner;
 import io.raftkv.statemachine.ClockRecord;
 import io.raftkv.statemachine.ConsulRecord;
 import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.LockDelays;
+import io.raftkv.statemachine.RevisionsRecord;
 import io.raftkv.statemachine.SessionRecord;
 import io.raftkv.statemachine.StoredValue;
 import java.util.Optional;
@@ -22,6 +24,7 @@ public final class ExpiryTracker implements SystemRecordCache {
     final SessionTable sessions;
     final ExpiredKeyScanner keys;
     final RecordPruner pruner;
+    private final RevisionPruner revisions;
     private volatile StoredValue storedClock;
     private volatile Runnable changeListener = () -> {};
 
@@ -30,6 +33,7 @@ public final class ExpiryTracker implements SystemRecordCache {
         sessions = new SessionTable(clock);
         keys = new ExpiredKeyScanner(state);
         pruner = new RecordPruner(state);
+        revisions = new RevisionPruner(state);
     }
 
     @Override
@@ -37,6 +41,7 @@ public final class ExpiryTracker implements SystemRecordCache {
         storedClock = reader.get(KeyNamespace.SYSTEM, ClockRecord.KEY);
         sessions.clear();
         pruner.load(reader);
+        revisions.load(reader);
         if (isInUse()) {
             keys.mark(ExpiredKeyScanner.INDEX.start());
             reader.scan(KeyNamespace.SYSTEM, SessionRecord.ALL, false, (key, value) -> {
@@ -58,6 +63,9 @@ public final class ExpiryTracker implements SystemRecordCache {
             changeListener.run();
         } else if (key.equals(ConsulRecord.KEY) || LockDelays.ALL.contains(key)) {
             pruner.onApplied(key, value);
+            changeListener.run();
+        } else if (key.equals(RevisionsRecord.KEY)) {
+            revisions.onApplied(key, value);
             changeListener.run();
         }
     }
@@ -90,6 +98,10 @@ public final class ExpiryTracker implements SystemRecordCache {
         return pruner.consul();
     }
 
+    public RevisionPruner revisions() {
+        return revisions;
+    }
+
     public ClockReading reading() {
         return clock.reading();
     }
@@ -105,7 +117,8 @@ public final class ExpiryTracker implements SystemRecordCache {
 
     /** Returns whether this node is the leader and a key or session may expire. */
     boolean needsExpiryChecks() {
-        return clock.term() != 0 && (keys.mayHaveDeadlines() || sessions.size() > 0 || pruner.hasWork());
+        return clock.term() != 0
+                && (keys.mayHaveDeadlines() || sessions.size() > 0 || pruner.hasWork() || revisions.hasWork());
     }
 
     /** @param listener called on the apply thread when {@link #needsExpiryChecks} may have become true */

@@ -180,10 +180,8 @@ public final class ClusterView {
     }
 
     /** Returns whether another member recently reported that it is compacting its data. */
-    boolean isAnyPeerCompacting() {
-        return engine.progress().keySet().stream()
-                .flatMap(peer -> recentHello(peer).map(PeerHello::storage).stream())
-                .anyMatch(PeerStorageStatus::compacting);
+    Stream<PeerStorageStatus> peerStorage() {
+        return engine.progress().keySet().stream().flatMap(peer -> recentHello(peer).map(PeerHello::storage).stream());
     }
 
     /** Returns a lower bound on a node's uptime. */
@@ -268,7 +266,10 @@ public final class ClusterView {
                 statusOf(peer, suffrage, record, status, progress),
                 isLeader ? match : null,
                 isLeader && match != null ? (Long) Math.max(0, status.lastLogIndex() - match) : null,
-                record.map(MemberRecord::version).orElse(isSelf ? self.version() : null));
+                record.map(MemberRecord::version).orElse(isSelf ? self.version() : null),
+                isSelf
+                        ? self.etcd()
+                        : record.map(member -> member.node().etcd()).orElse(null));
     }
 
     private static String role(PeerAddress peer, String suffrage, EngineStatus status) {

@@ -1,6 +1,7 @@
 package io.raftkv.node.watch;
 
 import io.raftkv.command.Bytes;
+import io.raftkv.statemachine.StoredValue;
 
 /**
  * A change to one key, as delivered to a watcher.
@@ -9,12 +10,33 @@ import io.raftkv.command.Bytes;
  * @param bookmark the revision of the last change in the same command, or 0 in the initial state after a reset
  * @param committedNanos the {@link System#nanoTime} at which this node applied the change
  * @param value the value, which is empty unless the kind is {@code PUT}
+ * @param stored the complete new value; {@code null} for a deletion, or unless the encoder needs it
+ * @param replaced the complete previous value; {@code null} for a new key, or unless the encoder needs it
  */
 public record KeyChangeEvent(
-        long revision, long previous, long bookmark, long committedNanos, KeyChangeKind kind, Bytes key, Bytes value) {
+        long revision,
+        long previous,
+        long bookmark,
+        long committedNanos,
+        KeyChangeKind kind,
+        Bytes key,
+        Bytes value,
+        StoredValue stored,
+        StoredValue replaced) {
 
     /** The approximate wire size of the numbers and field names. */
     private static final int OVERHEAD_BYTES = 80;
+
+    KeyChangeEvent(
+            long revision,
+            long previous,
+            long bookmark,
+            long committedNanos,
+            KeyChangeKind kind,
+            Bytes key,
+            Bytes value) {
+        this(revision, previous, bookmark, committedNanos, kind, key, value, null, null);
+    }
 
     /**
      * Creates the event for an existing key in the initial state after a reset.
@@ -29,6 +51,8 @@ public record KeyChangeEvent(
 
     /** Returns the estimated wire size. */
     int estimatedBytes(boolean withValue) {
-        return OVERHEAD_BYTES + key.length() + (withValue ? value.length() : 0);
+        int valueBytes = (stored == null ? value : stored.value()).length()
+                + (replaced == null ? 0 : replaced.value().length());
+        return OVERHEAD_BYTES + key.length() + (withValue ? valueBytes : 0);
     }
 }

@@ -22,10 +22,15 @@ public enum KeyChangeKind {
     private static final int MAX_VALUE_BYTES = 64 << 10;
 
     static KeyChangeKind of(AppliedKeyChange appliedKeyChange) {
-        if (appliedKeyChange.cause() != null) {
-            return appliedKeyChange.cause() == ExpiryCause.EXPIRED ? EXPIRED : SESSION_ENDED;
+        return of(appliedKeyChange.value(), appliedKeyChange.cause());
+    }
+
+    /** @param value {@code null} for a deletion */
+    static KeyChangeKind of(Bytes value, ExpiryCause cause) {
+        if (cause != null) {
+            return cause == ExpiryCause.EXPIRED ? EXPIRED : SESSION_ENDED;
         }
-        return appliedKeyChange.value() == null ? DELETE : of(appliedKeyChange.value());
+        return value == null ? DELETE : of(value);
     }
 
     static KeyChangeKind of(Bytes value) {

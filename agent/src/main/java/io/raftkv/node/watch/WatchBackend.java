@@ -1,9 +1,11 @@
 package io.raftkv.node.watch;
 
 import io.raftkv.api.ApiException;
-import io.raftkv.statemachine.KeyRange;
+import io.raftkv.command.KeyRange;
+import io.raftkv.statemachine.KeySpaceReader;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** The node operations that watches depend on. No method blocks; futures fail with {@link ApiException}. */
 public interface WatchBackend {
@@ -15,4 +17,10 @@ public interface WatchBackend {
 
     /** Reads a key range from local state, up to the given key and byte limits. */
     CompletableFuture<RangeContents> readRange(KeyRange range, boolean values, int maxKeys, long maxBytes);
+
+    /** Returns the oldest revision of the revision history, or empty if that history is disabled. */
+    Optional<Long> historyFloor();
+
+    /** Runs a short query on a view of the local state. */
+    <T> CompletableFuture<T> lookUp(Function<KeySpaceReader, T> query);
 }

@@ -4,6 +4,7 @@ import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.auth.AuthException;
 import io.raftkv.command.Bytes;
+import io.raftkv.node.revision.RevisionErrors;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -21,7 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Dispatches changes to watchers. New changes are read once and fanned out to all waiting watchers. A watcher that was
- * busy catches up later from its position in the watch buffer. Confined to the {@link WatchHub} thread.
+ * busy catches up later from its position in the watch buffer or the revision
+ * history. Confined to the {@link WatchHub} thread.
  */
 final class WatchDispatcher {
     static final WatchTermination REVOKED =
@@ -41,20 +43,17 @@ final class WatchDispatcher {
     private final long maxHeldBytes;
     private final WatchedRangeIndex watchIndex = new WatchedRangeIndex();
     private final InitialStateLoader initialStateLoader;
+    private final StoredChangeLoader storedChanges;
+    private final WatchBackend node;
     /** Holds each watcher at most once, so {@code watch.max_streams} bounds it. */
     private final Queue<Watcher> readyQueue = new ArrayDeque<>();
     /** The responses encoded in the current pass. */
-    private final Map<Cursor, EncodedResponse> prepared = new HashMap<>();
+    private final Map<WatchCursor, PreparedResponse> prepared = new HashMap<>();
 
     /** The revision up to which changes have been dispatched to topics. Always at a command boundary. */
     private long dispatchedRevision;
 
     private long heldBytes;
-
-    private record Cursor(WatchSpec subject, long position) {}
-
-    /** @param position a watcher's position after receiving this response */
-    private record EncodedResponse(WatchResponse news, byte[] bytes, long position) {}
 
     /** The new changes of one topic. */
     private static final class TopicChanges {
@@ -106,6 +105,9 @@ final class WatchDispatcher {
         this.nanoClock = nanoClock;
         this.maxHeldBytes = maxHeldBytes;
         this.initialStateLoader = new InitialStateLoader(node, executor, maxHeldBytes, this::onLoaded);
+        this.storedChanges = new StoredChangeLoader(
+                node, executor, this::onChangesLoaded, (watcher, failure) -> end(watcher, terminationFor(failure)));
+        this.node = node;
     }
 
     /** Starts a watcher after its first ReadIndex round has completed. */
@@ -118,13 +120,36 @@ final class WatchDispatcher {
         watcher.stage = WatcherStage.FOLLOWING;
         long newest = buffer.newest();
         watcher.position = request.after().orElse(newest);
-        boolean buffered = watcher.position >= buffer.oldest() && watcher.position <= newest;
-        if (!buffered || (request.initial() && request.after().isEmpty())) {
+        boolean known = watcher.position >= oldestPosition(watcher)
+                && (watcher.position <= newest || watcher.watchSink.waitsForFutureRevision());
+        if (needsHistory(watcher) && node.historyFloor().isEmpty()) {
+            end(watcher, terminationFor(RevisionErrors.notEnabled()));
+        } else if (!known || (request.initial() && request.after().isEmpty())) {
             handleCompacted(watcher);
         } else {
             watcher.bookmarkPending = request.timeout().isEmpty();
             enqueue(watcher);
         }
+    }
+
+    /** Returns the lowest revision after which this node has the watcher's changes. */
+    private long oldestPosition(Watcher watcher) {
+        long stored = node.historyFloor().map(floor -> floor - 1).orElse(Long.MAX_VALUE);
+        return needsHistory(watcher) ? stored : Math.min(stored, buffer.oldest());
+    }
+
+    private static boolean needsHistory(Watcher watcher) {
+        return watcher.request.subject().format().needsStoredValues();
+    }
+
+    /** See {@link ProgressRequest#tryComplete}. */
+    long deliveredRevision(Watcher watcher) {
+        if (watcher.stage != WatcherStage.FOLLOWING
+                || watcher.initialState != null
+                || watcher.position > dispatchedRevision) {
+            return -1;
+        }
+        return watcher.isBehind() ? watcher.position : dispatchedRevision;
     }
 
     /** Schedules a bookmark after a ReadIndex round has confirmed that this node is up to date. */
@@ -180,6 +205,7 @@ final class WatchDispatcher {
     }
 
     private void leave(Watcher watcher) {
+        storedChanges.release(watcher);
         if (watcher.topic != null) {
             watchIndex.remove(watcher.topic, watcher);
             watcher.topic = null;
@@ -188,7 +214,8 @@ final class WatchDispatcher {
 
     /** Returns whether any watcher is waiting because too much data is in flight to others. */
     boolean isBlockedOnMemory() {
-        return (heldBytes >= maxHeldBytes && !readyQueue.isEmpty()) || initialStateLoader.isBlockedOnMemory();
+        return (heldBytes >= maxHeldBytes && (!readyQueue.isEmpty() || storedChanges.hasWaiters()))
+                || initialStateLoader.isBlockedOnMemory();
     }
 
     /**
@@ -206,6 +233,9 @@ final class WatchDispatcher {
         }
         prepared.clear();
         initialStateLoader.read();
+        if (heldBytes < maxHeldBytes) {
+            storedChanges.read(dispatchedRevision, nanoClock.getAsLong());
+        }
         return !readyQueue.isEmpty() && heldBytes < maxHeldBytes;
     }
 
@@ -264,7 +294,7 @@ final class WatchDispatcher {
             watcher.stage = WatcherStage.ENDED;
             beginWrite(watcher, 0, false);
             watcher.watchSink.end(watcher.watchTermination, watcher.subscription);
-        } else if (watcher.stage == WatcherStage.FOLLOWING) {
+        } else if (watcher.stage == WatcherStage.FOLLOWING && !watcher.loadingChanges) {
             try {
                 sendNext(watcher, cached);
             } catch (ApiException tooLarge) {
@@ -279,7 +309,7 @@ final class WatchDispatcher {
         } else if (watcher.initialState != null) {
             byte[] part = watcher.initialState.parts.get(watcher.nextPart++);
             beginWrite(watcher, 0, true);
-            watcher.watchSink.send(new EncodedWatchResponse(part, 0, 0), watcher.subscription);
+            watcher.watchSink.send(new EncodedWatchResponse(part, 0, 0, 0), watcher.subscription);
         } else if (watcher.isBehind()) {
             sendChanges(watcher, cached);
         } else if (watcher.bookmarkPending) {
@@ -289,32 +319,51 @@ final class WatchDispatcher {
                     .subject()
                     .encode(new WatchResponse(false, List.of(), Optional.of(watcher.position)));
             beginWrite(watcher, 0, false);
-            watcher.watchSink.send(new EncodedWatchResponse(bookmark, 0, 0), watcher.subscription);
+            watcher.watchSink.send(new EncodedWatchResponse(bookmark, 0, 0, watcher.position), watcher.subscription);
         }
     }
 
     private void sendChanges(Watcher watcher, List<KeyChangeEvent> cached) {
-        EncodedResponse next = prepared.computeIfAbsent(
-                new Cursor(watcher.request.subject(), watcher.position),
-                cursor -> prepare(cursor, watcher.topic, cached));
-        if (next == null) {
+        PreparedResponse next = needsHistory(watcher)
+                ? null
+                : prepared.computeIfAbsent(WatchCursor.of(watcher), cursor -> prepare(cursor, watcher.topic, cached));
+        if (next != null) {
+            send(watcher, next);
+        } else if (node.historyFloor().isPresent()) {
+            storedChanges.enqueue(watcher);
+        } else {
             handleCompacted(watcher);
-            return;
         }
+    }
+
+    private void onChangesLoaded(Watcher watcher, Optional<PreparedResponse> next) {
+        if (!watcher.watchSink.isAuthorized()) {
+            end(watcher, REVOKED);
+        } else if (next.isEmpty()) {
+            handleCompacted(watcher);
+        } else if (heldBytes >= maxHeldBytes) {
+            enqueue(watcher);
+        } else {
+            send(watcher, next.get());
+        }
+    }
+
+    private void send(Watcher watcher, PreparedResponse next) {
         watcher.position = next.position();
-        List<KeyChangeEvent> changes = next.news().changes();
-        if (changes.isEmpty()) {
-            sendNext(watcher, List.of());
+        if (next.changes() == 0) {
+            enqueue(watcher);
             return;
         }
-        long committed = changes.get(0).committedNanos();
+        long committed = next.committedNanos();
         long dueNanos = committed - watcher.openedNanos > 0 ? committed : watcher.openedNanos;
         beginWrite(watcher, next.bytes().length, watcher.isBehind() || watcher.bookmarkPending);
-        watcher.watchSink.send(new EncodedWatchResponse(next.bytes(), changes.size(), dueNanos), watcher.subscription);
+        watcher.watchSink.send(
+                new EncodedWatchResponse(next.bytes(), next.changes(), dueNanos, watcher.position),
+                watcher.subscription);
     }
 
     /** @return the response, or {@code null} if the position is no longer buffered */
-    private EncodedResponse prepare(Cursor cursor, WatchTopic topic, List<KeyChangeEvent> cached) {
+    private PreparedResponse prepare(WatchCursor cursor, WatchTopic topic, List<KeyChangeEvent> cached) {
         EventBatch eventBatch = new EventBatch(cursor.subject());
         for (KeyChangeEvent change : cached) {
             if (!eventBatch.add(change)) {
@@ -325,9 +374,7 @@ final class WatchDispatcher {
                 && !buffer.read(cursor.position(), topic.lastChange, topic.range::contains, eventBatch::add)) {
             return null;
         }
-        WatchResponse watchResponse = eventBatch.toResponse(dispatchedRevision);
-        return new EncodedResponse(
-                watchResponse, cursor.subject().encode(watchResponse), eventBatch.coveredRevision(dispatchedRevision));
+        return PreparedResponse.of(cursor.subject(), eventBatch, dispatchedRevision);
     }
 
     /** @param more whether more data is pending for the watcher */
@@ -340,7 +387,7 @@ final class WatchDispatcher {
         watcher.wakeAfterWrite = more || heldBytes >= maxHeldBytes / 2;
     }
 
-    /** Resets or ends a watcher whose position is outside the watch buffer. */
+    /** Resets or ends a watcher whose position is outside the watch buffer and the revision history. */
     private void handleCompacted(Watcher watcher) {
         if (watcher.request.initial()) {
             watcher.stage = WatcherStage.LOADING;
@@ -354,7 +401,7 @@ final class WatchDispatcher {
                         ErrorCode.COMPACTED,
                         "this node cannot determine what changed after revision " + watcher.position
                                 + ": read the keys again, or watch with initial=true",
-                        buffer.oldest(),
+                        oldestPosition(watcher),
                         null));
     }
 

@@ -4,6 +4,8 @@ import io.raftkv.command.StateHeader;
 import io.raftkv.statemachine.AppliedChanges;
 import io.raftkv.util.DaemonThreads;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -32,6 +34,8 @@ public final class WatchHub implements AutoCloseable {
     private volatile boolean closed;
     /** Completed when no watcher is left. Confined to the watch thread. */
     private CompletableFuture<Boolean> allEnded;
+    /** Confined to the watch thread. */
+    private final List<ProgressRequest> progressRequests = new ArrayList<>();
 
     /** @param revision the state's current revision; the node is not called until the first watcher arrives */
     public WatchHub(WatchBackend node, long revision, WatchLimits limits) {
@@ -95,6 +99,11 @@ public final class WatchHub implements AutoCloseable {
         return handle;
     }
 
+    /** Evaluates the request until it completes. At least one watch must have been opened. */
+    public void requestProgress(ProgressRequest request) {
+        post(() -> progressRequests.add(request));
+    }
+
     private synchronized void start() {
         if (!started) {
             started = true;
@@ -155,6 +164,8 @@ public final class WatchHub implements AutoCloseable {
                 event.run();
             }
             long idleNanos = watcherRegistry.runOnce();
+            progressRequests.removeIf(request -> request.tryComplete(
+                    subscription -> watcherRegistry.deliveredRevision(((Handle) subscription).watcher)));
             hasWatchers = !watcherRegistry.isEmpty();
             if (!hasWatchers && allEnded != null) {
                 allEnded.complete(true);

@@ -20,4 +20,9 @@ public interface WatchSink {
     default boolean survivesDrain() {
         return false;
     }
+
+    /** Returns whether a watch may start after a revision that does not exist yet. Otherwise, it ends as compacted. */
+    default boolean waitsForFutureRevision() {
+        return false;
+    }
 }

@@ -1,6 +1,6 @@
 package io.raftkv.node.watch;
 
-import io.raftkv.statemachine.KeyRange;
+import io.raftkv.command.KeyRange;
 
 /** The key range and encoding of a watch. Changes are encoded once for all watchers with equal specs. */
 public record WatchSpec(KeyRange range, boolean values, WatchEncoder format) {

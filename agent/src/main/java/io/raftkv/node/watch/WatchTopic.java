@@ -1,6 +1,6 @@
 package io.raftkv.node.watch;
 
-import io.raftkv.statemachine.KeyRange;
+import io.raftkv.command.KeyRange;
 import java.util.LinkedHashSet;
 import java.util.Set;
 

@@ -1,7 +1,7 @@
 package io.raftkv.node.watch;
 
 import io.raftkv.command.Bytes;
-import io.raftkv.statemachine.KeyRange;
+import io.raftkv.command.KeyRange;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -28,7 +28,7 @@ final class WatchedRangeIndex {
         if (topic == null) {
             topic = new WatchTopic(range, revision);
             all.put(range, topic);
-            if (isSingleKey(range)) {
+            if (range.isSingleKey()) {
                 byKey.put(range.start(), topic);
             } else {
                 Bytes prefix = prefixOf(range);
@@ -46,7 +46,7 @@ final class WatchedRangeIndex {
             return;
         }
         all.remove(topic.range);
-        if (isSingleKey(topic.range)) {
+        if (topic.range.isSingleKey()) {
             byKey.remove(topic.range.start());
             return;
         }
@@ -76,10 +76,6 @@ final class WatchedRangeIndex {
                 }
             }
         }
-    }
-
-    private static boolean isSingleKey(KeyRange range) {
-        return range.equals(KeyRange.only(range.start()));
     }
 
     private static Bytes prefixOf(KeyRange range) {

@@ -22,6 +22,9 @@ final class Watcher {
     boolean awaitingReadIndex;
     boolean bookmarkPending;
     boolean queued;
+    /** True while the next changes are being read from the revision history. */
+    boolean loadingChanges;
+
     long loadingSinceNanos;
 
     /** The initial state that is being sent after a reset. */

@@ -79,6 +79,10 @@ final class WatcherRegistry {
                         () -> requestRound(watcher));
     }
 
+    long deliveredRevision(Watcher watcher) {
+        return watchDispatcher.deliveredRevision(watcher);
+    }
+
     void beginShutdown() {
         stopping = true;
     }

@@ -26,6 +26,7 @@ public final class AllRoutes {
         routes.addAll(new ConsulRoutes(
                         new ConsulServices(null, null, null, null, null), null, null, null, Optional.empty(), null, 0)
                 .list());
+        routes.addAll(Routes.revisions(new RevisionAdminEndpoints(null)));
         routes.addAll(Routes.cluster(new ClusterEndpoints(null)));
         routes.addAll(Routes.forwarding(exchange -> {}));
         routes.addAll(Routes.lease(new LeaseEndpoints(null)));

@@ -71,7 +71,8 @@ public final class SteppedStart {
                     loaded.limits(),
                     loaded.watch(),
                     loaded.log(),
-                    loaded.audit());
+                    loaded.audit(),
+                    Optional.empty());
         } catch (InvalidConfigException e) {
             throw new IllegalArgumentException(e);
         }

@@ -4,23 +4,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.command.Bytes;
+import io.raftkv.command.ClockReading;
 import io.raftkv.command.Command;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.command.KeyNamespace;
+import io.raftkv.command.KeyRange;
 import io.raftkv.command.LogPosition;
 import io.raftkv.command.Mutation;
 import io.raftkv.statemachine.ApplyResult;
 import io.raftkv.statemachine.CommittedEntry;
 import io.raftkv.statemachine.KeyChange;
-import io.raftkv.statemachine.KeyRange;
+import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.KvStateMachine;
 import io.raftkv.statemachine.MemoryKeySpace;
+import io.raftkv.statemachine.RevisionsRecord;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * Watches on a real state machine, without their thread: the test moves the clock, and answers for engine and clients.
@@ -37,6 +43,8 @@ final class SteppedWatches implements WatchBackend {
     Optional<ApiException> refusal = Optional.empty();
     /** Whether rounds are confirmed at once; else they wait in {@link #rounds}. */
     boolean confirming = true;
+    /** Reads of the revision history that have not run yet. */
+    final Queue<Runnable> lookUps = new ArrayDeque<>();
 
     int roundsAsked;
     int readings;
@@ -175,13 +183,19 @@ final class SteppedWatches implements WatchBackend {
 
     private ApplyResult run(Command... commands) {
         LogPosition next = new LogPosition(1, state.header().applied().index() + 1);
-        return machine.apply(List.of(new CommittedEntry(next, new CommandGroup(0, List.of(commands)))));
+        return machine.apply(List.of(new CommittedEntry(
+                next,
+                new CommandGroup(
+                        0,
+                        CommandGroup.needClock(List.of(commands)) ? new ClockReading(1, 0) : null,
+                        List.of(commands)))));
     }
 
     /** Enough turns for all that can be done without time passing, such as a content in many parts. */
     void settle() {
         for (int i = 0; i < 50; i++) {
             watchHub.runOnce();
+            Optional.ofNullable(lookUps.poll()).ifPresent(Runnable::run);
         }
     }
 
@@ -217,5 +231,15 @@ final class SteppedWatches implements WatchBackend {
                 false,
                 (key, value) -> keys.add(KeyChangeEvent.initial(key, value.revision(), value.value())));
         return CompletableFuture.completedFuture(new RangeContents(revision(), keys, keys.size() <= keysMax));
+    }
+
+    @Override
+    public Optional<Long> historyFloor() {
+        return RevisionsRecord.read(state).map(RevisionsRecord::floor);
+    }
+
+    @Override
+    public <T> CompletableFuture<T> lookUp(Function<KeySpaceReader, T> query) {
+        return CompletableFuture.supplyAsync(() -> query.apply(state), lookUps::add);
     }
 }

@@ -52,4 +52,12 @@ public final class TokenSecretFormat {
     public static String hash(String secret) {
         return Sha256.of(secret.getBytes(StandardCharsets.UTF_8));
     }
+
+    /**
+     * Returns the hash that a token stores if its client presents a certificate with this common name instead of a secret.
+     * No secret has this hash, because the hashed text lacks the prefix.
+     */
+    public static String certificateHash(String commonName) {
+        return hash("certificate:" + commonName);
+    }
 }

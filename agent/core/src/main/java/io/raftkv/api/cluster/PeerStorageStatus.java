@@ -6,9 +6,16 @@ package io.raftkv.api.cluster;
  * @param stalled whether a write to the sender's disk is hung
  * @param compacting whether the sender is compacting its data, and therefore needs new log entries for its snapshots
  * @param filesDeleted whether the sender's files were deleted and remain accessible only to its process
+ * @param purgeRevision the revision up to which the sender's compaction needs the revision history to be pruned, or
+ *     {@code null}
  */
 public record PeerStorageStatus(
-        long freeBytes, long reserveBytes, boolean filesDeleted, boolean stalled, boolean compacting) {
+        long freeBytes,
+        long reserveBytes,
+        boolean filesDeleted,
+        boolean stalled,
+        boolean compacting,
+        Long purgeRevision) {
     /** Returns whether the node can store client writes. */
     public boolean hasSpace() {
         return !filesDeleted && freeBytes >= reserveBytes;

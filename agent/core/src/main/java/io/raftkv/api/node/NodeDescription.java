@@ -11,6 +11,7 @@ import io.raftkv.api.SupportedFormats;
  * @param bootId a number that increases with each start; 0 if none
  * @param version the binary's version; {@code null} if unknown
  * @param reads the formats that the binary can read; not announced by version 1.0.0
+ * @param etcd the URL of the etcd API; {@code null} if the node has no such port
  */
 public record NodeDescription(
         String nodeId,
@@ -19,8 +20,20 @@ public record NodeDescription(
         String instanceId,
         long bootId,
         String version,
-        SupportedFormats reads) {
+        SupportedFormats reads,
+        String etcd) {
     public NodeDescription {
         reads = reads == null ? SupportedFormats.NOT_ANNOUNCED : reads;
+    }
+
+    public NodeDescription(
+            String nodeId,
+            String address,
+            String http,
+            String instanceId,
+            long bootId,
+            String version,
+            SupportedFormats reads) {
+        this(nodeId, address, http, instanceId, bootId, version, reads, null);
     }
 }

@@ -5,6 +5,7 @@ import io.raftkv.command.Command;
 import io.raftkv.command.CommandCodec;
 import io.raftkv.command.CommandFormatException;
 import io.raftkv.command.KeyNamespace;
+import io.raftkv.command.RangeOperation;
 import io.raftkv.ctl.base.client.LegacyHealthParser;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
@@ -341,6 +342,23 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
             public Integer transaction(Command.Transaction transaction) {
                 return (int) transaction.steps().stream()
                         .filter(step -> step.type().writes())
+                        .count();
+            }
+
+            @Override
+            public Integer enableHistory(Command.EnableHistory enable) {
+                return 0;
+            }
+
+            @Override
+            public Integer pruneHistory(Command.PruneHistory prune) {
+                return 0;
+            }
+
+            @Override
+            public Integer rangeTransaction(Command.RangeTransaction transaction) {
+                return (int) transaction.operations().stream()
+                        .filter(RangeOperation::writes)
                         .count();
             }
 

@@ -1,6 +1,4 @@
-package io.raftkv.statemachine;
-
-import io.raftkv.command.Bytes;
+package io.raftkv.command;
 
 /**
  * A half-open range of keys.
@@ -18,6 +16,17 @@ public record KeyRange(Bytes start, Bytes end) {
     /** Returns the range that contains only this key. */
     public static KeyRange only(Bytes key) {
         return new KeyRange(key, key.successor());
+    }
+
+    public boolean isSingleKey() {
+        return end != null
+                && end.length() == start.length() + 1
+                && end.unsafeArray()[start.length()] == 0
+                && end.startsWith(start);
+    }
+
+    public boolean isEmpty() {
+        return end != null && start.compareTo(end) >= 0;
     }
 
     public boolean contains(Bytes key) {

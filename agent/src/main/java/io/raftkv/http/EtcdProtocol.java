@@ -1,0 +1,129 @@
+package io.raftkv.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.Json;
+import io.raftkv.api.Role;
+import java.io.IOException;
+import java.util.Optional;
+import org.eclipse.jetty.http.HttpFields;
+import org.eclipse.jetty.http.HttpHeader;
+
+/** The conventions of etcd's gRPC API. Followers forward its unary RPCs to the leader's HTTP port. */
+enum EtcdProtocol implements ApiProtocol {
+    INSTANCE;
+
+    /** Kubernetes relies on etcd's default limit. */
+    private static final BodySizeLimit REQUEST_LIMIT = new BodySizeLimit(1536 << 10, "etcd allows");
+
+    private static final BodySizeLimit UNAUTHENTICATED_LIMIT = new BodySizeLimit(1024, "a login may have");
+
+    @Override
+    public String authorization(HttpFields headers, String query) {
+        String token = headers.contains("token") ? headers.get("token") : headers.get(HttpHeader.AUTHORIZATION);
+        if (token == null || token.isBlank()) {
+            return null;
+        }
+        return token.contains(" ") ? token : "Bearer " + token;
+    }
+
+    @Override
+    public boolean acceptsCertificates() {
+        return true;
+    }
+
+    @Override
+    public boolean isServedTo(Exchange exchange) {
+        return exchange.connection().isMultiplexed()
+                || (ForwardingAuthenticator.isPresentIn(exchange.request().getHeaders())
+                        && !exchange.target().path().equals(RoutePaths.ETCD_AUTHENTICATE));
+    }
+
+    @Override
+    public BodySizeLimit bodyLimit(Route route, BodySizeLimit configured) {
+        return route.role() == Role.PUBLIC ? UNAUTHENTICATED_LIMIT : REQUEST_LIMIT;
+    }
+
+    @Override
+    public boolean isBatchable(Route route) {
+        return route.timeoutMin().isZero();
+    }
+
+    @Override
+    public Optional<HttpFields> trailers(Exchange exchange) {
+        return exchange.connection().isMultiplexed() ? Optional.of(GrpcStatus.OK) : Optional.empty();
+    }
+
+    @Override
+    public Optional<String> redirect(String method, RawRequestTarget target) {
+        return Optional.empty();
+    }
+
+    @Override
+    public QueryParameters parameters(String query, Route route) {
+        return new QueryParameters(query, route.parameters());
+    }
+
+    @Override
+    public boolean isData(Route route) {
+        return true;
+    }
+
+    /** A streaming RPC reads its own body. */
+    @Override
+    public boolean mayWait(Route route, String query) {
+        return !route.body();
+    }
+
+    @Override
+    public String forwardedQuery(Exchange exchange) {
+        return "";
+    }
+
+    @Override
+    public boolean writesReturnValues() {
+        return true;
+    }
+
+    /** The Go client spreads its requests over all nodes, and does not retry a write that it has sent. */
+    @Override
+    public boolean clientsFailOver() {
+        return false;
+    }
+
+    @Override
+    public Optional<ProtocolError> translate(int status, byte[] body, Exchange exchange) {
+        if (!exchange.connection().isMultiplexed()) {
+            return Optional.empty();
+        }
+        try {
+            JsonNode error = Json.mapper().readTree(body);
+            return Optional.of(statusOf(
+                    ErrorCode.valueOf(error.path("code").asText()),
+                    error.path("error").asText(),
+                    exchange));
+        } catch (IOException | IllegalArgumentException fromProxyOrNewerLeader) {
+            return Optional.of(new GrpcStatus(GrpcCode.UNAVAILABLE, "the leader responded with HTTP status " + status));
+        }
+    }
+
+    private static GrpcStatus statusOf(ErrorCode code, String message, Exchange exchange) {
+        if (code == ErrorCode.TOO_LARGE && exchange.requestBody().isBeingRead()) {
+            return EtcdError.REQUEST_TOO_LARGE.status();
+        }
+        if (code == ErrorCode.UNAUTHENTICATED
+                && exchange.authorization() == null
+                && exchange.route().role() != Role.PUBLIC) {
+            return exchange.connection().certificateName().isPresent()
+                    ? new GrpcStatus(GrpcCode.UNAUTHENTICATED, message)
+                    : EtcdError.NO_USER.status();
+        }
+        return EtcdError.translate(code, message);
+    }
+
+    /** Such errors occur only on the HTTP port, whose client is a follower. */
+    @Override
+    public Optional<ProtocolError> translate(ErrorCode code, String message) {
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,38 @@
+package io.raftkv.http;
+
+import io.raftkv.command.Bytes;
+import org.eclipse.jetty.http.HttpField;
+import org.eclipse.jetty.http.HttpFields;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.PreEncodedHttpField;
+
+/** The outcome of an RPC. It is sent as trailers, or as the headers of a response without messages. */
+public record GrpcStatus(GrpcCode code, String message) implements ProtocolError {
+    public static final HttpField CONTENT_TYPE = new PreEncodedHttpField(HttpHeader.CONTENT_TYPE, "application/grpc");
+    public static final String CODE_HEADER = "grpc-status";
+    public static final String MESSAGE_HEADER = "grpc-message";
+    public static final HttpFields OK =
+            HttpFields.build().put(CODE_HEADER, GrpcCode.OK.number).asImmutable();
+
+    @Override
+    public int status() {
+        return 200;
+    }
+
+    @Override
+    public HttpField contentType() {
+        return CONTENT_TYPE;
+    }
+
+    @Override
+    public byte[] body() {
+        return Exchange.EMPTY;
+    }
+
+    @Override
+    public HttpFields headers() {
+        return HttpFields.build()
+                .put(CODE_HEADER, code.number)
+                .put(MESSAGE_HEADER, PercentEncoding.encode(Bytes.utf8(message)));
+    }
+}

@@ -1,0 +1,92 @@
+package io.raftkv.http.etcd;
+
+import io.raftkv.api.ApiException;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.http.Exchange;
+import io.raftkv.http.GrpcStatus;
+import io.raftkv.http.QueryParameters;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.eclipse.jetty.server.Response;
+
+/** Passes each RPC of the etcd API to its endpoint, once the revision history is enabled. */
+final class EtcdEndpoints {
+    private static final String STOPPING = "this node is stopping";
+
+    private final EtcdBackend backend;
+    private final EtcdResponses responses;
+    private final AuthorizingEtcdService keys;
+    private final EtcdKvEndpoints kv;
+    private final EtcdLeaseEndpoints leases;
+    private final EtcdClusterEndpoints cluster;
+    private final Set<GrpcStream> streams = ConcurrentHashMap.newKeySet();
+    private volatile boolean stopping;
+
+    EtcdEndpoints(EtcdBackend backend) {
+        this.backend = backend;
+        responses = new EtcdResponses(backend.node(), backend.revisions().header());
+        keys = new AuthorizingEtcdService(backend, responses);
+        kv = new EtcdKvEndpoints(keys, new EtcdRequests(backend.keySizeBytesMax()), responses);
+        leases = new EtcdLeaseEndpoints(backend.revisions().sessions(), keys, responses);
+        cluster = new EtcdClusterEndpoints(backend, responses);
+    }
+
+    /** Catches up with the leader before it concludes that the history is disabled. */
+    void serve(EtcdRpc rpc, Exchange exchange) {
+        if (rpc == EtcdRpc.AUTHENTICATE || backend.revisions().applied().get().isPresent()) {
+            call(rpc, exchange);
+            return;
+        }
+        exchange.respondWhen(backend.revisions().current(), history -> {
+            if (history.isEmpty()) {
+                throw new ApiException(
+                        ErrorCode.NOT_SUPPORTED,
+                        "the etcd API is not enabled on this cluster. Remedy: raftkvctl etcd enable");
+            }
+            call(rpc, exchange);
+        });
+    }
+
+    void endStreams() {
+        stopping = true;
+        streams.forEach(stream -> stream.endUnavailable(STOPPING));
+    }
+
+    private void call(EtcdRpc rpc, Exchange exchange) {
+        switch (rpc) {
+            case RANGE -> kv.range(exchange);
+            case PUT -> kv.put(exchange);
+            case DELETE_RANGE -> kv.deleteRange(exchange);
+            case TXN -> kv.txn(exchange);
+            case COMPACT -> kv.compact(exchange);
+            case WATCH -> open(exchange, stream -> new WatchRpc(stream, keys, responses, backend));
+            case LEASE_GRANT -> leases.grant(exchange);
+            case LEASE_REVOKE -> leases.revoke(exchange);
+            case LEASE_KEEP_ALIVE -> open(exchange, stream -> new LeaseKeepAliveRpc(stream, backend.messages()));
+            case LEASE_RENEW -> leases.renew(exchange);
+            case LEASE_TIME_TO_LIVE -> leases.timeToLive(exchange);
+            case LEASE_LEASES -> leases.list(exchange);
+            case MEMBER_LIST -> cluster.members(exchange);
+            case STATUS -> cluster.status(exchange);
+            case ALARM -> cluster.alarms(exchange);
+            case AUTHENTICATE -> cluster.authenticate(exchange);
+        }
+    }
+
+    private void open(Exchange exchange, Function<GrpcStream, GrpcStreamListener> rpc) {
+        if (!exchange.connection().isMultiplexed()) {
+            throw QueryParameters.badRequest("streaming RPCs are served only on the etcd port");
+        }
+        Response response = exchange.response().stream(GrpcStatus.CONTENT_TYPE);
+        if (response == null) {
+            return;
+        }
+        // The largest message creates a watch between two keys.
+        GrpcStream stream = new GrpcStream(exchange, response, 2 * backend.keySizeBytesMax() + 256, streams);
+        stream.start(rpc.apply(stream));
+        if (stopping) {
+            stream.endUnavailable(STOPPING);
+        }
+    }
+}

@@ -1,0 +1,156 @@
+package io.raftkv.http.etcd;
+
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.Json;
+import io.raftkv.api.access.TokenApi;
+import io.raftkv.http.EtcdError;
+import io.raftkv.http.Exchange;
+import io.raftkv.http.GrpcStatus;
+import io.raftkv.http.RoutePaths;
+import io.raftkv.node.NodeService;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import javax.naming.InvalidNameException;
+import javax.naming.ldap.LdapName;
+import org.eclipse.jetty.http2.HTTP2Connection;
+import org.eclipse.jetty.io.Content;
+import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.server.ConnectionMetaData;
+import org.eclipse.jetty.server.Connector;
+import org.eclipse.jetty.server.Handler;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.component.Graceful;
+
+/**
+ * Passes the etcd port's RPCs to the dispatcher, and keeps all other routes off that port. It also serves the two plain
+ * HTTP paths that kubeadm and load balancers use.
+ */
+public final class EtcdPortHandler extends Handler.Wrapper implements Graceful {
+    /** Logins need no credentials, so they must not be able to use up the node's limit on in-flight requests. */
+    private static final int LOGINS_MAX = 128;
+
+    private static final int LOGINS_PER_CONNECTION_MAX = 8;
+
+    private final Connector connector;
+    private final EtcdRoutes routes;
+    private final NodeService node;
+    private final boolean identifiesClients;
+    private final Semaphore logins = new Semaphore(LOGINS_MAX);
+    private volatile boolean shutdown;
+
+    private record Client(Optional<String> certificateName, Semaphore logins) {}
+
+    /** @param identifiesClients whether the port requires certificates from its own CAs */
+    public EtcdPortHandler(
+            Handler dispatcher, Connector connector, EtcdRoutes routes, NodeService node, boolean identifiesClients) {
+        super(dispatcher);
+        this.connector = connector;
+        this.routes = routes;
+        this.node = node;
+        this.identifiesClients = identifiesClients;
+    }
+
+    @Override
+    public boolean handle(Request request, Response response, Callback callback) throws Exception {
+        ConnectionMetaData connection = request.getConnectionMetaData();
+        if (connection.getConnector() != connector) {
+            return super.handle(request, response, callback);
+        }
+        String path = String.valueOf(request.getHttpURI().getPath());
+        if (!(connection.getConnection() instanceof HTTP2Connection http2)
+                || !request.getMethod().equals("POST")) {
+            getServer().getThreadPool().execute(() -> servePlain(path, response, callback));
+            return true;
+        }
+        if (!path.startsWith(RoutePaths.ETCD_PREFIX)) {
+            return reject(EtcdError.translate(ErrorCode.UNKNOWN_PATH, ""), response, callback);
+        }
+        Client client = clientOf(connection);
+        if (path.equals(RoutePaths.ETCD_AUTHENTICATE)
+                && !(holdDuring(request, client.logins()) && holdDuring(request, logins))) {
+            return reject(EtcdError.TOO_MANY_REQUESTS.status(), response, callback);
+        }
+        return super.handle(new GrpcRequest(request, http2, client.certificateName()), response, callback);
+    }
+
+    private static boolean holdDuring(Request request, Semaphore permits) {
+        boolean acquired = permits.tryAcquire();
+        if (acquired) {
+            Request.addCompletionListener(request, failure -> permits.release());
+        }
+        return acquired;
+    }
+
+    private Client clientOf(ConnectionMetaData connection) throws InvalidNameException {
+        if (connection.getAttribute(Client.class.getName()) instanceof Client known) {
+            return known;
+        }
+        EndPoint endPoint = connection.getConnection().getEndPoint();
+        // gRPC clients keep their connections. Closing one could interrupt a write, which the client would not retry.
+        endPoint.setIdleTimeout(0);
+        Client client = new Client(
+                identifiesClients ? commonName(endPoint.getSslSessionData().peerCertificates()[0]) : Optional.empty(),
+                new Semaphore(LOGINS_PER_CONNECTION_MAX));
+        connection.setAttribute(Client.class.getName(), client);
+        return client;
+    }
+
+    /** Returns the subject's only common name, if it is a valid token name. */
+    private static Optional<String> commonName(X509Certificate certificate) throws InvalidNameException {
+        List<String> names = new LdapName(certificate.getSubjectX500Principal().getName())
+                .getRdns().stream()
+                        .filter(part -> part.getType().equalsIgnoreCase("CN"))
+                        .map(part -> part.getValue().toString())
+                        .toList();
+        return names.size() == 1
+                ? Optional.of(names.get(0)).filter(TokenApi.NAME.asMatchPredicate())
+                : Optional.empty();
+    }
+
+    private static boolean reject(GrpcStatus status, Response response, Callback callback) {
+        response.getHeaders().put(GrpcStatus.CONTENT_TYPE).add(status.headers());
+        response.write(true, null, callback);
+        return true;
+    }
+
+    private void servePlain(String path, Response response, Callback callback) {
+        Map<String, String> body = switch (path) {
+            case "/version" ->
+                Map.of(
+                        "etcdserver",
+                        EtcdClusterEndpoints.ETCD_VERSION,
+                        "etcdcluster",
+                        EtcdClusterEndpoints.ETCD_VERSION);
+            case "/health" -> {
+                boolean ready = node.ready().status().equals("ready");
+                response.setStatus(ready ? 200 : 503);
+                yield Map.of("health", String.valueOf(ready));
+            }
+            default -> {
+                response.setStatus(404);
+                yield Map.of("error", "this port serves etcd's gRPC API, /version and /health, but no JSON gateway");
+            }
+        };
+        response.getHeaders().put(Exchange.JSON);
+        Content.Sink.write(response, true, Json.text(body) + "\n", callback);
+    }
+
+    /** Ends the streams, for which Jetty would wait after its GOAWAY. */
+    @Override
+    public CompletableFuture<Void> shutdown() {
+        shutdown = true;
+        routes.endStreams();
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public boolean isShutdown() {
+        return shutdown;
+    }
+}

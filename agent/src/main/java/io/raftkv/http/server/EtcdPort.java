@@ -1,0 +1,91 @@
+package io.raftkv.http.server;
+
+import io.raftkv.config.AgentConfig;
+import io.raftkv.config.EtcdConfig;
+import io.raftkv.http.ConnectionLimiter;
+import io.raftkv.http.InFlightRequests;
+import io.raftkv.http.JettyTls;
+import io.raftkv.http.etcd.EtcdPortHandler;
+import io.raftkv.http.etcd.EtcdRoutes;
+import io.raftkv.http.etcd.FrameRateLimiter;
+import io.raftkv.node.NodeService;
+import java.time.Duration;
+import java.util.Optional;
+import org.eclipse.jetty.alpn.server.ALPNServerConnectionFactory;
+import org.eclipse.jetty.http2.server.HTTP2CServerConnectionFactory;
+import org.eclipse.jetty.http2.server.HTTP2ServerConnectionFactory;
+import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.io.RateControl;
+import org.eclipse.jetty.server.ConnectionFactory;
+import org.eclipse.jetty.server.DetectorConnectionFactory;
+import org.eclipse.jetty.server.HttpConfiguration;
+import org.eclipse.jetty.server.HttpConnectionFactory;
+import org.eclipse.jetty.server.NetworkConnectionLimit;
+import org.eclipse.jetty.server.Server;
+import org.eclipse.jetty.server.ServerConnector;
+import org.eclipse.jetty.server.SslConnectionFactory;
+
+/** Adds the etcd port to the HTTP server. It serves HTTP/2, and HTTP/1.1 for {@code /version} and {@code /health}. */
+final class EtcdPort {
+    /** Clients queue further RPCs, so one connection cannot use up the node's limit on in-flight requests. */
+    private static final int STREAMS_PER_CONNECTION = 512;
+    /** Applies to a stream whose client sends no request body or reads no response. */
+    private static final Duration STREAM_IDLE_TIMEOUT = Duration.ofSeconds(20);
+
+    private static final int INPUT_BUFFER_BYTES = 32 << 10;
+
+    private EtcdPort() {}
+
+    /** Returns the limiter of the port's connections. They are counted separately, so they cannot lock out operators. */
+    static ConnectionLimiter addTo(
+            Server server,
+            AgentConfig config,
+            Optional<JettyTls> tls,
+            EtcdRoutes routes,
+            NodeService node,
+            InFlightRequests inFlight) {
+        EtcdConfig etcd = config.etcd().orElseThrow();
+        ServerConnector connector = JettySetup.connector(
+                server, etcd.addr(), config, 1, factories(tls, config.tls().acceptsPlaintext()));
+        int socketsMax = JettySetup.etcdSocketsMax(config.limits().maxConnections());
+        server.addConnector(connector);
+        server.addBean(new NetworkConnectionLimit(socketsMax, connector));
+        server.setHandler(new EtcdPortHandler(
+                server.getHandler(), connector, routes, node, etcd.clientCa().isPresent()));
+        return new ConnectionLimiter(
+                config.limits().maxConnections(), socketsMax, inFlight, connector.getConnectedEndPoints());
+    }
+
+    private static ConnectionFactory[] factories(Optional<JettyTls> tls, boolean acceptsPlaintext) {
+        HttpConfiguration configuration = new HttpConfiguration();
+        configuration.setSendServerVersion(false);
+        configuration.setSendDateHeader(false);
+        HttpConnectionFactory http1 = new HttpConnectionFactory(configuration);
+        ConnectionFactory plaintextHttp2 = forGrpc(new HTTP2CServerConnectionFactory(configuration));
+        if (tls.isEmpty()) {
+            return new ConnectionFactory[] {http1, plaintextHttp2};
+        }
+        ConnectionFactory http2 = forGrpc(new HTTP2ServerConnectionFactory(configuration));
+        ALPNServerConnectionFactory alpn = new ALPNServerConnectionFactory("h2", "http/1.1");
+        alpn.setDefaultProtocol(http1.getProtocol());
+        SslConnectionFactory ssl = new SslConnectionFactory(tls.get().server(), alpn.getProtocol());
+        ssl.setEnsureSecureRequestCustomizer(false);
+        return acceptsPlaintext
+                ? new ConnectionFactory[] {new DetectorConnectionFactory(ssl), http1, plaintextHttp2, alpn, http2}
+                : new ConnectionFactory[] {ssl, alpn, http2, http1};
+    }
+
+    private static ConnectionFactory forGrpc(HTTP2ServerConnectionFactory factory) {
+        factory.setMaxConcurrentStreams(STREAMS_PER_CONNECTION);
+        factory.setStreamIdleTimeout(STREAM_IDLE_TIMEOUT.toMillis());
+        factory.setInputBufferSize(INPUT_BUFFER_BYTES);
+        factory.setConnectProtocolEnabled(false);
+        factory.setRateControlFactory(new RateControl.Factory() {
+            @Override
+            public RateControl newRateControl(EndPoint endPoint) {
+                return new FrameRateLimiter(endPoint);
+            }
+        });
+        return factory;
+    }
+}

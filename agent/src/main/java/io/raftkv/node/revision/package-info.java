@@ -1,0 +1,2 @@
+/** Reads and prunes the revision history, which the state machine writes. */
+package io.raftkv.node.revision;

@@ -1,0 +1,66 @@
+package io.raftkv.offline;
+
+import io.raftkv.command.Command;
+import io.raftkv.command.ExpiryPolicy;
+import io.raftkv.command.KeyComparison;
+import io.raftkv.command.KeyField;
+import io.raftkv.command.KeyNamespace;
+import io.raftkv.command.KeyRange;
+import io.raftkv.command.Mutation;
+import io.raftkv.command.RangeCondition;
+import io.raftkv.command.RangeOperation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/** Lists a transaction's conditions, followed by its {@code then} and {@code else} branches. */
+final class RangeTransactionDump {
+    private final List<DumpedChange> parts = new ArrayList<>();
+    private final boolean values;
+
+    private RangeTransactionDump(boolean values) {
+        this.values = values;
+    }
+
+    static List<DumpedChange> of(Command.RangeTransaction transaction, boolean values) {
+        RangeTransactionDump dump = new RangeTransactionDump(values);
+        transaction.conditions().forEach(dump::addCondition);
+        dump.addBranch("then", transaction.success());
+        dump.addBranch("else", transaction.failure());
+        return dump.parts;
+    }
+
+    private void addCondition(RangeCondition condition) {
+        KeyComparison comparison = condition.comparison();
+        addRange(
+                ("compare_" + comparison.field() + "_" + comparison.operator()).toLowerCase(Locale.ROOT),
+                condition.range());
+        if (comparison.field() != KeyField.VALUE) {
+            parts.add(DumpedChange.numbered("compare_with", comparison.number()));
+        }
+    }
+
+    private void addBranch(String name, List<RangeOperation> operations) {
+        if (!operations.isEmpty()) {
+            parts.add(DumpedChange.numbered(name, (long) operations.size()));
+        }
+        for (RangeOperation operation : operations) {
+            if (!(operation instanceof RangeOperation.Put put)) {
+                addRange(operation.writes() ? "delete" : "get", operation.range());
+            } else if (put.keepsValue()) {
+                addRange("put_same_value", put.range());
+            } else {
+                ExpiryPolicy expiry = put.session() > 0 ? new ExpiryPolicy.Session(put.session()) : null;
+                parts.add(DumpedChange.of(KeyNamespace.DATA, new Mutation.Put(put.key(), put.value(), expiry), values));
+            }
+        }
+    }
+
+    private void addRange(String what, KeyRange range) {
+        parts.add(DumpedChange.ofKey(
+                range.isSingleKey() ? what : what + "_from", KeyNamespace.DATA, range.start(), null));
+        if (!range.isSingleKey() && range.end() != null) {
+            parts.add(DumpedChange.ofKey("range_end", KeyNamespace.DATA, range.end(), null));
+        }
+    }
+}

@@ -1,0 +1,179 @@
+package io.raftkv.node.revision;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.command.Bytes;
+import io.raftkv.command.ClockReading;
+import io.raftkv.command.Command;
+import io.raftkv.command.CommandGroup;
+import io.raftkv.command.CommandResult;
+import io.raftkv.command.KeyField;
+import io.raftkv.command.KeyNamespace;
+import io.raftkv.command.KeyRange;
+import io.raftkv.command.LogPosition;
+import io.raftkv.command.Mutation;
+import io.raftkv.command.RangeOperation;
+import io.raftkv.statemachine.ApplyResult;
+import io.raftkv.statemachine.ChangeRecord;
+import io.raftkv.statemachine.CommittedEntry;
+import io.raftkv.statemachine.KvStateMachine;
+import io.raftkv.statemachine.MemoryKeySpace;
+import io.raftkv.statemachine.RevisionsRecord;
+import io.raftkv.statemachine.StateTotals;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Checks that the revision history stays bounded in age, on disk and in memory. */
+final class RevisionLimitsTest {
+    private static final long HOUR = 3_600_000;
+    private static final Bytes MEBIBYTE = Bytes.wrap(new byte[1 << 20]);
+
+    private final MemoryKeySpace state = new MemoryKeySpace();
+    private final KvStateMachine machine = new KvStateMachine(state);
+    private final RevisionPruner pruner = new RevisionPruner(state);
+    private long index;
+    private long nowMillis = 10 * HOUR;
+
+    @BeforeEach
+    void enable() {
+        apply(new Command.EnableHistory(HOUR, 1L << 30, 0));
+    }
+
+    @Test
+    void shouldPruneOnlyExpiredChangesAndThenRest() {
+        put(0);
+        long expired = put(0);
+        nowMillis += HOUR;
+        put(0);
+        nowMillis += 1;
+
+        prune(false);
+
+        assertThat(history().floor()).isEqualTo(expired + 1);
+        assertThat(history().changes()).isOne();
+        nowMillis += HOUR;
+        prune(false);
+        assertThat(history().bytes()).isZero();
+        assertThat(pruner.hasWork()).isFalse();
+    }
+
+    @Test
+    void shouldNotLetAFutureTimestampStopPruning() {
+        nowMillis += 100 * HOUR;
+        put(0);
+        nowMillis -= 100 * HOUR;
+        put(0);
+        nowMillis += 2 * HOUR;
+
+        prune(false);
+
+        assertThat(history().changes()).isZero();
+    }
+
+    @Test
+    void shouldPurgeForACompactionAndWhenTheDiskIsLow() {
+        pruner.purgeUpTo(put(0));
+        put(0);
+        put(0);
+
+        prune(false);
+        assertThat(history().changes()).isEqualTo(2);
+
+        prune(true);
+        assertThat(history().changes()).isZero();
+    }
+
+    @Test
+    void shouldStartAgainIfOneEntryReplacesTooMuch() {
+        IntStream.range(0, 40).forEach(this::put);
+        long before = state.header().revision();
+
+        apply(IntStream.range(0, 40).mapToObj(RevisionLimitsTest::delete).toArray(Command[]::new));
+
+        assertThat(history().bytes()).isLessThan(18 << 20);
+        assertThat(history().floor())
+                .isEqualTo(before + 41)
+                .isEqualTo(state.header().revision());
+        prune(false);
+        assertThat(history().bytes()).isZero();
+        assertThat(StateTotals.of(state).matches(state.header())).isTrue();
+    }
+
+    @Test
+    void shouldRetainManyLargeDeletionsWithoutHoldingThemInOneBatch() {
+        IntStream.range(0, 40).forEach(this::put);
+        long before = state.header().revision();
+
+        ApplyResult result = machine.apply(
+                IntStream.range(0, 40).mapToObj(key -> entry(delete(key))).toList());
+
+        assertThat(result.changes().entries().stream()
+                        .filter(change -> ChangeRecord.REPLACED_VALUES.contains(
+                                change.getKey().key()))
+                        .count())
+                .isLessThan(10);
+        assertThat(RevisionReader.at(state, before, KeyRange.ALL)
+                        .get(KeyNamespace.DATA, key(0))
+                        .value())
+                .isEqualTo(MEBIBYTE);
+        assertThat(StateTotals.of(state).matches(state.header())).isTrue();
+    }
+
+    @Test
+    void shouldDiscardResultsThatDoNotFitInMemoryButApplyTheirWrites() {
+        put(0);
+        Command readAndWrite = new Command.RangeTransaction(
+                List.of(),
+                List.of(
+                        new RangeOperation.Read(KeyRange.only(key(0)), List.of(), KeyField.KEY, false, 1, true),
+                        new RangeOperation.Put(key(1), Bytes.EMPTY, 0, false, false, false)),
+                List.of());
+
+        List<CommandResult> results =
+                apply(Collections.nCopies(40, readAndWrite).toArray(Command[]::new));
+
+        assertThat(results)
+                .filteredOn(
+                        result -> ((CommandResult.Branched) result).results().isPresent())
+                .hasSize(15);
+        assertThat(state.get(KeyNamespace.DATA, key(1)).version()).isEqualTo(40);
+    }
+
+    private void prune(boolean diskIsLow) {
+        for (int i = 0; i < 3; i++) {
+            pruner.next(nowMillis, diskIsLow).ifPresent(this::apply);
+        }
+        assertThat(pruner.next(nowMillis, diskIsLow)).isEmpty();
+    }
+
+    private long put(int key) {
+        apply(new Command.Write(KeyNamespace.DATA, List.of(), List.of(new Mutation.Put(key(key), MEBIBYTE))));
+        return state.header().revision();
+    }
+
+    private static Command delete(int key) {
+        return new Command.Write(KeyNamespace.DATA, List.of(), List.of(new Mutation.Delete(key(key))));
+    }
+
+    private static Bytes key(int number) {
+        return Bytes.utf8("k" + number);
+    }
+
+    private List<CommandResult> apply(Command... commands) {
+        ApplyResult result = machine.apply(List.of(entry(commands)));
+        pruner.load(state);
+        return result.results().get(0);
+    }
+
+    private CommittedEntry entry(Command... commands) {
+        ClockReading clock = CommandGroup.needClock(List.of(commands)) ? new ClockReading(1, 0) : null;
+        return new CommittedEntry(new LogPosition(1, ++index), new CommandGroup(nowMillis, clock, List.of(commands)));
+    }
+
+    private RevisionsRecord history() {
+        return RevisionsRecord.read(state).orElseThrow();
+    }
+}
