@@ -10,7 +10,6 @@ import io.raftkv.metrics.MetricsCatalog;
 import io.raftkv.node.ReadConsistency;
 import io.raftkv.node.RevisionServices;
 import io.raftkv.statemachine.RevisionsRecord;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
@@ -30,8 +29,9 @@ public record RevisionAdminEndpoints(RevisionServices services) {
                 "max_age_ms",
                 requested.maxAgeMs(),
                 RevisionSettings.MAX_AGE_MIN.toMillis(),
-                Duration.ofDays(366).toMillis());
-        requireBetween("max_bytes", requested.maxBytes(), RevisionSettings.MAX_BYTES_MIN, 1L << 40);
+                RevisionSettings.MAX_AGE_MAX.toMillis());
+        requireBetween(
+                "max_bytes", requested.maxBytes(), RevisionSettings.MAX_BYTES_MIN, RevisionSettings.MAX_BYTES_MAX);
         requireBetween("revision_above", requested.revisionAbove(), 0, Command.EnableHistory.REVISION_ABOVE_MAX);
         exchange.respondWhen(services.current(), before -> {
             if (exchange.tryMarkSubmitted()) {

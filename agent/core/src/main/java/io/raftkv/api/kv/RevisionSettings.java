@@ -11,5 +11,7 @@ public record RevisionSettings(Long maxAgeMs, Long maxBytes, Long revisionAbove)
     public static final Duration DEFAULT_MAX_AGE = Duration.ofHours(1);
     public static final long DEFAULT_MAX_BYTES = 1L << 30;
     public static final Duration MAX_AGE_MIN = Duration.ofSeconds(10);
+    public static final Duration MAX_AGE_MAX = Duration.ofDays(366);
     public static final long MAX_BYTES_MIN = 1 << 20;
+    public static final long MAX_BYTES_MAX = 1L << 40;
 }

@@ -1,8 +1,10 @@
 package io.raftkv.ctl.feature.data;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.kv.RevisionsResponse;
 import io.raftkv.api.node.CompactResponse;
 import io.raftkv.ctl.base.client.BackupPositionClient;
+import io.raftkv.ctl.base.client.RevisionsClient;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.journal.Plan;
@@ -34,7 +36,7 @@ import picocli.CommandLine.Option;
             "Reclaim the disk space used by deleted values, one node at a time.",
             "Each node compacts its database, takes and verifies a snapshot, and deletes older snapshots"
                     + " and WAL segments. The node keeps serving clients. Existing backups still hold the"
-                    + " deleted values.",
+                    + " deleted values. The cluster's revision history is emptied, even with --node.",
             "Exits with code 3 if some nodes were not fully compacted. The default --timeout is six"
                     + " hours per node."
         },
@@ -90,6 +92,10 @@ public final class CompactCommand extends CtlCommand {
                 "deleted and overwritten values can then be recovered only from a backup",
                 "existing backups still hold the deleted values",
                 "the next incremental backup becomes a full backup, and a lagging node will need a snapshot"));
+        if (mayHaveRevisionHistory(invocation)) {
+            consequences.add("the revision history is emptied on every node: earlier revisions become unreadable,"
+                    + " and watchers that are behind must list their keys again");
+        }
         consequences.addAll(recoveryGaps(
                 invocation, status.nodes().stream().filter(NodeStatus::isMember).allMatch(nodes::contains)));
         return new Plan(
@@ -98,6 +104,17 @@ public final class CompactCommand extends CtlCommand {
                         .map(node -> node.id() + ": compact the database, then delete older snapshots and WAL segments")
                         .toList(),
                 consequences);
+    }
+
+    private static boolean mayHaveRevisionHistory(Invocation invocation) {
+        try {
+            return new RevisionsClient(invocation.client())
+                    .status()
+                    .filter(RevisionsResponse::enabled)
+                    .isPresent();
+        } catch (CtlException unavailable) {
+            return true;
+        }
     }
 
     /** Describes the changes that incremental backups still need from the WAL that compaction deletes. */

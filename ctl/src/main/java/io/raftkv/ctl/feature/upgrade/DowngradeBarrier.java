@@ -12,7 +12,12 @@ import java.util.stream.Stream;
 
 /** A feature whose use permanently raises the versions of the command and snapshot formats. */
 enum DowngradeBarrier {
-    // Newest first: a cluster with the Consul API may never have used a TTL.
+    // Newest first: a format version proves only that its own feature is used, and not the older features.
+    HISTORY(
+            FormatVersions.HISTORY,
+            "the revision history is enabled",
+            "the revision history has been enabled",
+            "the revision history was enabled"),
     CONSUL(
             FormatVersions.CONSUL,
             "the Consul API is enabled",
@@ -68,7 +73,7 @@ enum DowngradeBarrier {
                             + used.stream()
                                     .map(barrier -> "before " + barrier.firstUse)
                                     .collect(Collectors.joining(" and "))
-                            + " (runbook page upgrade)");
+                            + (used.size() > 1 ? ", whichever of these happened" : "") + " (runbook page upgrade)");
         }
     }
 

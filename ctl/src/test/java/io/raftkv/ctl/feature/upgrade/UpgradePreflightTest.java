@@ -54,9 +54,21 @@ final class UpgradePreflightTest {
     @Test
     void shouldWarnOnlyAboutFeaturesThatPreviousBinaryLacks() {
         assertThat(DowngradeBarrier.triggers(EARLIER::canRead))
-                .hasValue("a client uses a TTL or a session, or the Consul API is enabled");
-        assertThat(DowngradeBarrier.triggers(LATER::canRead)).hasValue("the Consul API is enabled");
-        assertThat(DowngradeBarrier.triggers(LATEST::canRead)).isEmpty();
+                .hasValue(
+                        "a client uses a TTL or a session, or the Consul API is enabled, or the revision history is enabled");
+        assertThat(DowngradeBarrier.triggers(LATEST::canRead)).hasValue("the revision history is enabled");
+        assertThat(DowngradeBarrier.triggers((format, version) -> true)).isEmpty();
+    }
+
+    @Test
+    void shouldNameRevisionHistoryAsReasonBecauseConsulApiMayBeDisabled() {
+        VersionResponse used = UNUSED.withFormats(Map.of("command", 4, "snapshot", 4));
+        for (AgentBinaryInfo older : List.of(EARLIER, LATEST)) {
+            assertThatExceptionOfType(CtlException.class)
+                    .isThrownBy(() -> UpgradePreflight.compareFormats("node1", used, older, unreadable))
+                    .withMessageContaining("the revision history has been enabled")
+                    .withMessageNotContaining("Consul");
+        }
     }
 
     /** Tokens are in the way too, but revoking them would not help. */

@@ -1,0 +1,21 @@
+package io.raftkv.ctl.base.client;
+
+import io.raftkv.api.Json;
+import io.raftkv.api.kv.RevisionSettings;
+import io.raftkv.api.kv.RevisionsResponse;
+import java.util.Optional;
+
+/** A client for the revision history. Calls throw the same exceptions as {@link AgentClient}. */
+public record RevisionsClient(AgentClient client) {
+    private static final String PATH = "/admin/revisions";
+
+    /** Returns the history's extent and limits, or empty if the agent is older than 1.3. It needs a quorum. */
+    public Optional<RevisionsResponse> status() {
+        return RecordClient.ifSupported(() -> client.get(PATH, RevisionsResponse.class));
+    }
+
+    /** Enables the history, or changes its limits if it is already enabled. */
+    public void enable(RevisionSettings settings) {
+        client.change("PUT", PATH, Json.bytes(settings));
+    }
+}

@@ -1,0 +1,120 @@
+package io.raftkv.ctl.service.revisions;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.kv.RevisionSettings;
+import io.raftkv.api.kv.RevisionsResponse;
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.client.RevisionsClient;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.base.output.HumanSize;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiFunction;
+
+/** Plans and performs the change that enables the revision history or sets its limits. */
+public record RevisionHistoryEnabler(RevisionsClient client, RevisionSettings requested) {
+
+    /** Returns an enabler that uses the default limits, or keeps those of an enabled history. */
+    public static RevisionHistoryEnabler withDefaults(AgentClient client) {
+        return new RevisionHistoryEnabler(new RevisionsClient(client), new RevisionSettings(null, null, null));
+    }
+
+    /**
+     * Returns the plan, or empty if there is nothing to change.
+     *
+     * @param cluster the cluster's name, for the title
+     * @throws CtlException if a running member is too old
+     */
+    public Optional<Plan> plan(
+            String cluster, ClusterStatus status, BiFunction<ClusterStatus, NodeStatus, AgentClient> agentOf) {
+        Optional<RevisionsResponse> current = client.status();
+        Optional<RevisionsResponse> enabled = current.filter(RevisionsResponse::enabled);
+        if (enabled.isEmpty()) {
+            requireCurrentMembers(status, agentOf);
+        }
+        Plan plan = enabled.map(history -> limitsPlan(cluster, history)).orElseGet(() -> enablePlan(cluster));
+        Long above = requested.revisionAbove();
+        if (above != null && above >= current.map(RevisionsResponse::revision).orElse(0L)) {
+            String step = "permanently raise the revision above " + above;
+            plan = plan.withLastStep(step, step);
+        }
+        return plan.steps().isEmpty() ? Optional.empty() : Optional.of(plan);
+    }
+
+    /** Applies the change. It is idempotent. While an operation holds the lease, it fails with {@code LEASE_HELD}. */
+    public void enable() {
+        client.enable(requested);
+    }
+
+    private Plan enablePlan(String cluster) {
+        return new Plan(
+                "Enable the revision history in " + cluster,
+                List.of("keep overwritten and deleted values for up to "
+                        + age(Objects.requireNonNullElse(
+                                requested.maxAgeMs(), RevisionSettings.DEFAULT_MAX_AGE.toMillis()))
+                        + ", and at most "
+                        + HumanSize.format(
+                                Objects.requireNonNullElse(requested.maxBytes(), RevisionSettings.DEFAULT_MAX_BYTES))
+                        + " of them on each node"),
+                List.of(
+                        "NO ROLLBACK: the revision history cannot be disabled, and prevents a downgrade to version 1.2",
+                        "version 1.2 of the CLI cannot read later backups, so update it on the hosts that create them",
+                        "deleted and overwritten secrets stay readable until they are pruned; raftkvctl compact purges them",
+                        "a put through the native API then keeps the key's CreateIndex in the Consul API"));
+    }
+
+    private Plan limitsPlan(String cluster, RevisionsResponse history) {
+        long ageMillis = Objects.requireNonNullElse(requested.maxAgeMs(), history.maxAgeMs());
+        long sizeBytes = Objects.requireNonNullElse(requested.maxBytes(), history.maxBytes());
+        List<String> steps = new ArrayList<>();
+        if (ageMillis != history.maxAgeMs()) {
+            steps.add("change the maximum age from " + age(history.maxAgeMs()) + " to " + age(ageMillis));
+        }
+        if (sizeBytes != history.maxBytes()) {
+            steps.add("change the maximum size from " + HumanSize.format(history.maxBytes()) + " to "
+                    + HumanSize.format(sizeBytes));
+        }
+        List<String> consequences = new ArrayList<>();
+        if (ageMillis < history.maxAgeMs() || sizeBytes < history.maxBytes()) {
+            consequences.add("revisions beyond the new limits become unreadable");
+        }
+        if (ageMillis > history.maxAgeMs() || sizeBytes > history.maxBytes()) {
+            consequences.add("deleted and overwritten secrets can stay readable for longer");
+        }
+        return new Plan("Change the revision history of " + cluster, steps, consequences);
+    }
+
+    private static String age(long millis) {
+        return HumanDuration.format(Duration.ofMillis(millis));
+    }
+
+    /** Names the older members before the prompt. An older agent itself would report only an unknown path. */
+    private static void requireCurrentMembers(
+            ClusterStatus status, BiFunction<ClusterStatus, NodeStatus, AgentClient> agentOf) {
+        List<String> outdated = status.members().stream()
+                .filter(node -> node.isUp() && isOutdated(agentOf.apply(status, node)))
+                .map(NodeStatus::id)
+                .toList();
+        if (!outdated.isEmpty()) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "the agent on " + String.join(", ", outdated) + " is too old for the revision history",
+                    "upgrade every member first: raftkvctl runbook show upgrade");
+        }
+    }
+
+    private static boolean isOutdated(AgentClient agent) {
+        try {
+            return new RevisionsClient(agent).status().isEmpty();
+        } catch (CtlException unavailable) {
+            return false; // the leader checks all members, including those that are down
+        }
+    }
+}
