@@ -54,6 +54,7 @@ import io.raftkv.ctl.feature.restore.RecoverCommand;
 import io.raftkv.ctl.feature.restore.RecoverOperation;
 import io.raftkv.ctl.feature.restore.RestoreCommand;
 import io.raftkv.ctl.feature.restore.RestoreOperation;
+import io.raftkv.ctl.feature.revisions.RevisionsCommand;
 import io.raftkv.ctl.feature.runbook.RunbookCommand;
 import io.raftkv.ctl.feature.status.HealthCommand;
 import io.raftkv.ctl.feature.status.StatusCommand;
@@ -114,6 +115,7 @@ final class CommandTree {
                         List.of(
                                 new CommandEntry("kv", KvCommand.class),
                                 new CommandEntry("lock", LockCommand.class),
+                                new CommandEntry("revisions", RevisionsCommand.class),
                                 new CommandEntry("consul", ConsulCommand.class))),
                 new CommandCategory(
                         "Health and diagnosis",
