@@ -64,6 +64,7 @@ use_cluster() { # [closed-|baseline-]agent|etcd: also sets $system to agent or e
 
 etcd_port() { echo $((23790 + port_offset + 10 * $1)); }
 http_port() { echo $((18080 + port_offset + $1)); }
+agent_etcd_port() { echo $((18380 + port_offset + $1)); }
 raft_port() { echo $((17000 + port_offset + $1)); }
 etcd_url() { echo "$scheme://127.0.0.1:$(etcd_port "$1")"; }
 peer_port() { echo $(($(etcd_port "$1") + 1)); }
@@ -139,22 +140,23 @@ END
 }
 
 start_agent() { # NODE COUNT; with a COUNT of 1, each NODE is on its own
-    local join='' bootstrap=false name=${side}agent$1 section closing=() options=() launcher=$agent
+    local join='' bootstrap=false name=${side}agent$1 section variables=() options=() launcher=$agent
     [ "$side" != baseline- ] || launcher=${baseline_dist:?}/bin/raftkv-agent
     if [ "$1" = 1 ] || [ "$2" = 1 ]; then bootstrap=true; else join=$(agent_url 1); fi
     if [ "$scheme" = https ]; then
         options=(--config "$work/closed.yaml")
-        closing=("RAFTKV_JWT_SECRET_FILE=$work/secret" RAFTKV_RAFT__TLS__PEER_NAME=member.raftkv)
+        variables=("RAFTKV_JWT_SECRET_FILE=$work/secret" RAFTKV_RAFT__TLS__PEER_NAME=member.raftkv)
         for section in RAFTKV_TLS RAFTKV_RAFT__TLS; do
-            closing+=("${section}__ENABLED=true" "${section}__CA=$ca" "${section}__"{CERTIFICATE,KEY}"=$work/node$1.pem")
+            variables+=("${section}__ENABLED=true" "${section}__CA=$ca" "${section}__"{CERTIFICATE,KEY}"=$work/node$1.pem")
         done
     fi
+    [ -z "${agent_etcd_api:-}" ] || variables+=("RAFTKV_ETCD__ADDR=127.0.0.1:$(agent_etcd_port "$1")")
     RAFTKV_SERVER__HTTP_ADDR=127.0.0.1:$(http_port "$1") RAFTKV_STORAGE__DATA_DIR=$work/$name \
         RAFTKV_RAFT__ENABLED=$([ "$2" -gt 1 ] && echo true || echo false) RAFTKV_RAFT__NODE_ID=node$1 \
         RAFTKV_RAFT__RAFT_ADDR=127.0.0.1:$(raft_port "$1") RAFTKV_RAFT__ADVERTISE_ADDR=127.0.0.1:$(advertised "$(raft_port "$1")") \
         RAFTKV_SERVER__ADVERTISE_HTTP=$scheme://127.0.0.1:$(advertised "$(http_port "$1")") \
         RAFTKV_RAFT__BOOTSTRAP=$bootstrap RAFTKV_RAFT__JOIN_ADDR=$join RAFTKV_LIMITS__MEMORY=${agent_memory:-1GiB} \
-        RAFTKV_STORAGE__RESERVE=64MiB env "${closing[@]}" "$launcher" "${options[@]}" >>"$work/$name.log" 2>&1 &
+        RAFTKV_STORAGE__RESERVE=64MiB env "${variables[@]}" "$launcher" "${options[@]}" >>"$work/$name.log" 2>&1 &
     pids[$name]=$!
 }
 

@@ -1,0 +1,119 @@
+// Generates the storage traffic of Kubernetes with etcd's own client, and prints one line of JSON.
+package main
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	"log"
+	"math/rand"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+)
+
+const prefix = "/registry/pods/"
+
+var (
+	endpoints = flag.String("endpoints", "", "comma-separated addresses")
+	objects   = flag.Int("objects", 50000, "number of objects")
+	clients   = flag.Int("clients", 64, "number of concurrent writers")
+	duration  = flag.Duration("duration", 5*time.Second, "duration of the overwrites")
+	pause     = flag.Duration("pause", 0, "each writer's pause after a write")
+	ctx       = context.Background()
+)
+
+func must[T any](result T, err error) T {
+	if err != nil {
+		log.Fatal(err)
+	}
+	return result
+}
+
+func key(object int) string { return fmt.Sprintf("%sdefault/pod-%08d", prefix, object) }
+
+// value returns 4 KiB, of which half is compressible.
+func value(random *rand.Rand) string {
+	bytes := make([]byte, 4096)
+	random.Read(bytes[:len(bytes)/2])
+	return string(bytes)
+}
+
+// list reads all objects at one revision in pages of 500, and returns each object's revision.
+func list(client *clientv3.Client) (revisions []int64) {
+	start, revision := prefix, int64(0)
+	for {
+		page := must(client.Get(ctx, start, clientv3.WithRange(clientv3.GetPrefixRangeEnd(prefix)),
+			clientv3.WithLimit(500), clientv3.WithRev(revision)))
+		if int(page.Count) != *objects-len(revisions) {
+			log.Fatalf("count is %d after %d of %d objects", page.Count, len(revisions), *objects)
+		}
+		for _, object := range page.Kvs {
+			revisions = append(revisions, object.ModRevision)
+		}
+		if !page.More {
+			return revisions
+		}
+		if revision == 0 {
+			revision = page.Header.Revision
+		}
+		start = string(page.Kvs[len(page.Kvs)-1].Key) + "\x00"
+	}
+}
+
+// write updates objects conditionally. Each writer has its own share, which it visits in random order.
+func write(client *clientv3.Client, revisions []int64, isDone func(passes int) bool) []time.Duration {
+	latencies := make([][]time.Duration, *clients)
+	order := rand.Perm(*objects)
+	var writers sync.WaitGroup
+	for writer := 0; writer < *clients; writer++ {
+		writers.Add(1)
+		go func(writer int) {
+			defer writers.Done()
+			random := rand.New(rand.NewSource(rand.Int63()))
+			share := order[writer*len(order)/len(latencies) : (writer+1)*len(order)/len(latencies)]
+			for i := 0; !isDone(i / len(share)); i++ {
+				object, start := share[i%len(share)], time.Now()
+				name := key(object)
+				response := must(client.Txn(ctx).If(clientv3.Compare(clientv3.ModRevision(name), "=", revisions[object])).
+					Then(clientv3.OpPut(name, value(random))).Else(clientv3.OpGet(name)).Commit())
+				if !response.Succeeded {
+					log.Fatalf("%s does not have revision %d", name, revisions[object])
+				}
+				revisions[object] = response.Header.Revision
+				latencies[writer] = append(latencies[writer], time.Since(start))
+				time.Sleep(*pause)
+			}
+		}(writer)
+	}
+	writers.Wait()
+	return slices.Concat(latencies...)
+}
+
+func main() {
+	flag.Parse()
+	client := must(clientv3.New(clientv3.Config{Endpoints: strings.Split(*endpoints, ",")}))
+	switch flag.Arg(0) {
+	case "fill":
+		write(client, make([]int64, *objects), func(passes int) bool { return passes > 0 })
+	case "overwrite":
+		revisions := list(client)
+		// The writes then run beside the removal of the previous round's history.
+		must(client.Compact(ctx, slices.Max(revisions)))
+		start := time.Now()
+		latencies := write(client, revisions, func(int) bool { return time.Since(start) > *duration })
+		perSecond := float64(len(latencies)) / time.Since(start).Seconds()
+		slices.Sort(latencies)
+		fmt.Printf(`{"overwrites_per_second": %.0f, "p99_micros": %d}`+"\n",
+			perSecond, latencies[len(latencies)*99/100].Microseconds())
+	case "list":
+		start := time.Now()
+		listed := len(list(client))
+		fmt.Printf(`{"listed_per_second": %.0f}`+"\n", float64(listed)/time.Since(start).Seconds())
+	default:
+		log.Fatal("usage: etcd-api-load [flags] fill|overwrite|list")
+	}
+}
