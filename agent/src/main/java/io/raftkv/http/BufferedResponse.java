@@ -38,6 +38,11 @@ abstract class BufferedResponse extends Response.Wrapper {
     public void setTrailersSupplier(Supplier<HttpFields> trailers) {}
 
     @Override
+    public Supplier<HttpFields> getTrailersSupplier() {
+        return null;
+    }
+
+    @Override
     public void write(boolean last, ByteBuffer content, Callback callback) {
         onComplete(BufferUtil.toArray(content), callback);
     }

@@ -5,7 +5,6 @@ import io.raftkv.api.ErrorCode;
 import io.raftkv.auth.AuthException;
 import io.raftkv.command.Bytes;
 import io.raftkv.node.cluster.LeaderTracker;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -75,9 +74,10 @@ public final class ChunkedResponse {
         Optional<Bytes> next = chunk.next();
         sentBytes += chunk.content().length();
         exchange.response().recordStreamedBytes(sentBytes);
-        response.write(
+        ResponseWriter.write(
+                response,
                 chunk.isLast(),
-                ByteBuffer.wrap(chunk.content().unsafeArray()),
+                chunk.content().unsafeArray(),
                 Callback.from(() -> next.ifPresentOrElse(this::produce, this::finish), this::abort));
     }
 

@@ -78,7 +78,22 @@ final class ResponseWriter {
             // value's length.
             response.write(false, null, Callback.from(() -> response.write(true, null, callback), callback::failed));
         } else {
-            response.write(true, ByteBuffer.wrap(content), callback);
+            write(response, true, content, callback);
+        }
+    }
+
+    /** Jetty queues HTTP/2 trailers together with a response's only write, and they overtake all but its first frame. */
+    static void write(Response response, boolean last, byte[] content, Callback callback) {
+        if (last && response.getTrailersSupplier() != null) {
+            response.write(
+                    false,
+                    ByteBuffer.wrap(content),
+                    Callback.from(
+                            callback.getInvocationType(),
+                            () -> response.write(true, null, callback),
+                            callback::failed));
+        } else {
+            response.write(last, ByteBuffer.wrap(content), callback);
         }
     }
 

@@ -12,10 +12,14 @@ import java.util.function.Function;
  * quadratic. The count at a revision never changes, so a later page subtracts only the keys in between. Thread-safe.
  */
 final class RangeCounter {
-    private static final int LISTS_MAX = 256;
+    private static final int CACHED_BYTES_MAX = 1 << 20;
+    private static final int OVERHEAD_BYTES = 256;
 
-    private final Cache<ListKey, Remainder> remainders =
-            Caffeine.newBuilder().maximumSize(LISTS_MAX).executor(Runnable::run).build();
+    private final Cache<ListKey, Remainder> remainders = Caffeine.newBuilder()
+            .maximumWeight(CACHED_BYTES_MAX)
+            .weigher(RangeCounter::sizeBytes)
+            .executor(Runnable::run)
+            .build();
 
     private record ListKey(long revision, Bytes end) {}
 
@@ -31,5 +35,11 @@ final class RangeCounter {
         long count = continues ? earlier.count() - found : found;
         remainders.put(list, new Remainder(range.start(), count));
         return count;
+    }
+
+    private static int sizeBytes(ListKey list, Remainder remainder) {
+        return OVERHEAD_BYTES
+                + remainder.start().length()
+                + (list.end() == null ? 0 : list.end().length());
     }
 }
