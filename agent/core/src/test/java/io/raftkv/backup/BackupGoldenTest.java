@@ -19,6 +19,8 @@ import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Archives that every format wrote stay readable, and the present one is written the same today, byte by byte below
@@ -99,12 +101,14 @@ class BackupGoldenTest {
         assertThat(tarOf(continuation)).isEqualTo(tarOf(CONTINUATION));
     }
 
-    @Test
-    void shouldMatchAndReadFormatThreeGoldenFile() throws IOException {
-        Path golden = GOLDEN.resolve("backup-v3/continuation.tar.gz");
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4})
+    void shouldTakeTheVersionOfTheNewestCommand(int version) throws IOException {
+        Path golden = GOLDEN.resolve("backup-v" + version + "/continuation.tar.gz");
         BackupFixture node = new BackupFixture(directory.resolve("consul"));
         node.writeLog(1, 50);
-        List<Command> enable = List.of(new Command.EnableConsul(Bytes.utf8("dc1")));
+        List<Command> enable = List.of(
+                version == 3 ? new Command.EnableConsul(Bytes.utf8("dc1")) : new Command.EnableHistory(1000, 4096, 0));
         node.writeLog(51, 51, CommandCodec.encode(new CommandGroup(1051, ClockReading.NONE, enable)));
         VerifiedBackup parent = BackupFixture.verify(ALONE);
         Path written = directory.resolve("consul.tar.gz");
@@ -114,6 +118,8 @@ class BackupGoldenTest {
             Files.write(golden, Files.readAllBytes(written));
         }
 
+        assertThat(BackupFixture.verify(written).manifest().orElseThrow().formatVersion())
+                .isEqualTo(version);
         assertThat(tarOf(written)).isEqualTo(tarOf(golden));
         assertThat(RestorePoint.endOf(List.of(parent, BackupFixture.verify(golden)))
                         .state())

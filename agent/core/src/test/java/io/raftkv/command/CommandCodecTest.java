@@ -87,6 +87,35 @@ class CommandCodecTest {
     }
 
     @Test
+    void shouldWriteAndReadVersionFourByteForByte() throws Exception {
+        Bytes a = Bytes.utf8("a");
+        Bytes b = Bytes.utf8("b");
+        List<KeyComparison> comparisons = List.of(
+                new KeyComparison(KeyField.KEY, ComparisonOperator.EQUAL, 12, b),
+                new KeyComparison(KeyField.VERSION, ComparisonOperator.GREATER, 12, b),
+                new KeyComparison(KeyField.CREATE_REVISION, ComparisonOperator.LESS, 12, b),
+                new KeyComparison(KeyField.REVISION, ComparisonOperator.NOT_EQUAL, 12, b),
+                new KeyComparison(KeyField.VALUE, ComparisonOperator.EQUAL, 12, b),
+                new KeyComparison(KeyField.SESSION, ComparisonOperator.GREATER, 12, b));
+        Command transaction = new Command.RangeTransaction(
+                comparisons.stream()
+                        .map(comparison -> new RangeCondition(KeyRange.only(a), comparison))
+                        .toList(),
+                List.of(
+                        new RangeOperation.Put(a, b, 58, false, true, true),
+                        new RangeOperation.Delete(new KeyRange(a, null), true, false)),
+                List.of(new RangeOperation.Read(
+                        new KeyRange(a, b), comparisons.subList(1, 2), KeyField.CREATE_REVISION, true, 5, false)));
+        CommandGroup group = new CommandGroup(
+                1_700_000_000_000L,
+                new ClockReading(3, 60_000),
+                List.of(new Command.EnableHistory(1000, 4096, 7), new Command.PruneHistory(99), transaction));
+
+        assertThat(CommandCodec.encode(group)).isEqualTo(goldenBytes(4));
+        assertThat(CommandCodec.decode(goldenBytes(4))).isEqualTo(group);
+    }
+
+    @Test
     void shouldReadTimestampWithoutDecodingCommands() throws Exception {
         byte[] encoded = goldenBytes(1);
         Arrays.fill(encoded, CommandCodec.HEADER_BYTES, encoded.length, (byte) 0xee);
@@ -101,7 +130,7 @@ class CommandCodecTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3})
+    @ValueSource(ints = {1, 2, 3, 4})
     void shouldRefuseEveryTruncation(int version) throws Exception {
         byte[] encoded = goldenBytes(version);
         for (int length = 0; length < encoded.length; length++) {
@@ -123,9 +152,9 @@ class CommandCodecTest {
     @Test
     void shouldRefuseOtherVersions() throws Exception {
         byte[] encoded = goldenBytes(1);
-        encoded[0] = 4;
-        assertThatThrownBy(() -> CommandCodec.decode(encoded)).hasMessageContaining("version 4");
-        assertThatThrownBy(() -> CommandCodec.stampMillis(encoded)).hasMessageContaining("version 4");
+        encoded[0] = 5;
+        assertThatThrownBy(() -> CommandCodec.decode(encoded)).hasMessageContaining("version 5");
+        assertThatThrownBy(() -> CommandCodec.stampMillis(encoded)).hasMessageContaining("version 5");
     }
 
     @Test
@@ -141,7 +170,7 @@ class CommandCodecTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3})
+    @ValueSource(ints = {1, 2, 3, 4})
     void shouldAcceptOnlyCanonicalEncodings(int version) throws Exception {
         byte[] encoded = goldenBytes(version);
         for (int i = 0; i < encoded.length; i++) {

@@ -92,6 +92,9 @@ final class EffectiveSettingsResolverTest {
                         "tls.certificate",
                         "tls.key",
                         "tls.ca",
+                        "etcd.addr",
+                        "etcd.advertise_url",
+                        "etcd.client_ca",
                         "watch.max_streams");
     }
 

@@ -142,6 +142,15 @@ final class RevisionLimitsTest {
         assertThat(state.get(KeyNamespace.DATA, key(1)).version()).isEqualTo(40);
     }
 
+    @Test
+    void shouldKeepTheStoredFormat() {
+        put(0);
+        put(0);
+        apply(delete(0));
+
+        assertThat(state.header().hash().toHex()).isEqualTo("b9cd3964fb749f86ea1155005d33da46");
+    }
+
     private void prune(boolean diskIsLow) {
         for (int i = 0; i < 3; i++) {
             pruner.next(nowMillis, diskIsLow).ifPresent(this::apply);
