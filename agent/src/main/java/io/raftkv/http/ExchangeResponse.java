@@ -20,6 +20,9 @@ public final class ExchangeResponse implements Callback {
     /** Prevents web pages from loading a value as a script or style sheet. */
     private static final HttpField NO_SNIFF = new PreEncodedHttpField("X-Content-Type-Options", "nosniff");
 
+    /** An HTTP/2 connection can have hundreds of unread responses, so smaller responses count toward the budget. */
+    private static final int MULTIPLEXED_LARGE_BYTES = 16 << 10;
+
     private final Exchange exchange;
     private final ServerContext context;
     private final RequestProgress progress;
@@ -74,7 +77,7 @@ public final class ExchangeResponse implements Callback {
             }
             return;
         }
-        int reservedBytes = isChargedToBudget(status) ? ResponseWriter.weight(content) : 0;
+        int reservedBytes = isChargedToBudget(status) ? weight(content) : 0;
         if (!context.responseBudget().tryAcquire(reservedBytes)) {
             exchange.error(
                     exchange.effect() == RouteEffect.READS ? ErrorCode.OVERLOADED : ErrorCode.OUTCOME_UNKNOWN,
@@ -85,6 +88,12 @@ public final class ExchangeResponse implements Callback {
         } else {
             context.responseBudget().release(reservedBytes);
         }
+    }
+
+    private int weight(byte[] content) {
+        return exchange.connection().isMultiplexed() && content.length >= MULTIPLEXED_LARGE_BYTES
+                ? content.length
+                : ResponseWriter.weight(content);
     }
 
     /** Returns true for responses that contain values. A native write's response is sent regardless of its size. */
@@ -160,7 +169,8 @@ public final class ExchangeResponse implements Callback {
 
     /** Only the node that the client contacted translates an error, because a forwarding node reads the native form. */
     private boolean sendTranslated(int status, byte[] content, HttpField extraHeader) {
-        if (ForwardingAuthenticator.isPresentIn(exchange.request().getHeaders())) {
+        if (!exchange.connection().isMultiplexed()
+                && ForwardingAuthenticator.isPresentIn(exchange.request().getHeaders())) {
             return false;
         }
         Optional<ProtocolError> translated = exchange.protocol().translate(status, content, exchange);

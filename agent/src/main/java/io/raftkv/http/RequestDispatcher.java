@@ -96,7 +96,8 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking {
 
     private void accept(Request request, Response response, Callback callback) {
         String requestId = requestIdGenerator.resolve(request.getHeaders().get(Exchange.REQUEST_ID));
-        Exchange exchange = new Exchange(context, request, response, callback, requestId);
+        Exchange exchange = new Exchange(
+                context.forConnection(request.getConnectionMetaData()), request, response, callback, requestId);
         context.recorder().onStarted(exchange);
         try {
             dispatch(exchange);

@@ -3,7 +3,9 @@ package io.raftkv.http;
 import io.raftkv.node.NodeService;
 import java.util.concurrent.Executor;
 import org.eclipse.jetty.http.HttpField;
+import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.http.PreEncodedHttpField;
+import org.eclipse.jetty.server.ConnectionMetaData;
 
 /** The state shared by all exchanges of one server. */
 public final class ServerContext {
@@ -30,6 +32,20 @@ public final class ServerContext {
         this.bodyBudget = bodyBudget;
         this.responseBudget = responseBudget;
         this.forwarder = forwarder;
+    }
+
+    /** Gives each HTTP/2 connection a share of the budgets, because its many streams could otherwise exhaust them. */
+    ServerContext forConnection(ConnectionMetaData connection) {
+        if (connection.getHttpVersion() != HttpVersion.HTTP_2) {
+            return this;
+        }
+        if (connection.getAttribute(ServerContext.class.getName()) instanceof ServerContext known) {
+            return known;
+        }
+        ServerContext own =
+                new ServerContext(node, pool, recorder, bodyBudget.newShare(), responseBudget.newShare(), forwarder);
+        connection.setAttribute(ServerContext.class.getName(), own);
+        return own;
     }
 
     String nodeId() {

@@ -7,12 +7,16 @@ import io.raftkv.http.GrpcStatus;
 import io.raftkv.http.QueryParameters;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import org.eclipse.jetty.server.Response;
 
 /** Passes each RPC of the etcd API to its endpoint, once the revision history is enabled. */
 final class EtcdEndpoints {
     private static final String STOPPING = "this node is stopping";
+
+    /** Keeps clients that renew many leases at once from using up the node's limit on in-flight requests. */
+    private static final int EXTRA_RENEWALS_MAX = 128;
 
     private final EtcdBackend backend;
     private final EtcdResponses responses;
@@ -21,6 +25,7 @@ final class EtcdEndpoints {
     private final EtcdLeaseEndpoints leases;
     private final EtcdClusterEndpoints cluster;
     private final Set<GrpcStream> streams = ConcurrentHashMap.newKeySet();
+    private final Semaphore extraRenewals = new Semaphore(EXTRA_RENEWALS_MAX);
     private volatile boolean stopping;
 
     EtcdEndpoints(EtcdBackend backend) {
@@ -63,7 +68,8 @@ final class EtcdEndpoints {
             case WATCH -> open(exchange, stream -> new WatchRpc(stream, keys, responses, backend));
             case LEASE_GRANT -> leases.grant(exchange);
             case LEASE_REVOKE -> leases.revoke(exchange);
-            case LEASE_KEEP_ALIVE -> open(exchange, stream -> new LeaseKeepAliveRpc(stream, backend.messages()));
+            case LEASE_KEEP_ALIVE ->
+                open(exchange, stream -> new LeaseKeepAliveRpc(stream, backend.messages(), extraRenewals));
             case LEASE_RENEW -> leases.renew(exchange);
             case LEASE_TIME_TO_LIVE -> leases.timeToLive(exchange);
             case LEASE_LEASES -> leases.list(exchange);

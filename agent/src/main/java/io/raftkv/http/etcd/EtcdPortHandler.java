@@ -3,11 +3,13 @@ package io.raftkv.http.etcd;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
 import io.raftkv.api.access.TokenApi;
+import io.raftkv.http.ClientSocket;
 import io.raftkv.http.EtcdError;
 import io.raftkv.http.Exchange;
 import io.raftkv.http.GrpcStatus;
 import io.raftkv.http.RoutePaths;
 import io.raftkv.node.NodeService;
+import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
@@ -87,13 +89,15 @@ public final class EtcdPortHandler extends Handler.Wrapper implements Graceful {
         return acquired;
     }
 
-    private Client clientOf(ConnectionMetaData connection) throws InvalidNameException {
+    private Client clientOf(ConnectionMetaData connection) throws InvalidNameException, IOException {
         if (connection.getAttribute(Client.class.getName()) instanceof Client known) {
             return known;
         }
         EndPoint endPoint = connection.getConnection().getEndPoint();
         // gRPC clients keep their connections. Closing one could interrupt a write, which the client would not retry.
         endPoint.setIdleTimeout(0);
+        // Without probes, the quiet watches of a host that has lost power would stay open forever.
+        ClientSocket.of(endPoint).getChannel().socket().setKeepAlive(true);
         Client client = new Client(
                 identifiesClients ? commonName(endPoint.getSslSessionData().peerCertificates()[0]) : Optional.empty(),
                 new Semaphore(LOGINS_PER_CONNECTION_MAX));

@@ -7,12 +7,12 @@ import io.raftkv.http.Exchange;
 import io.raftkv.http.GrpcCode;
 import io.raftkv.http.GrpcStatus;
 import io.raftkv.http.QueryParameters;
+import io.raftkv.http.StreamBacklog;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.io.EofException;
@@ -28,8 +28,6 @@ import org.slf4j.LoggerFactory;
  * and all writes run on the connection's selector thread.
  */
 final class GrpcStream {
-    /** A client that causes this many responses without reading them is dropped. */
-    private static final int UNREAD_MAX = 4096;
 
     private static final Logger LOG = LoggerFactory.getLogger(GrpcStream.class);
 
@@ -38,7 +36,7 @@ final class GrpcStream {
     private final Response response;
     private final GrpcFrameSplitter splitter;
     private final Set<GrpcStream> open;
-    private final AtomicInteger unread = new AtomicInteger();
+    private final StreamBacklog unread;
 
     // These fields are confined to the selector thread.
     private final Queue<Write> writes = new ArrayDeque<>();
@@ -58,6 +56,7 @@ final class GrpcStream {
         this.response = response;
         this.splitter = new GrpcFrameSplitter(messageBytesMax);
         this.open = open;
+        this.unread = new StreamBacklog(exchange);
     }
 
     Exchange exchange() {
@@ -70,19 +69,18 @@ final class GrpcStream {
 
     void start(GrpcStreamListener rpc) {
         response.setTrailersSupplier(() -> trailers);
+        listener = rpc;
         open.add(this);
         socket.execute(() -> {
-            listener = rpc;
             exchange.request().addFailureListener(failure -> socket.execute(() -> close(failure)));
             read();
         });
     }
 
-    /** Sends the response to one of the client's messages. */
+    /** Sends the response to one of the client's messages, or drops a client that has left too many unread. */
     void reply(byte[] frame) {
-        int count = unread.incrementAndGet();
-        if (count < UNREAD_MAX) {
-            send(frame, Exchange.EMPTY, unread::decrementAndGet);
+        if (unread.tryAdd()) {
+            send(frame, Exchange.EMPTY, unread::remove);
         } else {
             disconnect();
         }
@@ -193,6 +191,7 @@ final class GrpcStream {
         trailers = Objects.requireNonNullElseGet(
                 trailers, () -> new GrpcStatus(GrpcCode.UNAVAILABLE, "the stream was interrupted").headers());
         writes.clear();
+        unread.close();
         open.remove(this);
         listener.onClosed();
         if (failure == null) {

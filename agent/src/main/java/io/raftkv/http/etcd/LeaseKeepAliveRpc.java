@@ -3,37 +3,41 @@ package io.raftkv.http.etcd;
 import io.raftkv.http.ClientSocket;
 import io.raftkv.http.EtcdError;
 import io.raftkv.http.GrpcStatus;
+import io.raftkv.http.StreamBacklog;
 import io.raftkv.http.StreamMessageDispatcher;
 import io.raftkv.http.etcd.proto.Etcd;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.Semaphore;
 import org.eclipse.jetty.http.HttpFields;
 
 /** Serves one {@code LeaseKeepAlive} stream. Each message is an ordinary renewal, which a follower forwards. */
 final class LeaseKeepAliveRpc implements GrpcStreamListener {
-    /** Keeps a client that renews many leases at once from using up the node's limit on in-flight requests. */
-    private static final int IN_FLIGHT_MAX = 64;
-
-    private static final int WAITING_MAX = 10_000;
 
     private final GrpcStream stream;
     private final ClientSocket socket;
     private final StreamMessageDispatcher dispatcher;
+    private final Semaphore extraRenewals;
+    private final StreamBacklog backlog;
 
     // These fields are confined to the connection's selector thread.
     private final Queue<Etcd.Id> waiting = new ArrayDeque<>();
     private int inFlight;
     private boolean inputEnded;
 
-    LeaseKeepAliveRpc(GrpcStream stream, StreamMessageDispatcher dispatcher) {
+    /** @param extraRenewals permits each concurrent renewal after a stream's first; shared by all streams */
+    LeaseKeepAliveRpc(GrpcStream stream, StreamMessageDispatcher dispatcher, Semaphore extraRenewals) {
         this.stream = stream;
         this.socket = stream.exchange().connection().socket();
         this.dispatcher = dispatcher;
+        this.extraRenewals = extraRenewals;
+        this.backlog = new StreamBacklog(stream.exchange());
     }
 
     @Override
     public void onMessage(byte[] frame) {
-        if (waiting.size() == WAITING_MAX) {
+        if (!backlog.tryAdd()) {
+            discardWaiting();
             throw EtcdError.TOO_MANY_REQUESTS.exception();
         }
         waiting.add(GrpcFraming.decode(frame, Etcd.Id.parser()));
@@ -48,11 +52,17 @@ final class LeaseKeepAliveRpc implements GrpcStreamListener {
 
     @Override
     public void onClosed() {
+        discardWaiting();
+    }
+
+    private void discardWaiting() {
         waiting.clear();
+        backlog.close();
     }
 
     private void proceed() {
-        while (inFlight < IN_FLIGHT_MAX && !waiting.isEmpty()) {
+        while (!waiting.isEmpty() && (inFlight == 0 || extraRenewals.tryAcquire())) {
+            backlog.remove();
             inFlight++;
             dispatcher.dispatch(
                     stream.exchange(),
@@ -67,9 +77,11 @@ final class LeaseKeepAliveRpc implements GrpcStreamListener {
     }
 
     private void onResponse(HttpFields headers, byte[] body) {
-        inFlight--;
+        if (--inFlight > 0) {
+            extraRenewals.release();
+        }
         if (headers.contains(GrpcStatus.CODE_HEADER)) {
-            waiting.clear();
+            discardWaiting();
             stream.end(HttpFields.from(
                     headers.getField(GrpcStatus.CODE_HEADER), headers.getField(GrpcStatus.MESSAGE_HEADER)));
         } else {
