@@ -1,0 +1,384 @@
+package io.raftkv.it.etcd;
+
+import static io.raftkv.it.clients.EtcdMessages.create;
+import static io.raftkv.it.clients.EtcdMessages.deleteOf;
+import static io.raftkv.it.clients.EtcdMessages.op;
+import static io.raftkv.it.clients.EtcdMessages.prefixOf;
+import static io.raftkv.it.clients.EtcdMessages.progressRequest;
+import static io.raftkv.it.clients.EtcdMessages.putOf;
+import static io.raftkv.it.clients.EtcdMessages.rangeOf;
+import static io.raftkv.it.clients.EtcdMessages.revisionIs;
+import static io.raftkv.it.clients.EtcdMessages.txnOf;
+import static io.raftkv.it.clients.EtcdMessages.utf8;
+import static io.raftkv.it.clients.EtcdMessages.watchOf;
+import static io.raftkv.it.etcd.SecuredEtcdCluster.ADMIN;
+import static io.raftkv.it.etcd.SecuredEtcdCluster.FOR_CERTIFICATES;
+import static io.raftkv.it.etcd.SecuredEtcdCluster.FOR_TOKENS;
+import static io.raftkv.it.etcd.SecuredEtcdCluster.WITHOUT_PORT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.ibm.etcd.api.AuthGrpc;
+import com.ibm.etcd.api.AuthenticateRequest;
+import com.ibm.etcd.api.DefragmentRequest;
+import com.ibm.etcd.api.KVGrpc;
+import com.ibm.etcd.api.LeaseGrantRequest;
+import com.ibm.etcd.api.LeaseGrpc;
+import com.ibm.etcd.api.MaintenanceGrpc;
+import com.ibm.etcd.api.RequestOp;
+import com.ibm.etcd.api.WatchRequest;
+import com.ibm.etcd.api.WatchResponse;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.Status.Code;
+import io.grpc.StatusRuntimeException;
+import io.raftkv.api.Role;
+import io.raftkv.api.access.Grant;
+import io.raftkv.api.access.TokenSecretFormat;
+import io.raftkv.it.clients.EtcdClient;
+import io.raftkv.it.clients.EtcdStream;
+import io.raftkv.it.cluster.Await;
+import io.raftkv.it.cluster.Http;
+import io.raftkv.it.cluster.TestNode;
+import io.raftkv.it.cluster.TokenAdministrator;
+import io.raftkv.tls.IssuedCertificate;
+import io.raftkv.util.DaemonThreads;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.ClassOrderer;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestClassOrder;
+import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Tests the etcd API on one secured cluster, mostly through the followers of a leader that has no etcd port. */
+@TestClassOrder(ClassOrderer.OrderAnnotation.class)
+final class EtcdApiIT {
+    private static final SecuredEtcdCluster CLUSTER = new SecuredEtcdCluster();
+    private static EtcdClient anonymous;
+    private static EtcdClient certified;
+    private static boolean failed;
+
+    // These streams wait while the other tests run.
+    private static EtcdStream<WatchRequest, WatchResponse> idleWatch;
+    private static EtcdStream<WatchRequest, WatchResponse> notifiedWatch;
+
+    @RegisterExtension
+    static final AfterTestExecutionCallback FAILURES =
+            context -> failed |= context.getExecutionException().isPresent();
+
+    @BeforeAll
+    static void startAndEnable() throws IOException {
+        CLUSTER.start();
+        anonymous = CLUSTER.connect(FOR_TOKENS, null);
+        certified = CLUSTER.connectAs("writer", Grant.of(Role.WRITE));
+        assertThatThrownBy(() -> certified.put("a", "v")).hasMessageContaining("raftkvctl etcd enable");
+        EtcdClient.enableApi(CLUSTER.makeLeader(WITHOUT_PORT), "Authorization", "Bearer " + ADMIN);
+        idleWatch = certified.watch(watchOf("idle"));
+        notifiedWatch = certified.watch(watchOf("idle").setProgressNotify(true));
+    }
+
+    @AfterAll
+    static void stop() {
+        CLUSTER.close(failed);
+    }
+
+    private abstract static class OnCluster implements EtcdFixture {
+        @Override
+        public EtcdClient client() {
+            return anonymous.withToken(ADMIN);
+        }
+
+        @Override
+        public EtcdClient otherClient() {
+            return certified;
+        }
+    }
+
+    @Nested
+    final class OnFollower extends OnCluster implements RpcContract {
+        @Test
+        void shouldReportUnsupportedFeatures() {
+            assertCode(
+                    Code.UNIMPLEMENTED,
+                    () -> client().call(MaintenanceGrpc.getDefragmentMethod(), DefragmentRequest.getDefaultInstance()));
+            assertCode(
+                    Code.UNIMPLEMENTED,
+                    () -> client().txn(txnOf(
+                            RequestOp.newBuilder().setRequestTxn(txnOf()).build())));
+            assertCode(
+                    Code.UNIMPLEMENTED,
+                    () -> client().call(
+                                    LeaseGrpc.getLeaseGrantMethod(),
+                                    LeaseGrantRequest.newBuilder().setID(1).build()));
+        }
+
+        @Test
+        void shouldKeepServingWhileDrained() throws IOException {
+            String key = newPrefix();
+            TestNode node = CLUSTER.nodes.node(FOR_TOKENS);
+            try (var earlier = client().watch(watchOf(key))) {
+                assertThat(TokenAdministrator.send(node, ADMIN, "POST /admin/drain", "")
+                                .text())
+                        .contains("\"drained\"");
+                try (var later = client().watch(watchOf(key))) {
+                    client().put(putOf(key, "v").setLease(client().grant(60)));
+                    assertThat(earlier.next().getEventsList())
+                            .hasSize(1)
+                            .isEqualTo(later.next().getEventsList());
+                }
+                assertThat(values(prefixOf(key))).containsExactly("v");
+            } finally {
+                TokenAdministrator.send(node, ADMIN, "POST /admin/undrain", "");
+            }
+        }
+    }
+
+    @Nested
+    final class Access extends OnCluster {
+        private final String prefix = newPrefix();
+        private final Grant grant = new Grant(Role.WRITE, prefix);
+
+        @Test
+        void shouldLogInWithTokenNameAndSecret() {
+            String secret = CLUSTER.tokens.create("login", grant);
+
+            anonymous.withToken(logIn("login", secret)).put(prefix, "v");
+
+            String rejected = "authentication failed, invalid user ID or password";
+            assertError(Code.INVALID_ARGUMENT, rejected, () -> logIn("writer", secret));
+            assertError(Code.INVALID_ARGUMENT, rejected, () -> logIn("login", TokenSecretFormat.random()));
+            assertError(Code.INVALID_ARGUMENT, rejected, () -> logIn("writer", "certificate:writer"));
+            assertError(Code.INVALID_ARGUMENT, "request is too large", () -> logIn("login", "x".repeat(1024)));
+            assertError(
+                    Code.UNAUTHENTICATED,
+                    "invalid auth token",
+                    () -> anonymous.withToken("certificate:writer").put(prefix, "v"));
+        }
+
+        @Test
+        void shouldAuthenticateBeforeParsing() {
+            for (String rpc : List.of(
+                    "KV/Range",
+                    "KV/Put",
+                    "KV/DeleteRange",
+                    "KV/Txn",
+                    "KV/Compact",
+                    "Watch/Watch",
+                    "Lease/LeaseGrant",
+                    "Lease/LeaseRevoke",
+                    "Lease/LeaseKeepAlive",
+                    "Lease/LeaseTimeToLive",
+                    "Maintenance/Alarm")) {
+                assertError(
+                        Code.INVALID_ARGUMENT,
+                        "user name is empty",
+                        () -> sendInvalidMessage(anonymous, "etcdserverpb." + rpc));
+                assertThatThrownBy(() -> sendInvalidMessage(client(), "etcdserverpb." + rpc))
+                        .hasMessageContaining("not a valid protobuf message");
+            }
+        }
+
+        @Test
+        void shouldConfineTokenToItsPrefixUntilRevoked() {
+            assertConfinedUntilRevoked("app", anonymous.withToken(CLUSTER.tokens.create("app", grant)));
+        }
+
+        @Test
+        void shouldConfineCertificateToItsPrefixUntilRevoked() throws IOException {
+            assertConfinedUntilRevoked("apiserver", CLUSTER.connectAs("apiserver", grant));
+        }
+
+        private void assertConfinedUntilRevoked(String name, EtcdClient confined) {
+            long lease = confined.grant(60);
+            long revision =
+                    confined.put(putOf(prefix, "v").setLease(lease)).getHeader().getRevision();
+            assertThat(confined.range(prefixOf(prefix)).getCount()).isOne();
+            List<ThrowingCallable> denied = List.of(
+                    () -> confined.put("other", "v"),
+                    () -> confined.range(rangeOf("other")),
+                    () -> confined.range(rangeOf(prefix).setRangeEnd(utf8("\0"))),
+                    () -> confined.delete(deleteOf(prefixOf("/"))),
+                    () -> confined.txn(txnOf().addCompare(revisionIs("other", 0))),
+                    () -> confined.txn(txnOf(op(putOf(prefix, "v"))).addFailure(op(rangeOf("other")))),
+                    () -> confined.compact(revision));
+            denied.forEach(rpc -> assertError(Code.PERMISSION_DENIED, "permission denied", rpc));
+            long foreignLease = certified.grant(60);
+            assertCode(Code.NOT_FOUND, () -> confined.revoke(foreignLease));
+
+            try (var watch = confined.watch(watchOf(prefix + "quiet"));
+                    var renewals = confined.keepAlive()) {
+                assertThat(watch.exchange(create(watchOf("/"))).getCancelReason())
+                        .endsWith("etcdserver: permission denied");
+                assertThat(renewals.exchange(LeaseContract.renewal(lease)).getTTL())
+                        .isEqualTo(60);
+
+                CLUSTER.tokens.change("DELETE /admin/tokens?name=" + name, null);
+
+                assertCode(Code.UNAUTHENTICATED, watch::next);
+                assertCode(Code.UNAUTHENTICATED, () -> renewals.exchange(LeaseContract.renewal(lease)));
+                assertCode(Code.UNAUTHENTICATED, () -> confined.put(prefix, "v"));
+            }
+        }
+
+        @Test
+        void shouldRejectWritesOfReader() {
+            EtcdClient reader = anonymous.withToken(CLUSTER.tokens.create("reader", Grant.of(Role.READ)));
+
+            assertThat(reader.txn(txnOf(op(prefixOf(prefix)))).getSucceeded()).isTrue();
+            assertCode(Code.PERMISSION_DENIED, () -> reader.txn(txnOf(op(putOf(prefix, "v")))));
+        }
+
+        @Test
+        void shouldRejectCertificateWithoutIdentityOrFromOtherCa() {
+            CLUSTER.tokens.create("secret-only", grant);
+
+            assertCode(
+                    Code.UNAUTHENTICATED,
+                    () -> CLUSTER.connect(FOR_CERTIFICATES, CLUSTER.clientCa.client("secret-only"))
+                            .put(prefix, "v"));
+            for (IssuedCertificate untrusted : Arrays.asList(null, CLUSTER.nodeCa.client("writer"))) {
+                assertThatThrownBy(() -> CLUSTER.connect(FOR_CERTIFICATES, untrusted)
+                                .withToken(ADMIN)
+                                .put(prefix, "v"))
+                        .isInstanceOf(StatusRuntimeException.class);
+            }
+            assertThat(values(rangeOf(prefix))).isEmpty();
+        }
+
+        @Test
+        void shouldRejectForwardedIdentityWithoutValidSignature() throws IOException {
+            String leader = CLUSTER.nodes.awaitLeader().url("/etcdserverpb.KV/Txn");
+            for (String identity : List.of("writer", "0".repeat(64) + " writer")) {
+                assertThat(Http.send(
+                                        "POST",
+                                        leader,
+                                        new byte[5],
+                                        "X-Raftkv-Forwarded",
+                                        "1",
+                                        "X-Raftkv-Identity",
+                                        identity)
+                                .status())
+                        .isEqualTo(401);
+                assertError(
+                        Code.INVALID_ARGUMENT,
+                        "user name is empty",
+                        () -> anonymous
+                                .withHeader("X-Raftkv-Forwarded", "1")
+                                .withHeader("X-Raftkv-Identity", identity)
+                                .put(prefix, "v"));
+            }
+        }
+
+        @Test
+        void shouldKeepEachApiOnItsOwnPort() throws IOException {
+            String url = "https://" + CLUSTER.address(FOR_TOKENS);
+
+            assertThat(Http.send("GET", url + "/version", null).text()).contains("etcdserver");
+            assertThat(Http.send("GET", url + "/health", null).json()).hasToString("{\"health\":\"true\"}");
+            assertThat(Http.send("GET", url + "/cluster/nodes", null, "Authorization", "Bearer " + ADMIN)
+                            .status())
+                    .isEqualTo(404);
+            assertCode(Code.UNIMPLEMENTED, () -> sendInvalidMessage(client(), "admin/undrain"));
+            assertThat(TokenAdministrator.send(CLUSTER.nodes.node(FOR_TOKENS), ADMIN, "POST /etcdserverpb.KV/Txn", "")
+                            .status())
+                    .isEqualTo(404);
+        }
+
+        private String logIn(String name, String password) {
+            return anonymous
+                    .call(
+                            AuthGrpc.getAuthenticateMethod(),
+                            AuthenticateRequest.newBuilder()
+                                    .setName(name)
+                                    .setPassword(password)
+                                    .build())
+                    .getToken();
+        }
+
+        private void sendInvalidMessage(EtcdClient sender, String path) {
+            MethodDescriptor.Marshaller<InputStream> raw = new MethodDescriptor.Marshaller<>() {
+                @Override
+                public InputStream stream(InputStream value) {
+                    return value;
+                }
+
+                @Override
+                public InputStream parse(InputStream stream) {
+                    return stream;
+                }
+            };
+            sender.call(
+                    KVGrpc.getPutMethod().toBuilder(raw, raw)
+                            .setFullMethodName(path)
+                            .build(),
+                    new ByteArrayInputStream(new byte[] {-1}));
+        }
+    }
+
+    @Nested
+    @Order(Integer.MAX_VALUE - 1)
+    final class AfterIdling extends OnCluster {
+        /** Two notifications take 30 seconds, which exceeds the port's stream timeout. */
+        @Test
+        void shouldKeepWatchesOpenAndNotifyOnlyOnRequest() {
+            assertThat(List.of(notifiedWatch.next(), notifiedWatch.next()))
+                    .allMatch(progress -> progress.getEventsCount() == 0 && !progress.getCanceled());
+
+            client().put("idle", "v");
+
+            assertThat(idleWatch.next().getEventsList()).hasSize(1);
+            assertThat(idleWatch.exchange(progressRequest()).getWatchId()).isEqualTo(-1);
+        }
+    }
+
+    @Nested
+    @Order(Integer.MAX_VALUE)
+    final class WhileStopping extends OnCluster {
+        private final AtomicInteger acknowledged = new AtomicInteger();
+        private final Queue<Status> failures = new ConcurrentLinkedQueue<>();
+
+        @Test
+        void shouldFinishSentWritesAndEndWatches() {
+            TestNode leader = CLUSTER.makeLeader(FOR_TOKENS);
+            String key = newPrefix();
+            IntStream.range(0, 8).forEach(i -> DaemonThreads.start("writer", () -> writeUntilFailure(key)));
+            Await.that("the clients are writing", client().timeout(), () -> acknowledged.get() > 100);
+
+            try (var watch = client().watch(watchOf(newPrefix()))) {
+                assertThat(leader.terminate()).isZero();
+                assertThatThrownBy(watch::next).hasMessageContainingAll("UNAVAILABLE", "stopping");
+            }
+
+            assertThat(failures).isEmpty();
+            assertThat(certified.range(rangeOf(key)).getKvs(0).getVersion()).isEqualTo(acknowledged.get());
+            assertThat(leader.logText()).doesNotContain("did not stop cleanly");
+        }
+
+        /** After a GOAWAY, an unsent write waits for another connection, as it does in the Go client. */
+        private void writeUntilFailure(String key) {
+            try {
+                while (failures.isEmpty()) {
+                    KVGrpc.newBlockingStub(client().channel())
+                            .withWaitForReady()
+                            .put(putOf(key, "v").build());
+                    acknowledged.incrementAndGet();
+                }
+            } catch (StatusRuntimeException e) {
+                failures.add(e.getStatus());
+            }
+        }
+    }
+}

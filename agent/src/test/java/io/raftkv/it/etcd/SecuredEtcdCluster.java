@@ -1,0 +1,105 @@
+package io.raftkv.it.etcd;
+
+import static io.raftkv.it.clients.EtcdMessages.utf8;
+
+import io.grpc.TlsChannelCredentials;
+import io.raftkv.api.Json;
+import io.raftkv.api.access.CreateTokenRequest;
+import io.raftkv.api.access.Grant;
+import io.raftkv.api.access.TokenSecretFormat;
+import io.raftkv.auth.Tokens;
+import io.raftkv.it.clients.EtcdClient;
+import io.raftkv.it.cluster.Await;
+import io.raftkv.it.cluster.FreePorts;
+import io.raftkv.it.cluster.Http;
+import io.raftkv.it.cluster.TestCluster;
+import io.raftkv.it.cluster.TestNode;
+import io.raftkv.it.cluster.TokenAdministrator;
+import io.raftkv.tls.IssuedCertificate;
+import io.raftkv.tls.TestAuthority;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Three secured nodes. The first has no etcd port, the second accepts tokens, and the third requires certificates. */
+final class SecuredEtcdCluster {
+    static final String ADMIN = Tokens.until("admin", Instant.now().getEpochSecond() + 3600);
+    static final String WITHOUT_PORT = "node1";
+    static final String FOR_TOKENS = "node2";
+    static final String FOR_CERTIFICATES = "node3";
+
+    final TestCluster nodes = new TestCluster();
+    final TokenAdministrator tokens = new TokenAdministrator(nodes, ADMIN);
+    final TestAuthority nodeCa = TestAuthority.named("nodes");
+    final TestAuthority clientCa = TestAuthority.named("etcd clients");
+    private final Map<String, String> addresses =
+            Map.of(FOR_TOKENS, "127.0.0.1:" + FreePorts.next(), FOR_CERTIFICATES, "127.0.0.1:" + FreePorts.next());
+    private final List<EtcdClient> clients = new ArrayList<>();
+
+    void start() throws IOException {
+        Path home = nodes.open("etcd-").home().toAbsolutePath();
+        Path ca = Files.writeString(home.resolve("ca.pem"), nodeCa.pem());
+        String certificate = Files.writeString(
+                        home.resolve("node.pem"), nodeCa.member().pem())
+                .toString();
+        String etcdCa =
+                Files.writeString(home.resolve("etcd-ca.pem"), clientCa.pem()).toString();
+        Http.trust(ca);
+        nodes.equip(node -> node.set("auth.enabled", "true")
+                .set("tls.enabled", "true")
+                .set("tls.client_auth", "false")
+                .set("tls.ca", ca.toString())
+                .set("tls.certificate", certificate)
+                .set("tls.key", certificate)
+                .set("etcd.addr", addresses.get(node.id()))
+                .set("etcd.client_ca", node.id().equals(FOR_CERTIFICATES) ? etcdCa : null)
+                .setEnvironment("RAFTKV_JWT_SECRET", Tokens.SECRET)
+                .setEnvironment("RAFTKV_AUTH__CLUSTER_TOKEN", "the-token-of-the-members"));
+        nodes.voters(3);
+    }
+
+    String address(String node) {
+        return addresses.get(node);
+    }
+
+    /** @param certificate {@code null} for none */
+    EtcdClient connect(String node, IssuedCertificate certificate) throws IOException {
+        TlsChannelCredentials.Builder tls = TlsChannelCredentials.newBuilder()
+                .trustManager(utf8(nodeCa.pem()).newInput());
+        if (certificate != null) {
+            tls.keyManager(
+                    utf8(certificate.pem()).newInput(), utf8(certificate.pem()).newInput());
+        }
+        EtcdClient client = EtcdClient.connect(address(node), tls.build());
+        clients.add(client);
+        return client;
+    }
+
+    /** Creates a certificate identity, and connects with its certificate. */
+    EtcdClient connectAs(String name, Grant... grants) throws IOException {
+        tokens.change(
+                "POST /admin/tokens",
+                new CreateTokenRequest(name, TokenSecretFormat.certificateHash(name), List.of(grants), null));
+        return connect(FOR_CERTIFICATES, clientCa.client(name));
+    }
+
+    TestNode makeLeader(String id) {
+        return Await.until(id + " is the leader", TestCluster.LEADER_WITHIN, () -> {
+            TestNode leader = nodes.awaitLeader();
+            if (leader.id().equals(id)) {
+                return leader;
+            }
+            TokenAdministrator.send(leader, ADMIN, "POST /cluster/transfer", Json.text(Map.of("node_id", id)));
+            return null;
+        });
+    }
+
+    void close(boolean failed) {
+        clients.forEach(EtcdClient::close);
+        nodes.close(failed);
+    }
+}
