@@ -23,29 +23,42 @@ public final class KvClient {
 
     private final History history;
     private final List<KvProtocol> protocols;
+    private final Optional<EtcdKvClient> etcd;
     private final Duration answerWithin;
     private final NamedCounters withoutEffect;
 
     /** @param staleReads reads are sent with {@code consistency=stale}, and recorded as if they were not */
     public KvClient(History history, boolean staleReads) {
-        this(history, List.of(new NativeKvProtocol(staleReads)), PATIENT, new NamedCounters());
+        this(history, List.of(new NativeKvProtocol(staleReads)), Optional.empty(), PATIENT, new NamedCounters());
     }
 
-    private KvClient(History history, List<KvProtocol> protocols, Duration answerWithin, NamedCounters withoutEffect) {
+    private KvClient(
+            History history,
+            List<KvProtocol> protocols,
+            Optional<EtcdKvClient> etcd,
+            Duration answerWithin,
+            NamedCounters withoutEffect) {
         this.history = history;
         this.protocols = protocols;
+        this.etcd = etcd;
         this.answerWithin = answerWithin;
         this.withoutEffect = withoutEffect;
     }
 
     /** Returns a client that sends about half of its requests through the Consul API. */
     KvClient withConsulApi() {
-        return new KvClient(history, List.of(protocols.get(0), new ConsulKvProtocol()), answerWithin, withoutEffect);
+        return new KvClient(
+                history, List.of(protocols.get(0), new ConsulKvProtocol()), etcd, answerWithin, withoutEffect);
+    }
+
+    /** Returns a client that sends a third of its requests through the etcd API. */
+    KvClient withEtcdApi(EtcdKvClient client) {
+        return new KvClient(history, protocols, Optional.of(client), answerWithin, withoutEffect);
     }
 
     /** The same for reads that give up soon: a node that was paused meets young ones when it wakes up. */
     KvClient impatient() {
-        return new KvClient(history, protocols, IMPATIENT, withoutEffect);
+        return new KvClient(history, protocols, etcd, IMPATIENT, withoutEffect);
     }
 
     /** Why requests were refused that certainly had no effect, and how often. */
@@ -55,6 +68,10 @@ public final class KvClient {
 
     /** @return what was told; empty when that is nothing about the keys */
     Optional<Outcome> carryOut(String client, Server node, Request request) {
+        if (etcd.isPresent() && history.size() % 3 == 0) {
+            return etcd.get()
+                    .run(node, request, answerWithin, history.begin(client + "@" + node.id() + "/etcd", request));
+        }
         KvProtocol protocol = protocols.get(history.size() % protocols.size());
         ApiCall call = protocol.encode(request);
         History.Pending pending = history.begin(client + "@" + node.id() + call.path(), request);

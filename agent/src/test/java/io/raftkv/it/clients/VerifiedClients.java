@@ -35,35 +35,56 @@ public final class VerifiedClients implements AutoCloseable {
     private final KvClient client;
     private final Workload workload;
     private final boolean consulApi;
+    private final Optional<EtcdKvClient> etcd;
+    private final Optional<EtcdHistoryWorkload> etcdHistory;
     private Optional<WatchWorkload> followers = Optional.empty();
     private Optional<LockWorkload> holders = Optional.empty();
 
     private VerifiedClients(
-            List<? extends Server> servers, int clients, int pauseMillisMax, long seed, boolean consulApi) {
+            List<? extends Server> servers,
+            int clients,
+            int pauseMillisMax,
+            long seed,
+            boolean consulApi,
+            Optional<EtcdKvClient> etcd) {
         this.consulApi = consulApi;
+        this.etcd = etcd;
+        etcdHistory = etcd.map(connections -> new EtcdHistoryWorkload(servers, connections, seed));
         KvClient nativeClient = new KvClient(history, false);
-        client = consulApi ? nativeClient.withConsulApi() : nativeClient;
+        KvClient httpClient = consulApi ? nativeClient.withConsulApi() : nativeClient;
+        client = etcd.map(httpClient::withEtcdApi).orElse(httpClient);
         workload = Workload.start(servers, client, clients, pauseMillisMax, seed);
     }
 
     /** @param pauseMillisMax how long a client may wait between two requests: {@link #BUSY}, {@link #QUIET} */
     public static VerifiedClients start(List<? extends Server> servers, int pauseMillisMax, long seed) {
-        return new VerifiedClients(servers, CLIENTS, pauseMillisMax, seed, false);
+        return new VerifiedClients(servers, CLIENTS, pauseMillisMax, seed, false, Optional.empty());
     }
 
     /** Starts so many clients that followers forward their writes in batches. */
     public static VerifiedClients startBatching(List<? extends Server> servers, long seed) {
-        return new VerifiedClients(servers, BATCHING_CLIENTS, BATCHING_PAUSE_MILLIS_MAX, seed, false);
+        return new VerifiedClients(servers, BATCHING_CLIENTS, BATCHING_PAUSE_MILLIS_MAX, seed, false, Optional.empty());
     }
 
     /** Enables the Consul API, and starts clients that use both APIs for the same keys and the same lock. */
     public static VerifiedClients startOnBothApis(List<? extends Server> servers, int pauseMillisMax, long seed) {
+        enableConsulApi(servers);
+        return new VerifiedClients(servers, CLIENTS, pauseMillisMax, seed, true, Optional.empty());
+    }
+
+    /** Like {@link #startOnBothApis}, but the clients also write, watch and read old revisions through the etcd API. */
+    public static VerifiedClients startOnAllApis(List<? extends Server> servers, int etcdPort, long seed) {
+        enableConsulApi(servers);
+        EtcdClient.enableApi(servers.get(0));
+        return new VerifiedClients(servers, CLIENTS, BUSY, seed, true, Optional.of(new EtcdKvClient(etcdPort)));
+    }
+
+    private static void enableConsulApi(List<? extends Server> servers) {
         ApiCall enable = new ApiCall("PUT", "/admin/consul", "{}");
         Await.that(
                 "the Consul API is enabled",
                 Duration.ofMinutes(1),
                 () -> enable.sendTo(servers.get(0), Duration.ofSeconds(10)).status() == 200);
-        return new VerifiedClients(servers, CLIENTS, pauseMillisMax, seed, true);
     }
 
     /** Adds clients that watch the keys, and are judged too. @param servers the members at the time of asking */
@@ -105,8 +126,10 @@ public final class VerifiedClients implements AutoCloseable {
             System.out.println("by " + checkMode + ": " + verdict);
             assertThat(verdict).as("history in %s", file).isInstanceOf(Verdict.Linearizable.class);
         }
-        followers.ifPresent(
-                watching -> System.out.println("watchers: " + WatchChecker.check(operations, watching.finish())));
+        var watched = followers.map(WatchWorkload::finish);
+        watched.ifPresent(streams -> System.out.println("watchers: " + WatchChecker.check(operations, streams)));
+        etcdHistory.ifPresent(
+                readers -> System.out.println("etcd: " + readers.verify(operations, watched.orElse(List.of()))));
         return operations.size() + " operations ("
                 + operations.stream().filter(Operation::isUnknown).count() + " unknown), without effect "
                 + client.withoutEffect();
@@ -117,6 +140,8 @@ public final class VerifiedClients implements AutoCloseable {
     public void close() {
         followers.ifPresent(WatchWorkload::close);
         holders.ifPresent(LockWorkload::close);
+        etcdHistory.ifPresent(EtcdHistoryWorkload::close);
+        etcd.ifPresent(EtcdKvClient::close);
         workload.close();
     }
 }

@@ -1,7 +1,9 @@
 package io.raftkv.it.faults;
 
 import io.raftkv.campaign.Campaign;
+import io.raftkv.it.clients.VerifiedClients;
 import io.raftkv.it.cluster.TestCluster;
+import java.net.URI;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -13,17 +15,21 @@ class LinearizabilityIT {
     /** Together with those of {@link FiveNodeLinearizabilityIT} every kind once. */
     static final int FAULTS = Campaign.scaled(11, 16);
 
+    private static final int ETCD_PORT = 2379;
+
     @RegisterExtension
     final TestCluster cluster = new TestCluster();
 
     @Test
     void shouldStayLinearizableWithThreeNodes() {
+        cluster.equip(node -> node.set("etcd.addr", URI.create(node.url("")).getHost() + ":" + ETCD_PORT));
         Campaign.of("faults on three nodes", 1, 10)
                 .forEachSeed(seed -> VerifiedClusterRun.run(
                         cluster,
                         3,
                         seed,
                         Campaign.scaled(3_000, 11_000),
-                        network -> new Nemesis(cluster, network, seed, 0).run(FAULTS)));
+                        network -> new Nemesis(cluster, network, seed, 0).run(FAULTS),
+                        () -> VerifiedClients.startOnAllApis(cluster.nodes(), ETCD_PORT, seed)));
     }
 }
