@@ -42,6 +42,7 @@ paths:
         - $ref: '#/components/parameters/Consistency'
         - $ref: '#/components/parameters/WaitForChange'
         - $ref: '#/components/parameters/ValueType'
+        - $ref: '#/components/parameters/Revision'
         - $ref: '#/components/parameters/IfMatch'
         - $ref: '#/components/parameters/IfNoneMatch'
         - $ref: '#/components/parameters/RequestId'
@@ -63,7 +64,9 @@ paths:
             application/json: {}
         '304': {$ref: '#/components/responses/NotModified'}
         '404': {$ref: '#/components/responses/KeyNotFound'}
+        '410': {$ref: '#/components/responses/Compacted'}
         '412': {$ref: '#/components/responses/ConditionFailed'}
+        '501': {$ref: '#/components/responses/NotSupported'}
         default: {$ref: '#/components/responses/Error'}
     head:
       operationId: headKey
@@ -75,6 +78,7 @@ paths:
         - $ref: '#/components/parameters/Consistency'
         - $ref: '#/components/parameters/WaitForChange'
         - $ref: '#/components/parameters/ValueType'
+        - $ref: '#/components/parameters/Revision'
         - $ref: '#/components/parameters/IfMatch'
         - $ref: '#/components/parameters/IfNoneMatch'
         - $ref: '#/components/parameters/RequestId'
@@ -92,7 +96,9 @@ paths:
             Server-Timing: {$ref: '#/components/headers/Timing'}
         '304': {$ref: '#/components/responses/NotModified'}
         '404': {$ref: '#/components/responses/KeyNotFound'}
+        '410': {$ref: '#/components/responses/Compacted'}
         '412': {$ref: '#/components/responses/ConditionFailed'}
+        '501': {$ref: '#/components/responses/NotSupported'}
         default: {$ref: '#/components/responses/Error'}
     put:
       operationId: putKey
@@ -184,6 +190,11 @@ paths:
           in: query
           description: Return objects with values instead of key names.
           schema: {type: boolean, default: false}
+        - $ref: '#/components/parameters/Revision'
+        - name: pin_revision
+          in: query
+          description: Read all pages at the first page's revision. Requires the revision history.
+          schema: {type: boolean, default: false}
         - $ref: '#/components/parameters/Consistency'
         - $ref: '#/components/parameters/RequestId'
       responses:
@@ -196,6 +207,38 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/KeyPage'}
+        '410': {$ref: '#/components/responses/Compacted'}
+        '501': {$ref: '#/components/responses/NotSupported'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /changes:
+    get:
+      operationId: listChanges
+      tags: [keys]
+      summary: List the changes in the revision history
+      security: [{bearer: [read]}]
+      parameters:
+        - $ref: '#/components/parameters/Prefix'
+        - $ref: '#/components/parameters/Start'
+        - $ref: '#/components/parameters/End'
+        - $ref: '#/components/parameters/Limit'
+        - name: after
+          in: query
+          description: Start after this revision. The default is the oldest readable revision.
+          schema: {type: integer, format: int64, minimum: 0}
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: One page of changes, which can be empty even if more follow.
+          headers:
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ChangePage'}
+        '410': {$ref: '#/components/responses/Compacted'}
+        '501': {$ref: '#/components/responses/NotSupported'}
         default: {$ref: '#/components/responses/Error'}
 
   /watch:
@@ -227,6 +270,10 @@ paths:
           in: query
           description: Include values.
           schema: {type: boolean, default: true}
+        - name: previous_values
+          in: query
+          description: Include the replaced values. Requires `values` and the revision history.
+          schema: {type: boolean, default: false}
         - name: wait
           in: query
           description: Use a long poll with this timeout, such as `30s`. The maximum is `10m`.
@@ -246,6 +293,7 @@ paths:
             application/x-ndjson:
               schema: {$ref: '#/components/schemas/WatchEvent'}
         '410': {$ref: '#/components/responses/Compacted'}
+        '501': {$ref: '#/components/responses/NotSupported'}
         default: {$ref: '#/components/responses/Error'}
 
   /batch:
@@ -877,6 +925,34 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Snapshot'}
         '507': {$ref: '#/components/responses/NoSpace'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /admin/revisions:
+    get:
+      operationId: getRevisions
+      tags: [maintenance]
+      summary: Describe the revision history
+      security: [{bearer: [monitor]}]
+      parameters:
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200': {$ref: '#/components/responses/Revisions'}
+        default: {$ref: '#/components/responses/Error'}
+    put:
+      operationId: enableRevisions
+      tags: [maintenance]
+      summary: Enable the revision history permanently, or change its limits
+      security: [{bearer: [admin]}]
+      parameters:
+        - $ref: '#/components/parameters/RequestId'
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/RevisionSettings'}
+      responses:
+        '200': {$ref: '#/components/responses/Revisions'}
+        '409': {$ref: '#/components/responses/LeaseHeld'}
+        '501': {$ref: '#/components/responses/NotSupported'}
         default: {$ref: '#/components/responses/Error'}
 
   /admin/compact:
@@ -1596,6 +1672,11 @@ components:
       in: query
       description: With `stale`, the node reads its local state without contacting the leader.
       schema: {type: string, enum: [linearizable, stale], default: linearizable}
+    Revision:
+      name: revision
+      in: query
+      description: Read the state at this revision. Requires the revision history.
+      schema: {type: integer, format: int64, minimum: 0}
     WaitForChange:
       name: wait
       in: query
@@ -1945,7 +2026,7 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/ApiError'}
     Compacted:
-      description: '`COMPACTED`: the watch buffer does not cover the requested revision.'
+      description: '`COMPACTED`: the requested revision is no longer available.'
       headers:
         X-Request-ID: {$ref: '#/components/headers/RequestId'}
         X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
@@ -1973,7 +2054,7 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/ApiError'}
     NotSupported:
-      description: '`NOT_SUPPORTED`: the cluster has an outdated member, or has not enabled the Consul API.'
+      description: '`NOT_SUPPORTED`: the cluster has an outdated member, or has not enabled the required feature.'
       headers:
         X-Request-ID: {$ref: '#/components/headers/RequestId'}
         X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
@@ -2028,6 +2109,15 @@ components:
       content:
         application/json:
           schema: {$ref: '#/components/schemas/TokenChange'}
+    Revisions:
+      description: The extent and limits of the revision history.
+      headers:
+        X-Request-ID: {$ref: '#/components/headers/RequestId'}
+        X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+        Server-Timing: {$ref: '#/components/headers/Timing'}
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/Revisions'}
     ConsulSettings:
       description: The current settings.
       headers:
@@ -2329,6 +2419,62 @@ components:
           type: string
           enum: [expired, session]
           description: The reason for an automatic delete.
+        previous_value:
+          type: string
+          description: The replaced value, with `previous_values=true`.
+        previous_encoding: {$ref: '#/components/schemas/Encoding'}
+        previous_omitted:
+          type: boolean
+          description: The replaced value exceeds 64 KiB.
+
+    ChangePage:
+      type: object
+      required: [changes, has_more, next_after, current]
+      properties:
+        changes: {type: array, items: {$ref: '#/components/schemas/StoredChange'}}
+        has_more: {type: boolean}
+        next_after: {type: integer, format: int64, description: The `after` for the next page.}
+        oldest: {$ref: '#/components/schemas/RevisionPoint'}
+        current: {$ref: '#/components/schemas/RevisionPoint'}
+
+    StoredChange:
+      type: object
+      required: [op, key, revision, index, time_ms]
+      properties:
+        op: {$ref: '#/components/schemas/KeyOperation'}
+        key: {type: string}
+        key_encoding: {$ref: '#/components/schemas/Encoding'}
+        revision: {type: integer, format: int64}
+        previous: {type: integer, format: int64, description: The replaced revision. Absent for a new key.}
+        index: {type: integer, format: int64, description: The log index.}
+        time_ms: {type: integer, format: int64, description: The leader's timestamp.}
+
+    RevisionPoint:
+      type: object
+      required: [revision, index, time_ms]
+      properties:
+        revision: {type: integer, format: int64}
+        index: {type: integer, format: int64, description: All changes of later log entries have higher revisions.}
+        time_ms: {type: integer, format: int64, description: The leader's timestamp at that index.}
+
+    Revisions:
+      type: object
+      required: [enabled, revision]
+      properties:
+        enabled: {type: boolean}
+        revision: {type: integer, format: int64}
+        oldest_revision: {type: integer, format: int64, description: The oldest readable revision.}
+        changes: {type: integer, format: int64}
+        bytes: {type: integer, format: int64}
+        max_age_ms: {type: integer, format: int64}
+        max_bytes: {type: integer, format: int64}
+
+    RevisionSettings:
+      type: object
+      properties:
+        max_age_ms: {type: integer, format: int64, description: From 10 seconds to 366 days.}
+        max_bytes: {type: integer, format: int64, description: From 1 MiB to 1 TiB.}
+        revision_above: {type: integer, format: int64, description: A number that all later revisions exceed.}
 
     BatchRequest:
       description: A batch needs at least one operation or condition.
@@ -2479,6 +2625,9 @@ components:
           format: int64
           description: The replication lag in entries. Only the leader reports it.
         version: {type: string}
+        etcd:
+          type: string
+          description: The URL of the etcd API. Absent if the member has no such port.
 
     Leader:
       type: object

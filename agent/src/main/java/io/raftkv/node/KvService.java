@@ -5,10 +5,12 @@ import io.raftkv.command.CommandResult;
 import io.raftkv.command.Condition;
 import io.raftkv.command.Mutation;
 import io.raftkv.node.write.RequestTrace;
+import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.StoredValue;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * Reads and writes keys in the data space. Futures fail with {@link io.raftkv.api.ApiException}, or with
@@ -22,4 +24,7 @@ public interface KvService {
     CompletableFuture<CommandResult> write(List<Condition> conditions, List<Mutation> mutations, RequestTrace trace);
 
     CompletableFuture<ListPage> list(ListQuery query, ReadConsistency consistency);
+
+    /** Runs a query that may read many keys on a view, which is valid only during the call. */
+    <T> CompletableFuture<T> scan(ReadConsistency consistency, Function<KeySpaceReader, T> query);
 }

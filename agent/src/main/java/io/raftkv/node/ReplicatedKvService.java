@@ -18,7 +18,6 @@ import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.KeySpaceView;
 import io.raftkv.statemachine.StoredValue;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -109,7 +108,7 @@ final class ReplicatedKvService implements KvService, TransactionService {
 
     @Override
     public CompletableFuture<ListPage> list(ListQuery query, ReadConsistency consistency) {
-        return scan(consistency, view -> page(view, query));
+        return scan(consistency, view -> ListPage.read(view, view.header().revision(), query));
     }
 
     @Override
@@ -180,23 +179,6 @@ final class ReplicatedKvService implements KvService, TransactionService {
                     return read.get();
                 },
                 pool);
-    }
-
-    private static ListPage page(KeySpaceReader view, ListQuery query) {
-        List<ListItem> items = new ArrayList<>();
-        boolean[] hasMore = new boolean[1];
-        long[] bytes = new long[1];
-        view.scan(KeyNamespace.DATA, query.range(), query.reverse(), (key, value) -> {
-            if (items.size() == query.limit() || bytes[0] > query.bytesMax()) {
-                hasMore[0] = true;
-                return false;
-            }
-            items.add(new ListItem(
-                    key, value.revision(), query.values() ? value.value() : null, value.expiry(), value.flags()));
-            bytes[0] += key.length() + (query.values() ? value.value().length() : 0);
-            return true;
-        });
-        return new ListPage(items, hasMore[0], view.header().revision());
     }
 
     private CompletableFuture<?> awaitConsistency(ReadConsistency consistency, RequestTrace trace) {

@@ -16,6 +16,7 @@ import io.raftkv.node.ListItem;
 import io.raftkv.node.ListPage;
 import io.raftkv.node.ListQuery;
 import io.raftkv.node.ReadConsistency;
+import io.raftkv.node.TransactionService;
 import io.raftkv.node.watch.KeyChangeEvent;
 import io.raftkv.node.watch.RangeContents;
 import io.raftkv.node.watch.WatchBackend;
@@ -50,6 +51,9 @@ public final class FakeKv implements KvService, WatchBackend {
     public final AtomicInteger asked = new AtomicInteger();
     public volatile Optional<ApiException> refusal = Optional.empty();
     volatile Optional<WatchHub> watches = Optional.empty();
+
+    /** Serves {@link #scan} from a separate state, which can have a revision history. */
+    volatile TransactionService views;
 
     @Override
     public Optional<ApiException> rejection() {
@@ -88,6 +92,11 @@ public final class FakeKv implements KvService, WatchBackend {
     public CompletableFuture<ListPage> list(ListQuery query, ReadConsistency consistency) {
         lastConsistency = consistency;
         return before.get().thenApply(ignored -> page(query));
+    }
+
+    @Override
+    public <T> CompletableFuture<T> scan(ReadConsistency consistency, Function<KeySpaceReader, T> query) {
+        return views.scan(consistency, query);
     }
 
     public synchronized Optional<StoredValue> find(Bytes key) {

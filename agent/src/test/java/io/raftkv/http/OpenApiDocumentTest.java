@@ -33,6 +33,9 @@ import io.raftkv.api.event.EventRecords;
 import io.raftkv.api.history.HistoryResponse;
 import io.raftkv.api.kv.BatchRequest;
 import io.raftkv.api.kv.BatchResponse;
+import io.raftkv.api.kv.ChangesResponse;
+import io.raftkv.api.kv.RevisionSettings;
+import io.raftkv.api.kv.RevisionsResponse;
 import io.raftkv.api.kv.SessionsResponse;
 import io.raftkv.api.kv.WatchLine;
 import io.raftkv.api.node.CompactResponse;
@@ -60,6 +63,9 @@ final class OpenApiDocumentTest {
     /** The top-level schemas that correspond to a record. Nested records are found through their fields. */
     private static final Map<String, Class<?>> RECORDS = Map.ofEntries(
             entry("WatchEvent", WatchLine.class),
+            entry("ChangePage", ChangesResponse.class),
+            entry("Revisions", RevisionsResponse.class),
+            entry("RevisionSettings", RevisionSettings.class),
             entry("BatchRequest", BatchRequest.class),
             entry("BatchResponse", BatchResponse.class),
             entry("SessionPage", SessionsResponse.class),

@@ -12,6 +12,10 @@ import io.raftkv.api.access.Grant;
 import io.raftkv.api.cluster.BackupPosition;
 import io.raftkv.api.node.HealthResponse;
 import io.raftkv.auth.Tokens;
+import io.raftkv.command.Bytes;
+import io.raftkv.command.Command;
+import io.raftkv.command.KeyNamespace;
+import io.raftkv.command.Mutation;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -41,6 +45,8 @@ final class OpenApiResponsesTest {
     /** {@code ConsulApiIT} validates the other operations, which need a real node. */
     private static final List<String> ROUTES = DOCUMENT.operations().keySet().stream()
             .filter(route -> !route.contains(" /v1/") && !route.equals("PUT /admin/consul"))
+            // This route also needs a real node, and has the same response as its GET route.
+            .filter(route -> !route.equals("PUT /admin/revisions"))
             .toList();
 
     private static final HttpClient CLIENT =
@@ -67,6 +73,7 @@ final class OpenApiResponsesTest {
     @Test
     void shouldDescribeASuccessfulResponseOfEveryOperation() throws Exception {
         useKeys();
+        useRevisions();
         useSessions();
         changeCluster();
         changeTokens();
@@ -99,6 +106,24 @@ final class OpenApiResponsesTest {
         call(204, "DELETE /keys/c");
         call(200, "GET /watch?after=1&wait=5s");
         call(200, "GET /watch?initial=true&wait=5s");
+    }
+
+    private void useRevisions() throws Exception {
+        server.kv.views = server.transactions;
+        List<String> compacted = List.of("GET /keys/a?revision=0", "GET /keys?revision=0", "GET /changes?after=0");
+        call(200, "GET /admin/revisions");
+        for (String request : compacted) {
+            call(501, request);
+        }
+        call(501, "GET /watch?previous_values=true");
+        server.transactions.apply(new Command.EnableHistory(60_000, 1 << 20, 0));
+        server.transactions.apply(new Command.Write(
+                KeyNamespace.DATA, List.of(), List.of(new Mutation.Put(Bytes.utf8("a"), Bytes.EMPTY))));
+        call(200, "GET /admin/revisions");
+        call(200, "GET /changes");
+        for (String request : compacted) {
+            call(410, request);
+        }
     }
 
     private void useSessions() throws Exception {

@@ -161,14 +161,17 @@ final class WatchRouteTest {
         client.put("/keys/a%0A%22%C3%A4", "line\nfeed");
         client.put("/keys/large", "x".repeat((64 << 10) + 1));
 
-        WatchChange binary = new WatchChange("put", "/wA=", "base64", "/wA=", "base64", null, 2, null, null);
+        WatchChange binary =
+                new WatchChange("put", "/wA=", "base64", "/wA=", "base64", null, 2, null, null, null, null, null);
         assertThat(one.news().changes()).containsExactly(binary);
         assertThat(all.news().changes().get(0).value()).isEmpty();
         assertThat(all.news().changes()).containsExactly(binary);
         assertThat(all.news().changes())
-                .containsExactly(new WatchChange("put", "a\n\"\u00e4", null, "line\nfeed", null, null, 3, null, null));
+                .containsExactly(new WatchChange(
+                        "put", "a\n\"\u00e4", null, "line\nfeed", null, null, 3, null, null, null, null, null));
         assertThat(all.news().changes())
-                .containsExactly(new WatchChange("put", "large", null, null, null, true, 4, null, null));
+                .containsExactly(
+                        new WatchChange("put", "large", null, null, null, true, 4, null, null, null, null, null));
     }
 
     @Test

@@ -3,10 +3,12 @@ package io.raftkv.http.endpoint;
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Role;
+import io.raftkv.api.kv.ChangesResponse;
 import io.raftkv.auth.Caller;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.CommandResult;
 import io.raftkv.command.Condition;
+import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.KeyRange;
 import io.raftkv.command.Mutation;
 import io.raftkv.http.QueryParameters;
@@ -15,6 +17,7 @@ import io.raftkv.node.ListPage;
 import io.raftkv.node.ListQuery;
 import io.raftkv.node.ReadConsistency;
 import io.raftkv.node.expiry.SessionService;
+import io.raftkv.node.revision.RevisionReader;
 import io.raftkv.node.watch.WatchHub;
 import io.raftkv.node.watch.WatchRequest;
 import io.raftkv.node.watch.WatchSink;
@@ -48,10 +51,18 @@ public final class AuthorizingKvService {
 
     CompletableFuture<Optional<StoredValue>> get(
             Caller caller, Bytes key, ReadConsistency consistency, RequestTrace trace) {
-        if (!permits(caller, Role.READ, key)) {
-            throw forbidden(caller, "", Role.READ, "read", "");
-        }
+        requireReadable(caller, key);
         return kv.get(key, consistency, trace);
+    }
+
+    /** Reads a key as of a revision. The future fails as {@link RevisionReader#at} does. */
+    CompletableFuture<Optional<StoredValue>> getAt(
+            Caller caller, Bytes key, long revision, ReadConsistency consistency) {
+        requireReadable(caller, key);
+        return kv.scan(
+                consistency,
+                view -> Optional.ofNullable(
+                        RevisionReader.at(view, revision, KeyRange.only(key)).get(KeyNamespace.DATA, key)));
     }
 
     /** @return a write that took effect, or a condition that failed */
@@ -95,6 +106,26 @@ public final class AuthorizingKvService {
         return kv.list(query, consistency);
     }
 
+    /**
+     * Lists keys as of a revision. The future fails as {@link RevisionReader#at} does.
+     *
+     * @param revision empty for the current revision, which also requires the revision history
+     */
+    CompletableFuture<ListPage> listAt(
+            Caller caller, ListQuery query, Optional<Long> revision, ReadConsistency consistency) {
+        requireReadable(caller, query.range(), "list");
+        return kv.scan(consistency, view -> {
+            long pinned = revision.orElse(view.header().revision());
+            return ListPage.read(RevisionReader.at(view, pinned, query.range()), pinned, query);
+        });
+    }
+
+    /** See {@link ChangePageScan#read}. */
+    CompletableFuture<ChangesResponse> changes(Caller caller, KeyRange range, Optional<Long> after, int limit) {
+        requireReadable(caller, range, "list");
+        return kv.scan(ReadConsistency.LINEARIZABLE, view -> new ChangePageScan(range, limit).read(view, after));
+    }
+
     /** See {@link SessionService#millisUntil}. */
     long millisUntil(long deadline) {
         return sessions.millisUntil(deadline);
@@ -131,6 +162,12 @@ public final class AuthorizingKvService {
         return caller.hasRole(role)
                 || caller.prefixesOf(role).stream()
                         .anyMatch(prefix -> range.equals(range.intersect(KeyRange.prefix(Bytes.utf8(prefix)))));
+    }
+
+    private static void requireReadable(Caller caller, Bytes key) {
+        if (!permits(caller, Role.READ, key)) {
+            throw forbidden(caller, "", Role.READ, "read", "");
+        }
     }
 
     /**

@@ -18,11 +18,13 @@ import io.raftkv.node.ListQuery;
 import io.raftkv.node.ReadConsistency;
 import io.raftkv.node.cluster.NotLeaderException;
 import io.raftkv.node.write.RequestTrace;
+import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.StoredValue;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Records metrics for key-value operations. Forwarded requests are counted on the node that serves them. */
@@ -116,6 +118,11 @@ public final class InstrumentedKvService implements KvService {
     @Override
     public CompletableFuture<ListPage> list(ListQuery query, ReadConsistency consistency) {
         return recordList(() -> kv.list(query, consistency));
+    }
+
+    @Override
+    public <T> CompletableFuture<T> scan(ReadConsistency consistency, Function<KeySpaceReader, T> query) {
+        return recordList(() -> kv.scan(consistency, query));
     }
 
     /** Runs a read of one key that bypasses the read cache, and records its metrics. */

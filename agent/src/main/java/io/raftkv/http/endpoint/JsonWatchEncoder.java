@@ -53,7 +53,37 @@ enum JsonWatchEncoder implements WatchEncoder {
         }
     };
 
+    /** Equals the limit for new values. */
+    private static final int PREVIOUS_VALUE_BYTES_MAX = 64 << 10;
+
     abstract void write(Output out, WatchResponse watchResponse) throws IOException;
+
+    /** Returns this format with the value that each change replaced. */
+    WatchEncoder withPreviousValues() {
+        return new WithPreviousValues(this);
+    }
+
+    private record WithPreviousValues(JsonWatchEncoder format) implements WatchEncoder {
+        @Override
+        public byte[] encode(WatchResponse watchResponse, boolean values) {
+            return format.encode(watchResponse, values);
+        }
+
+        @Override
+        public boolean isSplittable() {
+            return format.isSplittable();
+        }
+
+        @Override
+        public boolean needsStoredValues() {
+            return true;
+        }
+
+        @Override
+        public boolean needsReplacedValues() {
+            return true;
+        }
+    }
 
     static byte[] finalLines(WatchTermination watchTermination) {
         String bookmark = watchTermination.bookmark() == null
@@ -119,6 +149,11 @@ enum JsonWatchEncoder implements WatchEncoder {
             json.writeNumberField("revision", change.revision());
             if (change.previous() != 0) {
                 json.writeNumberField("previous", change.previous());
+            }
+            if (change.replaced() != null && change.replaced().value().length() > PREVIOUS_VALUE_BYTES_MAX) {
+                json.writeBooleanField("previous_omitted", true);
+            } else if (change.replaced() != null) {
+                text("previous_value", "previous_encoding", change.replaced().value());
             }
             if (!change.kind().isPut() && change.kind() != KeyChangeKind.DELETE) {
                 json.writeStringField("cause", change.kind() == KeyChangeKind.EXPIRED ? "expired" : "session");

@@ -52,7 +52,13 @@ public final class KeyEndpoints {
         HttpField type = contentType(exchange);
         Optional<Duration> waitTimeout = exchange.parameters().waitTimeout();
         Consumer<Optional<StoredValue>> respond = stored -> respond(exchange, preconditions, type, stored);
-        if (waitTimeout.isEmpty()) {
+        Optional<Long> revision = exchange.parameters().nonNegativeLong("revision");
+        if (revision.isPresent()) {
+            if (waitTimeout.isPresent()) {
+                throw QueryParameters.badRequest("query parameter 'wait' cannot be combined with 'revision'");
+            }
+            exchange.respondWhen(kv.getAt(exchange.caller(), key, revision.get(), consistency), respond);
+        } else if (waitTimeout.isEmpty()) {
             exchange.respondWhen(kv.get(exchange.caller(), key, consistency, exchange.trace()), respond);
         } else if (consistency == ReadConsistency.STALE) {
             throw QueryParameters.badRequest(

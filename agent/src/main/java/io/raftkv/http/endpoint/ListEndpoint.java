@@ -18,12 +18,14 @@ import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
-/** Serves {@code GET /keys}, which lists keys in order with pagination. */
+/** Serves the paginated listings: {@code GET /keys} in key order, and {@code GET /changes} in revision order. */
 public final class ListEndpoint {
     static final int LIMIT_DEFAULT = 1000;
     static final int LIMIT_MAX = 10_000;
@@ -40,15 +42,31 @@ public final class ListEndpoint {
         boolean reverse = parameters.flag("reverse");
         boolean values = parameters.flag("values");
         int limit = parameters.integer("limit", LIMIT_DEFAULT, 1, LIMIT_MAX);
-        KeyRange range = range(parameters, reverse);
+        Optional<Cursor> cursor = cursor(parameters, reverse);
+        KeyRange range =
+                range(parameters).intersect(cursor.map(Cursor::remaining).orElse(KeyRange.ALL));
+        Optional<Long> revision = revision(parameters, cursor);
+        boolean pinned = parameters.flag("pin_revision") || revision.isPresent();
         ReadConsistency consistency = ConsistencyParameterParser.parse(exchange);
-        if (range.end() != null && range.start().compareTo(range.end()) >= 0) {
-            exchange.respond(200, Exchange.JSON, page(new ListPage(List.of(), false, 0), reverse, values));
+        Consumer<ListPage> respond = page -> exchange.respond(200, Exchange.JSON, page(page, reverse, values, pinned));
+        if (range.isEmpty()) {
+            respond.accept(new ListPage(List.of(), false, 0));
             return;
         }
+        ListQuery query = new ListQuery(range, reverse, limit, values, PAGE_BYTES_MAX);
         exchange.respondWhen(
-                kv.list(exchange.caller(), new ListQuery(range, reverse, limit, values, PAGE_BYTES_MAX), consistency),
-                page -> exchange.respond(200, Exchange.JSON, page(page, reverse, values)));
+                pinned
+                        ? kv.listAt(exchange.caller(), query, revision, consistency)
+                        : kv.list(exchange.caller(), query, consistency),
+                respond);
+    }
+
+    void changes(Exchange exchange) {
+        QueryParameters parameters = exchange.parameters();
+        int limit = parameters.integer("limit", LIMIT_DEFAULT, 1, LIMIT_MAX);
+        exchange.respondWhen(
+                kv.changes(exchange.caller(), range(parameters), parameters.nonNegativeLong("after"), limit),
+                page -> exchange.respondJson(200, page));
     }
 
     /** Returns the intersection of the ranges that {@code prefix}, {@code start} and {@code end} select. */
@@ -59,11 +77,27 @@ public final class ListEndpoint {
                         parameters.bytes("end").filter(end -> !end.isEmpty()).orElse(null)));
     }
 
-    private static KeyRange range(QueryParameters parameters, boolean reverse) {
-        KeyRange range = range(parameters);
+    /** Returns the revision that the request or its cursor pins. */
+    private static Optional<Long> revision(QueryParameters parameters, Optional<Cursor> cursor) {
+        Optional<Long> requested = parameters.nonNegativeLong("revision");
+        if (cursor.isEmpty()) {
+            return requested;
+        }
+        Optional<Long> pinned = cursor.get().revision();
+        if (requested.isPresent() && pinned.isPresent() && !requested.equals(pinned)) {
+            throw QueryParameters.badRequest(
+                    "query parameter 'cursor' belongs to a listing at revision " + pinned.get());
+        }
+        if (requested.isEmpty() && pinned.isEmpty() && parameters.flag("pin_revision")) {
+            throw QueryParameters.badRequest("query parameter 'cursor' belongs to a listing without 'pin_revision'");
+        }
+        return pinned.or(() -> requested);
+    }
+
+    private static Optional<Cursor> cursor(QueryParameters parameters, boolean reverse) {
         Optional<String> cursor = parameters.text("cursor").filter(text -> !text.isEmpty());
         if (cursor.isEmpty()) {
-            return range;
+            return Optional.empty();
         }
         Cursor from;
         try {
@@ -74,17 +108,14 @@ public final class ListEndpoint {
         if (from.reverse() != reverse) {
             throw QueryParameters.badRequest("query parameter 'cursor' belongs to a listing in the other direction");
         }
-        return range.intersect(
-                reverse
-                        ? new KeyRange(Bytes.EMPTY, from.lastKey())
-                        : new KeyRange(from.lastKey().successor(), null));
+        return Optional.of(from);
     }
 
     /**
      * Serializes a page. The page ends when its JSON reaches {@link #PAGE_BYTES_MAX}, even if the raw values are
      * smaller, because each control character takes six bytes.
      */
-    private byte[] page(ListPage page, boolean reverse, boolean values) {
+    private byte[] page(ListPage page, boolean reverse, boolean values, boolean pinned) {
         List<ListItem> items = page.items();
         List<Integer> percentEncoded = new ArrayList<>();
         ByteArrayOutputStream out = new ByteArrayOutputStream(64 + 32 * items.size());
@@ -106,9 +137,10 @@ public final class ListEndpoint {
             boolean hasMore = page.hasMore() || written < items.size();
             json.writeBooleanField("has_more", hasMore);
             if (hasMore) {
+                Optional<Long> revision = pinned ? Optional.of(page.revision()) : Optional.empty();
                 json.writeStringField(
                         "next_cursor",
-                        new Cursor(reverse, items.get(written - 1).key()).encode());
+                        new Cursor(reverse, revision, items.get(written - 1).key()).encode());
             }
             if (page.revision() > 0) { // no state is read for an empty range
                 json.writeNumberField("revision", page.revision());
@@ -171,32 +203,46 @@ public final class ListEndpoint {
     }
 
     /**
-     * An opaque pagination cursor: the version, direction, last key and a checksum in URL-safe Base64. It pins no
-     * snapshot, so each page reflects the state at the time it is read.
+     * An opaque pagination cursor: the version, direction, pinned revision, last key and a checksum in URL-safe Base64.
+     *
+     * @param revision empty if each page reflects the state at the time it is read
      */
-    record Cursor(boolean reverse, Bytes lastKey) {
+    record Cursor(boolean reverse, Optional<Long> revision, Bytes lastKey) {
         private static final byte VERSION = 1;
+        private static final byte VERSION_WITH_REVISION = 2;
         private static final int HEADER_BYTES = 2;
 
+        KeyRange remaining() {
+            return reverse ? new KeyRange(Bytes.EMPTY, lastKey) : new KeyRange(lastKey.successor(), null);
+        }
+
+        private static int keyOffset(boolean pinned) {
+            return HEADER_BYTES + (pinned ? Long.BYTES : 0);
+        }
+
         String encode() {
-            ByteBuffer buffer = ByteBuffer.allocate(HEADER_BYTES + lastKey.length() + Integer.BYTES);
-            buffer.put(VERSION).put((byte) (reverse ? 1 : 0)).put(lastKey.unsafeArray());
+            ByteBuffer buffer = ByteBuffer.allocate(keyOffset(revision.isPresent()) + lastKey.length() + Integer.BYTES);
+            buffer.put(revision.isPresent() ? VERSION_WITH_REVISION : VERSION).put((byte) (reverse ? 1 : 0));
+            revision.ifPresent(buffer::putLong);
+            buffer.put(lastKey.unsafeArray());
             buffer.putInt(checksum(buffer.array(), buffer.position()));
             return Base64.getUrlEncoder().withoutPadding().encodeToString(buffer.array());
         }
 
-        /** @throws IllegalArgumentException unless {@code text} is a complete cursor of this version */
+        /** @throws IllegalArgumentException unless {@code text} is a complete cursor of a known version */
         static Cursor decode(String text) {
             byte[] bytes = Base64.getUrlDecoder().decode(text);
             int keyEnd = bytes.length - Integer.BYTES;
-            if (keyEnd <= HEADER_BYTES
-                    || bytes[0] != VERSION
+            boolean pinned = keyEnd > 0 && bytes[0] == VERSION_WITH_REVISION;
+            if (keyEnd <= keyOffset(pinned)
+                    || (!pinned && bytes[0] != VERSION)
                     || ByteBuffer.wrap(bytes).getInt(keyEnd) != checksum(bytes, keyEnd)) {
                 throw new IllegalArgumentException("not a cursor");
             }
-            byte[] key = new byte[keyEnd - HEADER_BYTES];
-            System.arraycopy(bytes, HEADER_BYTES, key, 0, key.length);
-            return new Cursor(bytes[1] == 1, Bytes.wrap(key));
+            return new Cursor(
+                    bytes[1] == 1,
+                    pinned ? Optional.of(ByteBuffer.wrap(bytes).getLong(HEADER_BYTES)) : Optional.empty(),
+                    Bytes.wrap(Arrays.copyOfRange(bytes, keyOffset(pinned), keyEnd)));
         }
 
         private static int checksum(byte[] bytes, int length) {

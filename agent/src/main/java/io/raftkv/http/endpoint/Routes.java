@@ -37,9 +37,9 @@ public final class Routes {
     public static List<Route> data(KeyEndpoints keys, ListEndpoint list, BatchEndpoint batch, WatchEndpoint watch) {
         return Stream.of(
                         Route.of("GET", "/keys/{key}", Role.READ, keys::get)
-                                .withParameters("consistency", "wait", "type"),
+                                .withParameters("consistency", "wait", "type", "revision"),
                         Route.of("HEAD", "/keys/{key}", Role.READ, keys::get)
-                                .withParameters("consistency", "wait", "type"),
+                                .withParameters("consistency", "wait", "type", "revision"),
                         Route.of("PUT", "/keys/{key}", Role.WRITE, keys::put)
                                 .withParameters("ttl", "session", "wait", "flags")
                                 .withBody()
@@ -58,9 +58,22 @@ public final class Routes {
                                         "cursor",
                                         "reverse",
                                         "values",
-                                        "consistency"),
+                                        "consistency",
+                                        "revision",
+                                        "pin_revision"),
+                        Route.of("GET", "/changes", Role.READ, list::changes)
+                                .withParameters("prefix", "start", "end", "after", "limit"),
                         Route.of("GET", RoutePaths.WATCH, Role.READ, watch::watch)
-                                .withParameters("key", "prefix", "start", "end", "after", "initial", "values", "wait"),
+                                .withParameters(
+                                        "key",
+                                        "prefix",
+                                        "start",
+                                        "end",
+                                        "after",
+                                        "initial",
+                                        "values",
+                                        "wait",
+                                        "previous_values"),
                         Route.of("POST", "/batch", Role.WRITE, batch::batch)
                                 .withBody()
                                 .writing())

@@ -41,11 +41,13 @@ public final class WatchEndpoint {
         QueryParameters parameters = exchange.parameters();
         Optional<Duration> waitTimeout = parameters.waitTimeout();
         boolean values = parameters.text("values").isEmpty() || parameters.flag("values");
+        boolean previousValues = parameters.flag("previous_values");
+        if (previousValues && !values) {
+            throw QueryParameters.badRequest("query parameter 'previous_values' cannot be combined with values=false");
+        }
+        JsonWatchEncoder format = waitTimeout.isPresent() ? JsonWatchEncoder.OBJECT : JsonWatchEncoder.LINES;
         WatchRequest request = new WatchRequest(
-                new WatchSpec(
-                        range(parameters),
-                        values,
-                        waitTimeout.isPresent() ? JsonWatchEncoder.OBJECT : JsonWatchEncoder.LINES),
+                new WatchSpec(range(parameters), values, previousValues ? format.withPreviousValues() : format),
                 parameters.nonNegativeLong("after"),
                 parameters.flag("initial"),
                 waitTimeout);

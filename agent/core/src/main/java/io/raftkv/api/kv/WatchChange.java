@@ -9,6 +9,7 @@ package io.raftkv.api.kv;
  * @param omitted whether the value is too large for a watch and must be read separately
  * @param previous the replaced revision; absent for a new key and in the contents after a reset
  * @param cause {@code expired} or {@code session} if the key was deleted automatically
+ * @param previousValue the replaced value, if requested; it is encoded or omitted by the same rules as the value
  */
 public record WatchChange(
         String op,
@@ -19,4 +20,7 @@ public record WatchChange(
         Boolean omitted,
         long revision,
         Long previous,
-        String cause) {}
+        String cause,
+        String previousValue,
+        String previousEncoding,
+        Boolean previousOmitted) {}
