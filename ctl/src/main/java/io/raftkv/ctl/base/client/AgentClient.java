@@ -430,8 +430,16 @@ public final class AgentClient implements Closeable {
      * @param stale whether to read from the agent's local state, which works without a leader
      */
     public StoredEntry read(byte[] key, boolean stale) {
-        HttpReply reply = requestSender.send(
-                HttpCall.get(KeyUrlEncoder.encodePath(key) + (stale ? "?consistency=stale" : "")), timeout);
+        return readEntry(KeyUrlEncoder.encodePath(key) + (stale ? "?consistency=stale" : ""));
+    }
+
+    /** Reads a key as of a revision in the revision history. */
+    public StoredEntry readAt(byte[] key, long revision, boolean stale) {
+        return readEntry(KeyUrlEncoder.encodePath(key) + "?revision=" + revision + (stale ? "&consistency=stale" : ""));
+    }
+
+    private StoredEntry readEntry(String target) {
+        HttpReply reply = requestSender.send(HttpCall.get(target), timeout);
         KeyTtl keyTtl = reply.header(SessionApi.SESSION.toLowerCase(Locale.ROOT))
                 .<KeyTtl>map(KeyTtl.OfSession::new)
                 .or(() ->

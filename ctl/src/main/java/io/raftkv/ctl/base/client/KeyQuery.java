@@ -18,13 +18,27 @@ public record KeyQuery(
         boolean values,
         boolean stale,
         int limit,
-        Optional<String> cursor) {
+        Optional<String> cursor,
+        ReadRevision revision) {
     public static KeyQuery ofPrefix(Optional<String> prefix, boolean values, int limit) {
-        return new KeyQuery(prefix, Optional.empty(), Optional.empty(), false, values, false, limit, Optional.empty());
+        return new KeyQuery(
+                prefix,
+                Optional.empty(),
+                Optional.empty(),
+                false,
+                values,
+                false,
+                limit,
+                Optional.empty(),
+                ReadRevision.LATEST);
     }
 
     public KeyQuery after(String nextCursor, int nextLimit) {
-        return new KeyQuery(prefix, start, end, reverse, values, stale, nextLimit, Optional.of(nextCursor));
+        return new KeyQuery(prefix, start, end, reverse, values, stale, nextLimit, Optional.of(nextCursor), revision);
+    }
+
+    public KeyQuery atRevision(long exact) {
+        return new KeyQuery(prefix, start, end, reverse, values, stale, limit, cursor, new ReadRevision.Exact(exact));
     }
 
     String target() {
@@ -42,6 +56,6 @@ public record KeyQuery(
         if (stale) {
             target.append("&consistency=stale");
         }
-        return target.toString();
+        return target.append(revision.parameter()).toString();
     }
 }

@@ -46,6 +46,9 @@ public final class LegacyHealthParser {
 
     private static final Pattern TTL_UNSUPPORTED = Pattern.compile("unknown (?:query parameter|field) 'ttl'.*");
 
+    private static final Pattern REVISIONS_UNSUPPORTED =
+            Pattern.compile("unknown query parameter '(?:revision|pin_revision|previous_values)'.*");
+
     private LegacyHealthParser() {}
 
     /** Returns whether a TTL or session has ever been used in this agent's cluster, or the Consul API is enabled. */
@@ -55,18 +58,26 @@ public final class LegacyHealthParser {
     }
 
     /**
-     * Converts an error response to an exception. Legacy agents reject a TTL as a bad request, which is mapped to the
+     * Converts an error response to an exception. Legacy agents reject a TTL or revision as a bad request, which is mapped to the
      * "too old" error of later agents.
      */
     static AgentException translateError(Endpoint endpoint, ErrorCode code, String message) {
-        return code == ErrorCode.BAD_REQUEST
-                        && TTL_UNSUPPORTED.matcher(String.valueOf(message)).matches()
-                ? new AgentException(
-                        ErrorCode.NOT_SUPPORTED,
-                        "the agent at " + endpoint
-                                + " is too old for keys with a TTL. Remedy: upgrade it (raftkvctl runbook show"
-                                + " upgrade)")
-                : new AgentException(code, message);
+        if (code == ErrorCode.BAD_REQUEST && message != null) {
+            if (TTL_UNSUPPORTED.matcher(message).matches()) {
+                return tooOld(endpoint, "keys with a TTL");
+            }
+            if (REVISIONS_UNSUPPORTED.matcher(message).matches()) {
+                return tooOld(endpoint, "the revision history");
+            }
+        }
+        return new AgentException(code, message);
+    }
+
+    private static AgentException tooOld(Endpoint endpoint, String feature) {
+        return new AgentException(
+                ErrorCode.NOT_SUPPORTED,
+                "the agent at " + endpoint + " is too old for " + feature
+                        + ". Remedy: upgrade it (raftkvctl runbook show upgrade)");
     }
 
     /** Returns the problems reported by an agent of any version. */

@@ -5,6 +5,7 @@ import io.raftkv.api.kv.KeysResponse;
 import io.raftkv.command.Bytes;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.KeyQuery;
+import io.raftkv.ctl.base.client.ReadRevision;
 import io.raftkv.ctl.service.keys.LosslessUtf8;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -113,7 +114,8 @@ final class ExistingKeyFilter implements RecordSource {
                 false,
                 false,
                 KEYS_PER_PAGE,
-                Optional.empty());
+                Optional.empty(),
+                ReadRevision.LATEST);
     }
 
     @Override

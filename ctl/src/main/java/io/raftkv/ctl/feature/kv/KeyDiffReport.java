@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Collects and formats the output of {@code kv diff}. All keys are counted, but the listed keys are bounded. */
 final class KeyDiffReport {
@@ -34,6 +35,7 @@ final class KeyDiffReport {
     private final Map<KeyDiffKind, Long> totals = new EnumMap<>(KeyDiffKind.class);
     private long bytes;
     private long omitted;
+    private Optional<byte[]> keyWithTtl = Optional.empty();
 
     private record KeyDiff(
             long sinceEpoch,
@@ -71,6 +73,11 @@ final class KeyDiffReport {
             omitted++;
             return;
         }
+        if (Stream.of(pair.before(), pair.after())
+                .flatMap(Optional::stream)
+                .anyMatch(key -> key.life().ttl().isPresent())) {
+            keyWithTtl = Optional.of(pair.key());
+        }
         Optional<List<String>> diff =
                 values ? ValueDiff.unified(value(pair.before()), value(pair.after())) : Optional.empty();
         Optional<String> text = LosslessUtf8.decode(pair.key());
@@ -96,6 +103,11 @@ final class KeyDiffReport {
                 values ? Sha256.of(key.value()) : null,
                 KeyFlags.format(key.flags()),
                 key.life().ttl().map(Duration::toMillis).orElse(null));
+    }
+
+    /** Returns any key that is listed with a TTL. */
+    Optional<byte[]> anyKeyWithTtl() {
+        return keyWithTtl;
     }
 
     Optional<String> truncationWarning() {

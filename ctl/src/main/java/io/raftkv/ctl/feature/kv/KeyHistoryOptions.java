@@ -58,6 +58,11 @@ final class KeyHistoryOptions {
                 prefixes);
     }
 
+    /** Returns whether {@code --repo} was given, which selects the backups and WALs over the revision history. */
+    boolean namesRepository() {
+        return repository.isGiven();
+    }
+
     KeyHistorySources sources(Invocation invocation) throws IOException {
         return KeyHistorySources.find(invocation, repository, keyFile);
     }
@@ -71,10 +76,9 @@ final class KeyHistoryOptions {
     }
 
     /** Returns the options that make another command use the same cluster, repository, key file and work directory. */
-    List<String> arguments(Invocation invocation, KeyHistorySources sources, Predicate<String> isGiven) {
+    List<String> arguments(Invocation invocation, Optional<ClusterArchives> backups, Predicate<String> isGiven) {
         List<String> options = new ArrayList<>();
-        sources.archives()
-                .filter(archives -> repository.isGiven())
+        backups.filter(archives -> repository.isGiven())
                 .ifPresent(archives ->
                         options.addAll(List.of("--repo", archives.repository().location())));
         if (isGiven.test("--key-file")) {

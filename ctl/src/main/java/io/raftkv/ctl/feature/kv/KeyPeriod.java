@@ -11,7 +11,7 @@ import java.util.function.LongConsumer;
  * The states at both ends of a period.
  *
  * @param start the last entry before the period
- * @param end the period's last entry
+ * @param end the period's last entry, whose timestamp is 0 if it is unknown
  */
 record KeyPeriod(KeyHistoryPosition start, KeyHistoryPosition end, KeyState before, KeyState after) {
     long firstIndex() {
@@ -41,7 +41,7 @@ record KeyPeriod(KeyHistoryPosition start, KeyHistoryPosition end, KeyState befo
         }
         return start.index() == end.index()
                 ? "in a period without log entries, after index " + end.index()
-                : "from index " + firstIndex() + " to index " + end.index() + " ("
-                        + Instant.ofEpochMilli(end.stampMillis()) + ")";
+                : "from index " + firstIndex() + " to index " + end.index()
+                        + (end.stampMillis() == 0 ? "" : " (" + Instant.ofEpochMilli(end.stampMillis()) + ")");
     }
 }

@@ -5,6 +5,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.kv.KeyFlags;
 import io.raftkv.ctl.base.client.KeyQuery;
 import io.raftkv.ctl.base.client.KeyTtl;
+import io.raftkv.ctl.base.client.ReadRevision;
 import io.raftkv.ctl.base.client.StoredEntry;
 import io.raftkv.ctl.base.client.WriteCondition;
 import io.raftkv.ctl.base.journal.Plan;
@@ -73,6 +74,7 @@ public final class KvCommand extends GroupCommand {
             footer = {
                 "raftkvctl kv get config/color",
                 "raftkvctl kv get config/color -o wide",
+                "raftkvctl kv get config/color --revision 4294967310",
                 "raftkvctl kv get images/logo --to logo.png"
             })
     static final class KvGetCommand extends CtlCommand {
@@ -83,6 +85,9 @@ public final class KvCommand extends GroupCommand {
                 names = "--stale",
                 description = "Read from one node's local state. Works without a leader, but may return outdated data.")
         private boolean stale;
+
+        @Mixin
+        private RevisionOption revision;
 
         @Option(names = "--to", paramLabel = "FILE", description = "Write the value to this file.")
         private Path file;
@@ -101,7 +106,9 @@ public final class KvCommand extends GroupCommand {
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
-            StoredEntry entry = invocation.client().read(key.bytes(), stale);
+            StoredEntry entry = revision.value()
+                    .map(exact -> invocation.client().readAt(key.bytes(), exact, stale))
+                    .orElseGet(() -> invocation.client().read(key.bytes(), stale));
             int size = entry.value().length;
             if (file != null) {
                 Files.write(file, entry.value());
@@ -252,7 +259,8 @@ public final class KvCommand extends GroupCommand {
             name = "list",
             description = {
                 "List keys in sorted order.",
-                "Keys are read in pages. Each page is consistent, but the list as a whole is not."
+                "Keys are read in pages. Each page is consistent, but the whole list is consistent only with"
+                        + " --consistent or --revision."
             },
             footer = {"raftkvctl kv list config/", "raftkvctl kv list jobs/ --reverse --limit 10 --values"})
     static final class KvListCommand extends CtlCommand {
@@ -289,6 +297,14 @@ public final class KvCommand extends GroupCommand {
                 description = "Read from one node's local state. Works without a leader, but may return outdated data.")
         private boolean stale;
 
+        @Mixin
+        private RevisionOption revision;
+
+        @Option(
+                names = "--consistent",
+                description = "Read all pages at the first page's revision. Needs the revision history.")
+        private boolean consistent;
+
         private record Keys(List<JsonNode> keys, int count) {}
 
         @Override
@@ -306,7 +322,10 @@ public final class KvCommand extends GroupCommand {
                     withValues,
                     stale,
                     limit > 0 ? (int) Math.min(limit, page) : page,
-                    Optional.empty());
+                    Optional.empty(),
+                    revision.value()
+                            .<ReadRevision>map(ReadRevision.Exact::new)
+                            .orElse(consistent ? new ReadRevision.FirstPage() : ReadRevision.LATEST));
             KeyPager pages = new KeyPager(invocation.client(), query, limit);
             List<JsonNode> keys = new ArrayList<>();
             for (Optional<JsonNode> next = pages.next(); next.isPresent(); next = pages.next()) {

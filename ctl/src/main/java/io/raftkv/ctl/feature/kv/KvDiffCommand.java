@@ -7,6 +7,7 @@ import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.service.backup.TemporaryRestoreDirectory;
 import io.raftkv.ctl.service.keys.KeySelection;
 import java.io.IOException;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -18,8 +19,9 @@ import picocli.CommandLine.Option;
             "Show which keys a period created, changed and deleted.",
             "The command compares the keys before and after the period, so a change that was reverted within the period"
                     + " is not shown. A key has changed if its value or flags differ, or if a TTL was added or removed.",
-            "Both states are read from the repository's backups and the nodes' WALs. This machine needs raftkv-agent"
-                    + " and enough disk space for three copies of the cluster's data.",
+            "Both states are read from the revision history if it covers the period. Otherwise, or with --repo, they are"
+                    + " read from the repository's backups and the nodes' WALs. This machine then needs raftkv-agent and"
+                    + " enough disk space for three copies of the cluster's data.",
             "Exits with code 0 whether or not keys differ, and with code 20 if the history does not cover the period's"
                     + " start or end."
         },
@@ -48,6 +50,8 @@ final class KvDiffCommand extends CtlCommand {
             description = "List only the first N keys (default: 1000). The totals include all keys.")
     private int limit;
 
+    private record Result(KeyPeriod period, KeyDiffReport diff, long selectedKeys) {}
+
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         KeySelection selection = options.selection(invocation);
@@ -55,23 +59,44 @@ final class KvDiffCommand extends CtlCommand {
         if (limit < 1 || limit > LIMIT_MAX) {
             throw new CtlException(ExitCode.USAGE, "--limit must be between 1 and " + LIMIT_MAX);
         }
-        KeyHistorySources sources = options.sources(invocation);
-        KeyDiffReport diff = new KeyDiffReport(limit, values);
-        KeyPeriod period;
-        long selectedKeys;
-        try (TemporaryRestoreDirectory workspace = options.createWorkspace(invocation);
-                PeriodReader reader = new PeriodReader(invocation, sources, selection, bounds, workspace)) {
-            period = reader.read();
-            try (KeyCountProgress progress =
-                    new KeyCountProgress(invocation.output().waiting("compare"), workspace)) {
-                selectedKeys = period.compare(selection, progress, diff::add);
-            }
+        Result result;
+        try (TemporaryRestoreDirectory workspace = options.createWorkspace(invocation)) {
+            result = read(invocation, selection, bounds, workspace);
         }
-        invocation.print(diff.report(period));
-        diff.truncationWarning().ifPresent(invocation::warn);
-        if (selectedKeys == 0) {
+        invocation.print(result.diff().report(result.period()));
+        result.diff().truncationWarning().ifPresent(invocation::warn);
+        if (result.selectedKeys() == 0) {
             invocation.warn("no selected key existed at the period's start or end; check the keys and prefixes");
         }
         return ExitCode.OK;
+    }
+
+    private Result read(
+            Invocation invocation, KeySelection selection, PeriodBounds bounds, TemporaryRestoreDirectory workspace)
+            throws IOException {
+        if (!options.namesRepository()) {
+            Optional<Result> fromHistory = new RevisionPeriodReader(invocation, selection, bounds)
+                    .tryCompare((period, recreated) -> {
+                        Result result = compare(invocation, selection, period, workspace);
+                        RevisionPeriodReader.requireNoTtl(result.diff().anyKeyWithTtl());
+                        return result;
+                    });
+            if (fromHistory.isPresent()) {
+                return fromHistory.get();
+            }
+        }
+        try (PeriodReader reader =
+                new PeriodReader(invocation, options.sources(invocation), selection, bounds, workspace)) {
+            return compare(invocation, selection, reader.read(), workspace);
+        }
+    }
+
+    private Result compare(
+            Invocation invocation, KeySelection selection, KeyPeriod period, TemporaryRestoreDirectory workspace) {
+        KeyDiffReport diff = new KeyDiffReport(limit, values);
+        try (KeyCountProgress progress =
+                new KeyCountProgress(invocation.output().waiting("compare"), workspace)) {
+            return new Result(period, diff, period.compare(selection, progress, diff::add));
+        }
     }
 }

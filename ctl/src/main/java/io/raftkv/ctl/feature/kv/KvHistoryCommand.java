@@ -109,7 +109,8 @@ final class KvHistoryCommand extends CtlCommand {
                     + " older changes are not shown; raise --limit, or set --until to an earlier time");
         }
         new UndoHints(
-                        new SuggestedCommands(selection, options.arguments(invocation, sources, this::isGiven)),
+                        new SuggestedCommands(
+                                selection, options.arguments(invocation, sources.archives(), this::isGiven)),
                         from,
                         sources.latestEpoch(),
                         point -> sources.archives()

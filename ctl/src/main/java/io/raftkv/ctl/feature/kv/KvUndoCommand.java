@@ -34,8 +34,9 @@ import picocli.CommandLine.Mixin;
             "Selected keys that the period changed or deleted get their earlier values, and keys that it created are"
                     + " deleted. A key that changed again after the period is a conflict and is left alone. Every"
                     + " write is a compare-and-set. Locks, TTLs and flags are handled as in 'raftkvctl restore keys'.",
-            "'raftkvctl kv history' suggests a period, and 'raftkvctl kv diff' shows its changes. This machine needs"
-                    + " raftkv-agent and enough disk space for three copies of the cluster's data.",
+            "'raftkvctl kv history' suggests a period, and 'raftkvctl kv diff' shows its changes.",
+            "The period is read from the revision history if possible. Otherwise, or with --repo, it is read from backups"
+                    + " and WALs, and this machine needs raftkv-agent and disk space for three copies of the cluster's data.",
             "After an interruption, run the command that the plan shows. Keys that are already reverted count as done.",
             "Exits with code 3 if there is a conflict, and with code 4 if no key matches. Exits with code 20 if the"
                     + " history has a gap between the period's start and now."
@@ -77,30 +78,20 @@ final class KvUndoCommand extends CtlCommand {
             KeyListPreview ofSessions,
             String undoCommand) {}
 
+    /** @param backups the repository that was read, if any */
+    private record PreparedUndo(KeyPeriod period, UndoPlan undo, Optional<ClusterArchives> backups) {}
+
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         KeySelection selection = options.selection(invocation);
         PeriodBounds bounds = periodOptions.bounds();
         KeyState live = new AgentKeyState(invocation.client());
-        KeyHistorySources sources = options.sources(invocation);
-        SuggestedCommands commands =
-                new SuggestedCommands(selection, options.arguments(invocation, sources, this::isGiven));
         try (TemporaryRestoreDirectory workspace = options.createWorkspace(invocation)) {
-            KeyPeriod period;
-            UndoPlan undo;
-            try (PeriodReader reader = new PeriodReader(invocation, sources, selection, bounds, workspace)) {
-                period = reader.readWithLaterChanges();
-                try (KeyCountProgress progress =
-                        new KeyCountProgress(invocation.output().waiting("compare"), workspace)) {
-                    undo = UndoPlan.of(
-                            period,
-                            selection,
-                            live,
-                            reader::wasRecreated,
-                            workspace.path().resolve("writes"),
-                            progress);
-                }
-            }
+            PreparedUndo prepared = prepare(invocation, selection, bounds, live, workspace);
+            KeyPeriod period = prepared.period();
+            UndoPlan undo = prepared.undo();
+            SuggestedCommands commands =
+                    new SuggestedCommands(selection, options.arguments(invocation, prepared.backups(), this::isGiven));
             if (undo.selectedKeys() == 0) {
                 throw new CtlException(
                         ExitCode.NOT_FOUND,
@@ -110,6 +101,38 @@ final class KvUndoCommand extends CtlCommand {
             return undo.writes().count(ALL_KINDS) == 0
                     ? report(invocation, period, undo, KeyWriteResult.NONE, Optional.empty())
                     : execute(invocation, period, undo, commands, workspace);
+        }
+    }
+
+    private PreparedUndo prepare(
+            Invocation invocation,
+            KeySelection selection,
+            PeriodBounds bounds,
+            KeyState live,
+            TemporaryRestoreDirectory workspace)
+            throws IOException {
+        PeriodComparison<UndoPlan> planner = (period, recreated) -> {
+            try (KeyCountProgress progress =
+                    new KeyCountProgress(invocation.output().waiting("compare"), workspace)) {
+                return UndoPlan.of(
+                        period, selection, live, recreated, workspace.path().resolve("writes"), progress);
+            }
+        };
+        if (!options.namesRepository()) {
+            Optional<PreparedUndo> fromHistory = new RevisionPeriodReader(invocation, selection, bounds)
+                    .tryCompare((period, recreated) -> {
+                        UndoPlan undo = planner.apply(period, recreated);
+                        RevisionPeriodReader.requireNoTtl(undo.writes().anyKeyWithTtl(ALL_KINDS));
+                        return new PreparedUndo(period, undo, Optional.empty());
+                    });
+            if (fromHistory.isPresent()) {
+                return fromHistory.get();
+            }
+        }
+        KeyHistorySources sources = options.sources(invocation);
+        try (PeriodReader reader = new PeriodReader(invocation, sources, selection, bounds, workspace)) {
+            KeyPeriod period = reader.readWithLaterChanges();
+            return new PreparedUndo(period, planner.apply(period, reader::wasRecreated), sources.archives());
         }
     }
 

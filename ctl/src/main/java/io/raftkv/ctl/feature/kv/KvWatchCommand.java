@@ -31,9 +31,9 @@ import picocli.CommandLine.Spec;
             "COMMAND runs once at startup and again after each change. Changes that arrive during a run trigger one"
                     + " more run, and a failed run is retried. COMMAND does not receive the changes, so it must read"
                     + " the keys, for example with 'raftkvctl kv get'.",
-            "Nodes keep only recent changes. A watch that falls too far behind therefore misses changes. With"
-                    + " --initial or COMMAND, it then continues from the current state. Otherwise, it exits with"
-                    + " code 6."
+            "Nodes keep only recent changes, in memory and in the revision history if it is enabled. A watch that falls"
+                    + " too far behind therefore misses changes. With --initial or COMMAND, it then continues from the"
+                    + " current state. Otherwise, it exits with code 6."
         },
         footer = {
             "raftkvctl kv watch config/",
@@ -75,6 +75,11 @@ final class KvWatchCommand extends CtlCommand {
     @Option(names = "--once", description = "Exit after the first change. A batch counts as one change.")
     private boolean once;
 
+    @Option(
+            names = "--previous",
+            description = "Also show the value that each change replaced. Needs the revision history.")
+    private boolean previous;
+
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         resolvePrefix(invocation);
@@ -104,8 +109,8 @@ final class KvWatchCommand extends CtlCommand {
     private void printChanges(Invocation invocation) throws IOException {
         OptionalLong start = after == null ? OptionalLong.empty() : OptionalLong.of(after);
         boolean values = invocation.output().format() != OutputFormat.NAME;
-        try (ReconnectingWatch watch =
-                new ReconnectingWatch(invocation, new WatchStreamQuery(prefix, start, initial, values))) {
+        try (ReconnectingWatch watch = new ReconnectingWatch(
+                invocation, new WatchStreamQuery(prefix, start, initial, values, previous && values))) {
             WatchChangeBatch bookmark = watch.next();
             announce(invocation);
             for (; ; bookmark = watch.next()) {
@@ -129,7 +134,7 @@ final class KvWatchCommand extends CtlCommand {
         try (WatchCommandRunner watchHandler =
                         new WatchCommandRunner(invocation, new ExternalCommand(program, invocation));
                 ReconnectingWatch watch = new ReconnectingWatch(
-                        invocation, new WatchStreamQuery(prefix, OptionalLong.empty(), false, false))) {
+                        invocation, new WatchStreamQuery(prefix, OptionalLong.empty(), false, false, false))) {
             long first = watch.nextAcrossGaps().revision();
             announce(invocation);
             watchHandler.begin(first);
@@ -148,8 +153,9 @@ final class KvWatchCommand extends CtlCommand {
     }
 
     private List<String> program() {
-        if (after != null || initial || once) {
-            throw new CtlException(ExitCode.USAGE, "--after, --initial and --once cannot be combined with a command");
+        if (after != null || initial || once || previous) {
+            throw new CtlException(
+                    ExitCode.USAGE, "--previous, --after, --initial and --once cannot be combined with a command");
         }
         return ExternalCommand.afterDelimiter(spec, command)
                 .orElseThrow(() -> new CtlException(
@@ -169,7 +175,15 @@ final class KvWatchCommand extends CtlCommand {
         for (WatchChange change : bookmark.changes()) {
             String key = change.keyEncoding() == null ? change.key() : "base64:" + change.key();
             String cause = change.cause() == null ? "" : "  " + ExpiryFormat.ofCause(change.cause());
-            report.line(change.revision(), "  ", "%-6s".formatted(change.op()), "  ", key, value(change), cause);
+            report.line(
+                    change.revision(),
+                    "  ",
+                    "%-6s".formatted(change.op()),
+                    "  ",
+                    key,
+                    value(change),
+                    previousValue(change),
+                    cause);
             report.name(change.key());
         }
         return report;
@@ -183,5 +197,15 @@ final class KvWatchCommand extends CtlCommand {
             return "";
         }
         return "  " + (change.encoding() == null ? "" : "base64:") + change.value();
+    }
+
+    private static String previousValue(WatchChange change) {
+        if (Boolean.TRUE.equals(change.previousOmitted())) {
+            return "  (the previous value is too large to show)";
+        }
+        if (change.previousValue() == null) {
+            return "";
+        }
+        return "  (was " + (change.previousEncoding() == null ? "" : "base64:") + change.previousValue() + ")";
     }
 }

@@ -30,7 +30,7 @@ record UnpackedLog(Path directory, long epoch, long coveredUntilMillis) {
     /** The coverage of a log that a node has just provided after a read barrier. */
     static final long CURRENT = Long.MAX_VALUE;
 
-    private static final long CLOCK_SKEW_MILLIS_MAX = 5_000;
+    static final long CLOCK_SKEW_MILLIS_MAX = 5_000;
     private static final long SEGMENT_BYTES = 64L << 20;
 
     boolean isCurrent() {

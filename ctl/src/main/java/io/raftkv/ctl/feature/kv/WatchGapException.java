@@ -5,6 +5,6 @@ final class WatchGapException extends Exception {
     private static final long serialVersionUID = 1L;
 
     WatchGapException(long after) {
-        super("the changes after revision " + after + " are no longer in the watch buffer");
+        super("the changes after revision " + after + " are no longer in the watch buffer or the revision history");
     }
 }

@@ -7,19 +7,29 @@ import io.raftkv.ctl.base.client.KeyQuery;
 import io.raftkv.ctl.base.client.StoredEntry;
 import java.util.Optional;
 
-/** The keys that an agent serves. In a live cluster, each page of a list is consistent, but the whole list is not. */
-public record AgentKeyState(AgentClient client) implements KeyState {
+/**
+ * The keys that an agent serves.
+ *
+ * @param revision empty for the live keys, for which each page of a list is consistent, but the whole list is not.
+ *     At a revision, TTLs count from now, because the history does not record the service clock
+ */
+public record AgentKeyState(AgentClient client, Optional<Long> revision) implements KeyState {
+    public AgentKeyState(AgentClient client) {
+        this(client, Optional.empty());
+    }
+
     @Override
     public KeyCursor list(String prefix) {
-        KeyPager pages =
-                new KeyPager(client, KeyQuery.ofPrefix(Optional.of(prefix), true, KeyPager.firstPageSize(true)), 0);
+        KeyQuery query = KeyQuery.ofPrefix(Optional.of(prefix), true, KeyPager.firstPageSize(true));
+        KeyPager pages = new KeyPager(client, revision.map(query::atRevision).orElse(query), 0);
         return () -> pages.next().map(KeyRecord::parse);
     }
 
     @Override
     public Optional<KeyRecord> get(byte[] key) {
         try {
-            StoredEntry entry = client.read(key, false);
+            StoredEntry entry =
+                    revision.isPresent() ? client.readAt(key, revision.get(), false) : client.read(key, false);
             return Optional.of(new KeyRecord(key, entry.value(), entry.revision(), entry.life(), entry.flags()));
         } catch (AgentException e) {
             if (e.errorCode() == ErrorCode.KEY_NOT_FOUND) {

@@ -14,6 +14,10 @@ public record KeySelection(List<Bytes> keys, List<String> prefixes) {
         prefixes = List.copyOf(prefixes);
     }
 
+    public boolean contains(Bytes key) {
+        return keys.contains(key) || prefixes.stream().anyMatch(prefix -> key.startsWith(Bytes.utf8(prefix)));
+    }
+
     /** Returns a cursor that yields each selected key once. */
     public KeyCursor scan(KeyState state) {
         NavigableMap<Bytes, Supplier<KeyCursor>> ranges = new TreeMap<>();

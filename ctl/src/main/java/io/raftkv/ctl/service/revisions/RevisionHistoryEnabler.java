@@ -42,7 +42,8 @@ public record RevisionHistoryEnabler(RevisionsClient client, RevisionSettings re
         Plan plan = enabled.map(history -> limitsPlan(cluster, history)).orElseGet(() -> enablePlan(cluster));
         Long above = requested.revisionAbove();
         if (above != null && above >= current.map(RevisionsResponse::revision).orElse(0L)) {
-            String step = "permanently raise the revision above " + above;
+            String step =
+                    "permanently raise the revision above " + above + ", which makes all earlier revisions unreadable";
             plan = plan.withLastStep(step, step);
         }
         return plan.steps().isEmpty() ? Optional.empty() : Optional.of(plan);

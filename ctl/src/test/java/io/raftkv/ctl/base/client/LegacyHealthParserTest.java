@@ -2,7 +2,9 @@ package io.raftkv.ctl.base.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.api.ErrorCode;
 import io.raftkv.api.HealthProblem;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -47,5 +49,18 @@ final class LegacyHealthParserTest {
 
         assertThat(problem.text()).isEqualTo("the moon is full");
         assertThat(problem.remedy()).isNull();
+    }
+
+    @Test
+    void shouldReportThatAnAgentIsTooOldForTheRevisionHistory() {
+        for (String name : List.of("revision", "pin_revision", "previous_values")) {
+            AgentException error = LegacyHealthParser.translateError(
+                    Endpoint.parse("http://127.0.0.1:8080"),
+                    ErrorCode.BAD_REQUEST,
+                    "unknown query parameter '" + name + "': use wait");
+
+            assertThat(error.errorCode()).isEqualTo(ErrorCode.NOT_SUPPORTED);
+            assertThat(error).hasMessageContaining("too old for the revision history");
+        }
     }
 }
