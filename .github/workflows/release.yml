@@ -36,8 +36,7 @@ jobs:
           fetch-depth: 0 # The tests build older releases from the history.
           persist-credentials: false
 
-      - name: Install micromamba, which downloads the other JDKs and the real programs
-        if: matrix.part == 'ctl' || matrix.part == 'programs'
+      - name: Install micromamba, which downloads Kubernetes, the other JDKs and the real programs
         run: |
           "$CONDA/bin/conda" create --yes --quiet --prefix "$RUNNER_TEMP/mamba" --channel conda-forge --override-channels micromamba
           sudo ln --symbolic "$RUNNER_TEMP/mamba/bin/micromamba" /usr/local/bin/

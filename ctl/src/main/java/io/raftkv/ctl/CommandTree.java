@@ -27,6 +27,8 @@ import io.raftkv.ctl.feature.data.CompactCommand;
 import io.raftkv.ctl.feature.data.DataCommand;
 import io.raftkv.ctl.feature.data.SnapshotCommand;
 import io.raftkv.ctl.feature.doctor.DoctorCommand;
+import io.raftkv.ctl.feature.etcd.EtcdCommand;
+import io.raftkv.ctl.feature.etcd.EtcdPortOperation;
 import io.raftkv.ctl.feature.kit.KitCommand;
 import io.raftkv.ctl.feature.kv.KvCommand;
 import io.raftkv.ctl.feature.kv.SourceStoreKind;
@@ -101,6 +103,7 @@ final class CommandTree {
                     new UpgradeOperation(invocation),
                     new CaRotationOperation(invocation),
                     new ConfigApplyOperation(invocation),
+                    new EtcdPortOperation(invocation),
                     new SecurityStageOperation(invocation),
                     new SecretRotationOperation(invocation)),
             FeatureCommands.INSTANCE);
@@ -116,7 +119,8 @@ final class CommandTree {
                                 new CommandEntry("kv", KvCommand.class),
                                 new CommandEntry("lock", LockCommand.class),
                                 new CommandEntry("revisions", RevisionsCommand.class),
-                                new CommandEntry("consul", ConsulCommand.class))),
+                                new CommandEntry("consul", ConsulCommand.class),
+                                new CommandEntry("etcd", EtcdCommand.class))),
                 new CommandCategory(
                         "Health and diagnosis",
                         List.of(

@@ -396,6 +396,8 @@ final class ConfigKeys {
     private static final Set<ConfigKey<?>> PER_NODE = Set.of(
             HTTP_ADDR,
             ADVERTISE_HTTP,
+            ETCD_ADDR,
+            ETCD_ADVERTISE_URL,
             DATA_DIR,
             NODE_ID,
             RAFT_ADDR,

@@ -11,6 +11,7 @@ import io.raftkv.api.access.SecretHash;
 import io.raftkv.api.access.StoredToken;
 import io.raftkv.api.access.TokenApi;
 import io.raftkv.api.access.TokenChangeResponse;
+import io.raftkv.api.access.TokenSecretFormat;
 import io.raftkv.api.access.TokensResponse;
 import io.raftkv.auth.Caller;
 import io.raftkv.command.Mutation;
@@ -127,6 +128,12 @@ public final class RaftTokenService implements TokenService {
         requireFuture(request.expiresMs());
         return change("rotated", name, () -> {
             StoredToken token = requireToken(name);
+            if (token.usesCertificate()) {
+                throw conflict(TokenApi.certificateRotationRefusal(name));
+            }
+            if (secret.sha256().equals(TokenSecretFormat.certificateHash(name))) {
+                throw conflict("a rotation cannot replace a secret with a certificate: create another token");
+            }
             if (isCurrentSecret(token, secret)) {
                 return overlap == 0 ? endOverlap(token) : List.of();
             }

@@ -34,6 +34,16 @@ record Guide(Path page) {
         return block;
     }
 
+    /** Returns the first Bash block below a heading. */
+    String script(String heading) throws IOException {
+        Matcher matcher =
+                Pattern.compile("(?s)## " + heading + "\n.*?```bash\n(.*?)```").matcher(Files.readString(page));
+        assertThat(matcher.find())
+                .as("%s has commands below '%s'", page, heading)
+                .isTrue();
+        return matcher.group(1);
+    }
+
     /** Returns the arguments of each line that runs a {@code raftkvctl} subcommand. */
     List<List<String>> commands(String subcommand) throws IOException {
         List<List<String>> commands = Files.readAllLines(page).stream()

@@ -10,7 +10,13 @@ final class InstalledPrograms {
     private static final Path BINARIES = Path.of(
             System.getProperty("raftkv.programs", System.getProperty("user.home") + "/.cache/raftkv/programs/bin"));
 
+    static final Path KUBERNETES = Path.of(System.getProperty("user.home"), ".cache/raftkv/kubernetes/bin");
+
     private InstalledPrograms() {}
+
+    static List<String> kubernetes(String name) {
+        return List.of(require(KUBERNETES.resolve(name)));
+    }
 
     static List<String> command(String name) {
         return List.of(require(BINARIES.resolve(name)));

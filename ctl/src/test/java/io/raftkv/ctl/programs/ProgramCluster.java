@@ -2,6 +2,7 @@ package io.raftkv.ctl.programs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.KillableCtl;
 import io.raftkv.ctl.testing.RelabeledAgent;
 import io.raftkv.disk.LocalDisk;
@@ -9,35 +10,50 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** A secured three-node playground with the Consul API enabled, shared by the tests of one class. */
+/** A secured three-node playground, shared by the tests of one class. */
 final class ProgramCluster implements BeforeAllCallback, AfterAllCallback {
     private final Map<Guide, String> tokens = new HashMap<>();
+    private final List<String> options;
     private Path home;
     private KillableCtl ctl;
     private Map<String, String> urls;
+    private String startOutput;
+
+    /** Creates a cluster with the Consul API enabled. */
+    ProgramCluster() {
+        this(List.of("--consul"));
+    }
+
+    /** @param options additional options for {@code playground start} */
+    ProgramCluster(List<String> options) {
+        this.options = options;
+    }
 
     @Override
     public void beforeAll(ExtensionContext context) throws IOException {
         home = Files.createTempDirectory("raftkv-cluster");
         ctl = new KillableCtl(home, new Random(0));
-        ctl(
+        List<String> start = new ArrayList<>(List.of(
                 "playground",
                 "start",
                 "--access",
                 "secured",
                 "--dir",
-                home.resolve("nodes").toString());
+                home.resolve("nodes").toString()));
+        start.addAll(options);
+        startOutput = ctl(start.toArray(String[]::new));
         ctl("context", "use", "playground");
-        ctl("consul", "enable", "--yes");
         urls = ctl.agents();
     }
 
@@ -72,6 +88,34 @@ final class ProgramCluster implements BeforeAllCallback, AfterAllCallback {
             tokens.put(guide, Files.readString(home.resolve(file)).strip());
         }
         return tokens.get(guide);
+    }
+
+    /** Runs {@code raftkvctl} as an administrator, and accepts any exit code. */
+    synchronized CtlRun attempt(String... arguments) {
+        return ctl.ctl(arguments);
+    }
+
+    /** Returns the environment in which a shell script's {@code raftkvctl} uses this cluster. */
+    Map<String, String> shellEnvironment() {
+        return Map.of(
+                "HOME",
+                home.toString(),
+                "XDG_CONFIG_HOME",
+                home.resolve("config").toString(),
+                "RAFTKV_AGENT",
+                KillableCtl.AGENT.resolve("bin/raftkv-agent").toString(),
+                "PATH",
+                Path.of("target/dist/bin").toAbsolutePath() + ":" + InstalledPrograms.KUBERNETES + ":"
+                        + System.getenv("PATH"));
+    }
+
+    /** Returns the shell commands with which {@code playground start} configures a client. */
+    String clientExports() {
+        return startOutput.lines().filter(line -> line.contains("export ")).collect(Collectors.joining("\n", "", "\n"));
+    }
+
+    boolean servesConsul() {
+        return options.contains("--consul");
     }
 
     Set<String> nodes() {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Provides one test with a directory and an HAProxy, and stops the test's programs afterward. If the test fails, the
+ * Provides one test with a directory and, for Consul, an HAProxy, and stops the test's programs afterward. If the test fails, the
  * programs' and agents' logs are kept in {@code target/it}.
  */
 final class ProgramHost implements BeforeEachCallback, AfterEachCallback {
@@ -37,7 +37,9 @@ final class ProgramHost implements BeforeEachCallback, AfterEachCallback {
         logs = Files.createTempDirectory(
                 Files.createDirectories(Path.of("target/it").toAbsolutePath()),
                 context.getRequiredTestMethod().getName() + "-");
-        haproxy = new Haproxy(this, cluster);
+        if (cluster.servesConsul()) {
+            haproxy = new Haproxy(this, cluster);
+        }
     }
 
     @Override
@@ -95,5 +97,10 @@ final class ProgramHost implements BeforeEachCallback, AfterEachCallback {
         RunningProgram started = new RunningProgram(builder.start(), log);
         programs.add(started);
         return started;
+    }
+
+    /** Starts a Bash script that stops at the first error, and whose {@code raftkvctl} uses the cluster. */
+    RunningProgram shell(String script) throws IOException {
+        return start(cluster.shellEnvironment(), List.of("bash", "-euo", "pipefail", "-c", script));
     }
 }

@@ -53,6 +53,12 @@ record RunningProgram(Process process, Path log) {
         return output().strip();
     }
 
+    /** Like {@link #succeed()}, but waits longer. */
+    String succeed(Duration extraTime) throws Exception {
+        process.waitFor(extraTime.toSeconds(), TimeUnit.SECONDS);
+        return succeed();
+    }
+
     /** Requires an exit code other than 0, and returns the output. */
     String fail() throws Exception {
         assertThat(awaitExit()).as("%s", output()).isNotZero();

@@ -41,4 +41,9 @@ public record StoredToken(
     public boolean grantsAdmin() {
         return grants.contains(Grant.of(Role.ADMIN));
     }
+
+    /** Returns whether a client certificate identifies this token. The result is false if the hashes were omitted. */
+    public boolean usesCertificate() {
+        return secrets != null && secrets.get(0).sha256().equals(TokenSecretFormat.certificateHash(name));
+    }
 }

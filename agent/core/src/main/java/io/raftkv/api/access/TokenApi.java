@@ -20,4 +20,10 @@ public final class TokenApi {
     public static final String PRESERVED_TOKENS_FILE = "tokens.json";
 
     private TokenApi() {}
+
+    /** Explains why a certificate's token cannot be rotated. */
+    public static String certificateRotationRefusal(String name) {
+        return "the token '" + name
+                + "' uses a client certificate and has no secret to rotate. A renewed certificate with the same common name needs no change. To replace a leaked certificate: raftkvctl runbook show kubernetes";
+    }
 }

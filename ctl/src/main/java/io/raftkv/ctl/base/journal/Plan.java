@@ -56,6 +56,15 @@ public record Plan(String title, List<String> steps, List<String> descriptions, 
         return new Plan(title, concat(steps, List.of(name)), concat(descriptions, List.of(description)), consequences);
     }
 
+    /** Returns a copy with another plan's steps and consequences appended. */
+    public Plan followedBy(Plan next) {
+        return new Plan(
+                title,
+                concat(steps, next.steps),
+                concat(descriptions, next.descriptions),
+                concat(consequences, next.consequences));
+    }
+
     private static List<String> concat(List<String> first, List<String> second) {
         return Stream.concat(first.stream(), second.stream()).toList();
     }

@@ -3,9 +3,11 @@ package io.raftkv.ctl.feature.access;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
+import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.service.config.EtcdSettings;
 import io.raftkv.ctl.service.credentials.SecurityStage;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -39,6 +41,7 @@ class AccessDisableCommand extends CtlCommand {
         List<AccessMigrationPhase> phases = AccessMigrationPhase.toDisable(cluster.securityModes()).stream()
                 .filter(rolloutPhase -> !halfway || rolloutPhase.stage() == SecurityStage.CHANGING)
                 .toList();
+        requireNoEtcdClientCa(cluster);
         RestartRoundCoordinator.requireEditable(invocation, cluster, phases, CredentialInstallPlan.NONE);
         if (!phases.isEmpty()
                 && !RestartRoundCoordinator.confirm(invocation, change, cluster, plan(invocation, cluster, phases))) {
@@ -59,6 +62,18 @@ class AccessDisableCommand extends CtlCommand {
                                 + " access enable")
                         : report);
         return ExitCode.OK;
+    }
+
+    /** An agent that requires etcd client certificates does not start if it also accepts plaintext. */
+    private static void requireNoEtcdClientCa(ClusterSecurity cluster) {
+        if (cluster.members().stream()
+                .anyMatch(member ->
+                        member.agent().config().value(EtcdSettings.CLIENT_CA).isPresent())) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "the etcd port requires client certificates, which need TLS",
+                    "raftkvctl config apply --unset etcd.client_ca  # locks out Kubernetes and other certificate clients");
+        }
     }
 
     private Plan plan(Invocation invocation, ClusterSecurity cluster, List<AccessMigrationPhase> phases) {

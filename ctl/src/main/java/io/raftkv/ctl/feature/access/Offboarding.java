@@ -1,6 +1,7 @@
 package io.raftkv.ctl.feature.access;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.access.StoredToken;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
@@ -31,6 +32,7 @@ final class Offboarding {
     private final OffboardingOptions options;
     private final PassphraseOption passphraseOption;
     private final boolean firstRun;
+    private final List<String> plannedTokens;
     private final List<OffboardingTask> rotations = new ArrayList<>();
     private final List<String> consequences = new ArrayList<>();
     private final List<String> manualRotations = new ArrayList<>();
@@ -70,6 +72,7 @@ final class Offboarding {
         String clusterId = cluster.status().clusterId();
         Optional<OffboardingState> saved = directory.load(clusterId);
         firstRun = saved.isEmpty();
+        plannedTokens = origins.tokens().stream().map(StoredToken::name).toList();
         state = options.applyTo(
                 saved.orElseGet(
                         () -> OffboardingState.begin(clusterId, secret.highestNumber(), ca.fingerprints(), origins)),
@@ -89,7 +92,11 @@ final class Offboarding {
             consequences.add("backups from other machines fail until those machines have the new key file");
         }
         if (!options.manualDone()) {
-            Stream.of(secret.manualRotations(), ca.manualRotations(), backups.manualRotations())
+            Stream.of(
+                            tokens.manualRotations(origins),
+                            secret.manualRotations(),
+                            ca.manualRotations(),
+                            backups.manualRotations())
                     .forEach(manualRotations::addAll);
         }
     }
@@ -136,6 +143,10 @@ final class Offboarding {
         // The person may have issued more tokens while the rotations were running.
         TokenOrigins origins = TokenOffboarding.fetch(ClusterSecurity.fetchForChange(invocation));
         for (SuspectToken suspect : tokens.finder(origins).all()) {
+            if (suspect.action() == TokenAction.REPLACE_CERTIFICATE
+                    && plannedTokens.contains(suspect.token().name())) {
+                continue; // listed as a manual rotation
+            }
             remaining.add((suspect.action() == TokenAction.END_OVERLAP ? "the previous secret of " : "the token ")
                     + suspect.token().name() + " has not been invalidated (" + suspect.reason() + ")");
         }

@@ -41,7 +41,9 @@ record SuspectTokenFinder(OffboardingState state, TokenOrigins origins, long now
             return TokenAction.REVOKE;
         }
         boolean revoked = token.grantsAdmin() || state.belongsToPerson(token.name());
-        return state.decisions().getOrDefault(token.name(), revoked ? TokenAction.REVOKE : TokenAction.ROTATE);
+        TokenAction action =
+                state.decisions().getOrDefault(token.name(), revoked ? TokenAction.REVOKE : TokenAction.ROTATE);
+        return action == TokenAction.ROTATE && token.usesCertificate() ? TokenAction.REPLACE_CERTIFICATE : action;
     }
 
     private Optional<String> suspicion(StoredToken token, SecretHash secret) {

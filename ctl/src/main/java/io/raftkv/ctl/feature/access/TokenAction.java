@@ -5,5 +5,7 @@ enum TokenAction {
     REVOKE,
     ROTATE,
     /** Only the previous secret is compromised. */
-    END_OVERLAP
+    END_OVERLAP,
+    /** The token stays valid, because only the operator's CA can issue its client another certificate. */
+    REPLACE_CERTIFICATE
 }

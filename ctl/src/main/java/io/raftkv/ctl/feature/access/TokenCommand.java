@@ -6,6 +6,7 @@ import io.raftkv.api.access.CreateTokenRequest;
 import io.raftkv.api.access.Grant;
 import io.raftkv.api.access.RotateTokenRequest;
 import io.raftkv.api.access.StoredToken;
+import io.raftkv.api.access.TokenApi;
 import io.raftkv.api.access.TokenChangeResponse;
 import io.raftkv.api.access.TokenSecretFormat;
 import io.raftkv.ctl.base.context.StagedSecretFile;
@@ -141,7 +142,8 @@ public final class TokenCommand extends GroupCommand {
             },
             footer = {
                 "raftkvctl token create alice --role admin --expires 90d",
-                "raftkvctl token create billing --read config/ --write billing/ --out billing.token"
+                "raftkvctl token create billing --read config/ --write billing/ --out billing.token",
+                "raftkvctl token create kube-apiserver-etcd-client --certificate --write /registry/ --write compact_rev_key"
             })
     static final class TokenCreateCommand extends CtlCommand {
         @Parameters(paramLabel = "NAME", description = "Name of the user or application, as shown in the audit log.")
@@ -163,6 +165,12 @@ public final class TokenCommand extends GroupCommand {
                 description = "Allow reading, writing and deleting keys with this prefix.")
         private List<String> writable = List.of();
 
+        @Option(
+                names = "--certificate",
+                description =
+                        "Issue no secret. Instead, accept any certificate from the etcd port's client CA whose common name is NAME. The token does not expire.")
+        private boolean certificate;
+
         @Mixin
         private SecretIssuer secret;
 
@@ -172,6 +180,9 @@ public final class TokenCommand extends GroupCommand {
             List<Grant> grants = grants();
             readable.forEach(prefix -> KeyPrefixResolver.warnIfPattern(invocation, prefix));
             writable.forEach(prefix -> KeyPrefixResolver.warnIfPattern(invocation, prefix));
+            if (certificate) {
+                return createForCertificate(invocation, grants);
+            }
             Long expiryMillis = secret.lifetime.expiryMillis();
             if (secret.file() != null && Files.exists(secret.file())) {
                 throw new CtlException(ExitCode.REFUSED, secret.file() + " already exists", "specify another file");
@@ -185,6 +196,37 @@ public final class TokenCommand extends GroupCommand {
             Function<String, TokenChangeResponse> request =
                     hash -> invocation.client().createToken(new CreateTokenRequest(name, hash, grants, expiryMillis));
             return secret.issue(invocation, name, expiryMillis, plan, summary, false, request);
+        }
+
+        /** The token has no expiry, because only a rotation could extend it. */
+        private ExitCode createForCertificate(Invocation invocation, List<Grant> grants) throws IOException {
+            if (secret.destination != null || (isGiven("--expires") && secret.lifetime.expiryMillis() != null)) {
+                throw new CtlException(
+                        ExitCode.USAGE,
+                        "with --certificate, there is no secret, and the certificate's own expiry applies",
+                        "omit --out and --expires");
+            }
+            String permissions = GrantFormat.describe(grants) + ", for etcd client certificates with CN=" + name;
+            Plan plan = new Plan(
+                    "Create the token " + name + " in " + invocation.context().name(),
+                    List.of("grant " + permissions),
+                    List.of());
+            if (!new ConfirmationPrompt(invocation, secret.change).confirmIfProtected(plan)) {
+                return ExitCode.OK;
+            }
+            CreateTokenRequest request =
+                    new CreateTokenRequest(name, TokenSecretFormat.certificateHash(name), grants, null);
+            TokenPropagationStatus propagation = TokenPropagationStatus.applyAndAwait(
+                    invocation.context(),
+                    invocation.client(),
+                    () -> invocation.client().createToken(request));
+            invocation.print(CommandReport.of(
+                            "Token",
+                            new SecretIssuer.Issued(
+                                    name, null, null, null, propagation.inForce(), propagation.behind()))
+                    .line("token ", name, ": ", permissions, "; ", propagation.description())
+                    .name(name));
+            return propagation.warnAboutLaggingNodes(invocation.output(), false);
         }
 
         private List<Grant> grants() {
@@ -265,6 +307,12 @@ public final class TokenCommand extends GroupCommand {
             requireNotSecret(name);
             Long expiryMillis = secret.lifetime.expiryMillis();
             Duration overlap = OptionValueParser.parse("--overlap", () -> HumanDuration.parse(overlapText));
+            // A dry run sends no request that the agent could refuse.
+            if (secret.change.dryRun()
+                    && invocation.client().tokens(true).tokens().stream()
+                            .anyMatch(token -> token.name().equals(name) && token.usesCertificate())) {
+                throw new CtlException(ExitCode.REFUSED, TokenApi.certificateRotationRefusal(name));
+            }
             String before = "the previous secret expires "
                     + (overlap.isZero() ? "immediately" : "within " + HumanDuration.format(overlap));
             Plan plan = new Plan(

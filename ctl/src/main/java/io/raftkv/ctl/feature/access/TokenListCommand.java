@@ -38,13 +38,18 @@ final class TokenListCommand extends CtlCommand {
      * The merged token list.
      *
      * @param usesKnownSinceMs the start of usage tracking; a token with no last use has not been used since this time
+     * @param certificateTokens the names of the tokens that use a client certificate instead of a secret
      */
-    private record Tokens(List<StoredToken> tokens, List<JwtRevocation> revokedJwts, long usesKnownSinceMs) {}
+    private record Tokens(
+            List<StoredToken> tokens,
+            List<JwtRevocation> revokedJwts,
+            long usesKnownSinceMs,
+            List<String> certificateTokens) {}
 
     @Override
     protected ExitCode run(Invocation invocation) {
         List<TokensResponse> responses =
-                new ArrayList<>(List.of(invocation.client().tokens(false)));
+                new ArrayList<>(List.of(invocation.client().tokens(true)));
         Map<String, Optional<AgentClient>> nodes =
                 TokenPropagationStatus.nodes(invocation.context(), invocation.client());
         Parallel.map(nodes.keySet(), id -> nodes.get(id).flatMap(node -> response(invocation, id, node)))
@@ -55,7 +60,9 @@ final class TokenListCommand extends CtlCommand {
             table.row(
                     token.name(),
                     GrantFormat.describe(token.grants()),
-                    expiryCell(token),
+                    all.certificateTokens().contains(token.name()) && token.expiresMs() == null
+                            ? Cell.of("with its certificate")
+                            : expiryCell(token),
                     token.lastUsedMs() == null
                             ? describeUnused(token, all.usesKnownSinceMs())
                             : TokenExpiryOption.formatExpiry(token.lastUsedMs()),
@@ -75,7 +82,7 @@ final class TokenListCommand extends CtlCommand {
 
     private static Optional<TokensResponse> response(Invocation invocation, String id, AgentClient node) {
         try {
-            return Optional.of(node.tokens(false));
+            return Optional.of(node.tokens(true));
         } catch (CtlException e) {
             invocation.warn("cannot get token usage from " + id + ": " + e.getMessage());
             return Optional.empty();
@@ -97,7 +104,11 @@ final class TokenListCommand extends CtlCommand {
                         .map(token -> token.forResponse(false, lastUsed.get(token.name())))
                         .toList(),
                 newest.denied(),
-                responses.stream().mapToLong(TokensResponse::sinceMs).max().orElseThrow());
+                responses.stream().mapToLong(TokensResponse::sinceMs).max().orElseThrow(),
+                newest.tokens().stream()
+                        .filter(StoredToken::usesCertificate)
+                        .map(StoredToken::name)
+                        .toList());
     }
 
     private static String describeUnused(StoredToken token, long knownSinceMillis) {

@@ -101,7 +101,8 @@ record TokenOffboarding(
         for (SuspectToken suspect : suspects(origins)) {
             StoredToken token = suspect.token();
             if (suspect.action() == TokenAction.REVOKE) {
-                if (!state.belongsToPerson(token.name()) && !token.hasExpired(System.currentTimeMillis())) {
+                if ((token.usesCertificate() || !state.belongsToPerson(token.name()))
+                        && !token.hasExpired(System.currentTimeMillis())) {
                     lines.add("LOCKED OUT: every client of " + token.name()
                             + "; if an application uses it, add --rotate " + token.name());
                 }
@@ -131,6 +132,16 @@ record TokenOffboarding(
         return lines;
     }
 
+    /** Describes the client certificates that the operator must replace. */
+    List<String> manualRotations(TokenOrigins origins) {
+        return finder(origins).all().stream()
+                .filter(suspect -> suspect.action() == TokenAction.REPLACE_CERTIFICATE)
+                .map(
+                        suspect -> "the token " + suspect.token().name() + " (" + suspect.reason()
+                                + ") stays valid; if the person had its certificate's key or the etcd client CA's key, replace both: raftkvctl runbook show kubernetes")
+                .toList();
+    }
+
     /** Describes the new secrets that the operator must still distribute. */
     List<String> deliveries(TokenOrigins origins) {
         List<String> lines = new ArrayList<>();
@@ -151,7 +162,7 @@ record TokenOffboarding(
         return lines;
     }
 
-    /** Includes interrupted rotations, and excludes the operator's token if a login replaces it. */
+    /** Includes interrupted rotations. Excludes manual rotations, and the operator's token if a login replaces it. */
     private List<SuspectToken> suspects(TokenOrigins origins) {
         Map<String, SuspectToken> suspects = new LinkedHashMap<>();
         finder(origins).all().forEach(suspect -> suspects.put(suspect.token().name(), suspect));
@@ -164,6 +175,7 @@ record TokenOffboarding(
         if (needsLogin(origins)) {
             suspects.remove(invocation.login().personalTokenName());
         }
+        suspects.values().removeIf(suspect -> suspect.action() == TokenAction.REPLACE_CERTIFICATE);
         return List.copyOf(suspects.values());
     }
 

@@ -18,6 +18,7 @@ import io.raftkv.ctl.cli.OperationRunner;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.service.config.ComparedSettingValue;
 import io.raftkv.ctl.service.config.ConfigComparison;
+import io.raftkv.ctl.service.config.EtcdSettings;
 import io.raftkv.ctl.service.config.SettingDifference;
 import io.raftkv.ctl.service.repository.BranchTree;
 import io.raftkv.ctl.service.repository.Repository;
@@ -256,7 +257,7 @@ final class ClusterChecks {
 
     /** Returns whether all nodes have a CA file, and only its location differs. */
     private static boolean isCaLocation(SettingDifference difference) {
-        return difference.key().endsWith("tls.ca")
+        return (difference.key().endsWith("tls.ca") || difference.key().equals(EtcdSettings.CLIENT_CA))
                 && difference.values().values().stream()
                         .noneMatch(value -> text(value).isEmpty());
     }

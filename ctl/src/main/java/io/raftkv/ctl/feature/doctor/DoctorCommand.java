@@ -120,6 +120,7 @@ public final class DoctorCommand extends CtlCommand {
                 // These come first, because adding a former member back may also resolve the warnings about voters.
                 findings.addAll(0, FormerMemberCheck.of(invocation, facts.status()));
                 findings.addAll(SessionCheck.of(invocation.client(), skipped::add));
+                findings.addAll(EtcdCheck.of(invocation.client(), facts.nodes(), skipped::add));
                 findings.addAll(FormerHostCheck.of(invocation, facts.status(), skipped::add));
                 findings.addAll(BackupLagCheck.of(invocation.client()));
                 findings.addAll(LogClockCheck.of(invocation, facts.status().clusterId()));

@@ -49,7 +49,8 @@ final class SessionCheck {
 
     private static boolean isConsulEnabled(AgentClient client) {
         try {
-            return client.version().formats().getOrDefault("command", 0) >= FormatVersions.CONSUL;
+            return client.version().formats().getOrDefault("command", 0) >= FormatVersions.CONSUL
+                    && client.consulSettings().enabled();
         } catch (CtlException unavailable) {
             return false; // other checks report unreachable nodes
         }

@@ -11,7 +11,9 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.service.config.ConfigEdit;
+import io.raftkv.ctl.service.config.EtcdSettings;
 import io.raftkv.ctl.service.credentials.JoiningNodeCertificateIssuer;
+import io.raftkv.ctl.service.credentials.TlsDirectory;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
@@ -108,6 +110,7 @@ final class HostNodeProvisioner implements NodeProvisioner {
                             settings,
                             entry)
                     .ifPresent(certificate -> certificate.install(settings, mark));
+            settings.value(EtcdSettings.CLIENT_CA).ifPresent(this::copyEtcdClientCa);
         }
         List<String> problems = configuration.validate(
                 text,
@@ -126,6 +129,17 @@ final class HostNodeProvisioner implements NodeProvisioner {
                             + ", then resume; if the agent cannot read a file: chgrp raftkv FILE && chmod g+r FILE");
         }
         configuration.write(text, RemoteFilePermissions.CONFIG_FILE);
+    }
+
+    /** Copies the file that {@code etcd enable} installed. Validation reports a missing file in any other location. */
+    private void copyEtcdClientCa(String path) {
+        TlsDirectory target = new TlsDirectory(invocation.hosts(), entry);
+        RemoteFile file = target.file(EtcdSettings.CLIENT_CA_FILE);
+        if (file.path().equals(path)) {
+            TlsDirectory source = new TlsDirectory(
+                    invocation.hosts(), NodeArgument.entry(invocation.context(), installation.source()));
+            target.writePublic(file, source.file(path).text());
+        }
     }
 
     /** Prepends the header, replacing any header that an earlier operation left in the source file. */

@@ -29,6 +29,7 @@ import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.service.config.ConfigEdit;
+import io.raftkv.ctl.service.config.EtcdSettings;
 import io.raftkv.ctl.service.config.NodeStartupConfig;
 import io.raftkv.ctl.service.credentials.JoiningNodeCertificateIssuer;
 import io.raftkv.datadir.DataLocation;
@@ -333,15 +334,17 @@ final class MemberChangePlanner {
                         .sorted(Comparator.comparing(node -> !node.replicates()))
                         .map(NodeStatus::http)
                         .toList());
-        return List.of(
+        String httpAddress = listenAddress(template.value("server.http_addr"), authority(entry.http()));
+        List<ConfigEdit> edits = new ArrayList<>(List.of(
                 new ConfigEdit("raft.node_id", entry.id()),
                 new ConfigEdit("raft.raft_addr", listenAddress(template.value("raft.raft_addr"), address)),
                 new ConfigEdit("raft.advertise_addr", address),
                 new ConfigEdit("raft.join_addr", members),
                 new ConfigEdit("raft.bootstrap", "false"),
-                new ConfigEdit(
-                        "server.http_addr", listenAddress(template.value("server.http_addr"), authority(entry.http()))),
-                new ConfigEdit("server.advertise_http", entry.http()));
+                new ConfigEdit("server.http_addr", httpAddress),
+                new ConfigEdit("server.advertise_http", entry.http())));
+        edits.addAll(EtcdSettings.forAnotherHost(template.configuration(), httpAddress));
+        return edits;
     }
 
     /**

@@ -4,6 +4,7 @@ import io.raftkv.config.ConfigFile;
 import io.raftkv.ctl.base.context.ClientTlsFiles;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.host.ProcessIdentity;
+import io.raftkv.ctl.service.config.EtcdSettings;
 import io.raftkv.disk.TextFileReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -103,6 +104,12 @@ record NodeDirectory(Path path) {
             // The node was removed, so there is no agent to connect to.
         }
         return settings;
+    }
+
+    Optional<String> etcdUrl() {
+        return settings()
+                .getOrDefault(EtcdSettings.ADDR, Optional.empty())
+                .map(address -> (hasTls() ? "https://" : "http://") + address);
     }
 
     boolean hasTls() {

@@ -32,6 +32,7 @@ import picocli.CommandLine.Parameters;
             "raftkvctl playground start",
             "raftkvctl playground start --name demo --nodes 5 --access secured",
             "raftkvctl playground start --consul",
+            "raftkvctl playground start --etcd",
             "raftkvctl playground start node2"
         })
 final class PlaygroundStartCommand extends CtlCommand {
@@ -60,6 +61,11 @@ final class PlaygroundStartCommand extends CtlCommand {
     @Option(names = "--consul", description = "Enable the Consul API, and print the settings for a Consul client.")
     private boolean consul;
 
+    @Option(
+            names = "--etcd",
+            description = "Enable the etcd API in a new playground, and print the settings for etcdctl.")
+    private boolean etcd;
+
     @Parameters(paramLabel = "NODE", arity = "0..*", description = "Start only these nodes of an existing playground.")
     private List<String> only = List.of();
 
@@ -76,11 +82,10 @@ final class PlaygroundStartCommand extends CtlCommand {
         } else {
             playground = location.require(environment);
         }
-        invocation.print(
-                consul
-                        ? PlaygroundStatusFormatter.of(
-                                playground, PlaygroundConsulAccess.enable(playground, invocation))
-                        : PlaygroundStatusFormatter.of(playground));
+        invocation.print(PlaygroundStatusFormatter.of(
+                playground,
+                consul ? PlaygroundConsulAccess.enable(playground, invocation) : null,
+                etcd ? PlaygroundEtcdAccess.enable(playground, invocation) : null));
         return ExitCode.OK;
     }
 
@@ -101,6 +106,9 @@ final class PlaygroundStartCommand extends CtlCommand {
         if (consul) {
             program.ifPresent(PlaygroundConsulAccess::requireSupport);
         }
+        if (etcd) {
+            program.ifPresent(PlaygroundEtcdAccess::requireSupport);
+        }
         Playground playground = Playground.create(location.directory(environment), location.name(), agent, count);
         try (FailedStartCleanup guard = new FailedStartCleanup(playground, location, environment)) {
             location.register(environment);
@@ -113,6 +121,9 @@ final class PlaygroundStartCommand extends CtlCommand {
             SecuredPlaygroundSetup securedSetup = new SecuredPlaygroundSetup(invocation, playground);
             if (access != null && access.isSecured()) {
                 securedSetup.prepare();
+            }
+            if (etcd) {
+                PlaygroundEtcdAccess.prepare(playground);
             }
             startAndAwait(playground, playground.nodes(), invocation)
                     .awaitAllVoting(playground.nodes().get(0));

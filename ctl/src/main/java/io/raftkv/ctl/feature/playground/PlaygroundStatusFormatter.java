@@ -13,17 +13,19 @@ final class PlaygroundStatusFormatter {
     private PlaygroundStatusFormatter() {}
 
     private record Data(
-            String name, String directory, List<PlaygroundNodeStatus> nodes, PlaygroundConsulAccess consul) {}
+            String name,
+            String directory,
+            List<PlaygroundNodeStatus> nodes,
+            PlaygroundConsulAccess consul,
+            PlaygroundEtcdAccess etcd) {}
 
     static CommandReport of(Playground playground) throws IOException {
-        return nodeTable(playground, null);
+        return of(playground, null, null);
     }
 
-    static CommandReport of(Playground playground, PlaygroundConsulAccess consul) throws IOException {
-        return consul.addTo(nodeTable(playground, consul));
-    }
-
-    private static CommandReport nodeTable(Playground playground, PlaygroundConsulAccess consul) throws IOException {
+    /** Appends the client settings that are not {@code null}. */
+    static CommandReport of(Playground playground, PlaygroundConsulAccess consul, PlaygroundEtcdAccess etcd)
+            throws IOException {
         List<PlaygroundNodeStatus> views = playground.nodeStatuses();
         Table table = Table.of(
                 Column.left("NODE"),
@@ -41,11 +43,18 @@ final class PlaygroundStatusFormatter {
                     view.dataDir(),
                     view.log());
         }
-        return CommandReport.of(
+        CommandReport report = CommandReport.of(
                         "Playground",
-                        new Data(playground.name(), playground.directory().toString(), views, consul))
+                        new Data(playground.name(), playground.directory().toString(), views, consul, etcd))
                 .table(table)
                 .names(views.stream().map(PlaygroundNodeStatus::id).toList());
+        if (consul != null) {
+            consul.addTo(report);
+        }
+        if (etcd != null) {
+            etcd.addTo(report);
+        }
+        return report;
     }
 
     private static TextStyle styleOf(PlaygroundNodeState state) {

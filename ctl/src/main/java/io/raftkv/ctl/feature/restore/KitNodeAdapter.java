@@ -6,6 +6,7 @@ import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.service.config.ConfigEdit;
 import io.raftkv.ctl.service.config.ConfigTemplate;
+import io.raftkv.ctl.service.config.EtcdSettings;
 import io.raftkv.ctl.service.credentials.SecurityMode;
 import io.raftkv.ctl.service.kit.KitNode;
 import io.raftkv.ctl.service.kit.RecoveryKit;
@@ -81,6 +82,7 @@ record KitNodeAdapter(RecoveryKit kit, boolean securing, List<String> tlsNames) 
                     "server.http_addr", ":" + Endpoint.parse(node.http()).port()));
             edits.add(new ConfigEdit("raft.raft_addr", ":" + raftPort(node)));
             edits.add(new ConfigEdit("raft.advertise_addr", host(node) + ":" + raftPort(node)));
+            edits.addAll(EtcdSettings.forAnotherHost(source(node).settings(), ":"));
         }
         if (moved || securing) {
             edits.add(new ConfigEdit("server.advertise_http", null));

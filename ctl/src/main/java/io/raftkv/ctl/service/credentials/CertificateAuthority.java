@@ -107,7 +107,7 @@ public record CertificateAuthority(Path directory, IssuedCertificate own, List<X
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
     }
 
-    static String text(List<X509Certificate> certificates) {
+    public static String text(List<X509Certificate> certificates) {
         return String.join("", certificates.stream().map(PemFiles::text).toList());
     }
 

@@ -223,6 +223,11 @@ public final class TlsDirectory {
         (exists(file) ? file.resolveLinks() : file).write(text, permissions);
     }
 
+    /** Writes a file that contains no private key. */
+    public void writePublic(RemoteFile file, String text) {
+        write(file, text, worldReadable(permissions()));
+    }
+
     public boolean exists(RemoteFile file) {
         return host.run(host.privileged("test", "-e", file.path())).isSuccess();
     }

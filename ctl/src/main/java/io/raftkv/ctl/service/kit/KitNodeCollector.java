@@ -8,6 +8,7 @@ import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.host.ServiceEnvFile;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Output;
+import io.raftkv.ctl.service.config.EtcdSettings;
 import io.raftkv.ctl.service.config.NodeStartupConfig;
 import io.raftkv.ctl.service.credentials.SecurityMode;
 import io.raftkv.ctl.service.credentials.TlsDirectory;
@@ -48,6 +49,10 @@ record KitNodeCollector(AgentClient client, HostConnector hosts, Output output, 
                         .forEach(path -> paths.add(directory.file(path).path()));
             }
         }
+        settings.next()
+                .value(EtcdSettings.CLIENT_CA)
+                .filter(path -> !path.isBlank())
+                .ifPresent(path -> paths.add(directory.file(path).path()));
         List<String> names = List.of();
         if (paths.contains(directory.nodeFile().path()) && canReissue(directory)) {
             paths.remove(directory.nodeFile().path());

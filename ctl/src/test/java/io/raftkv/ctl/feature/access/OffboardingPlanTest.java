@@ -140,4 +140,20 @@ final class OffboardingPlanTest {
 
         assertThat(ScheduleTokenFiles.replaceableFile(schedules, token)).contains(file);
     }
+
+    @Test
+    void shouldNeverReplaceACertificateWithASecret() {
+        token("apiserver", Role.WRITE);
+        token("bob", Role.READ);
+        tokens.replaceAll(token -> token.withSecrets(
+                List.of(new SecretHash(TokenSecretFormat.certificateHash(token.name()), 0, null)), null));
+        OffboardingState state = begin();
+        assertThat(plan(state))
+                .containsExactly("REPLACE_CERTIFICATE apiserver: unknown origin", "REVOKE bob: personal token");
+
+        state.decide(tokens.get(0), TokenAction.REVOKE);
+        state.decide(tokens.get(1), TokenAction.ROTATE);
+        assertThat(plan(state))
+                .containsExactly("REVOKE apiserver: selected by name", "REPLACE_CERTIFICATE bob: personal token");
+    }
 }

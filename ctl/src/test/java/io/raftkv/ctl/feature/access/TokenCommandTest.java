@@ -95,4 +95,13 @@ final class TokenCommandTest {
         assertThat(run("token", "create", "app", "--read", "a/,b/", "--dry-run").err())
                 .contains("a comma does not separate prefixes");
     }
+
+    @ParameterizedTest
+    @CsvSource({"--expires=1y", "--out=-"})
+    void shouldRejectASecretsOptionsForACertificate(String option) {
+        CtlRun run = run("token", "create", "app", "--role=read", "--certificate", option, "--dry-run");
+
+        assertThat(run.code()).isEqualTo(ExitCode.USAGE);
+        assertThat(run.err()).contains("omit --out and --expires");
+    }
 }

@@ -1,0 +1,144 @@
+package io.raftkv.ctl.feature.etcd;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.kv.RevisionSettings;
+import io.raftkv.ctl.base.client.RevisionsClient;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.service.credentials.CertificateAuthority;
+import io.raftkv.ctl.service.revisions.RevisionHistoryEnabler;
+import io.raftkv.tls.PemFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Implements {@code raftkvctl etcd enable}. The revision history is enabled last, because that step has no rollback. */
+@Command(
+        name = "enable",
+        description = {
+            "Serve etcd's v3 API on a separate port of every member (experimental).",
+            "Opens the port with a rolling restart, raises limits.max_request_size for etcd's largest values, and enables the revision history, which prevents a downgrade.",
+            "The command is safe to repeat, and restarts only the nodes whose settings change. Replacing the client CA needs no restart. If the command is interrupted, run 'raftkvctl op resume' and then repeat the command."
+        },
+        footer = {"raftkvctl etcd enable --dry-run", "raftkvctl etcd enable --client-ca /etc/kubernetes/pki/etcd/ca.crt"
+        })
+final class EtcdEnableCommand extends CtlCommand {
+    private static final int PORT_MAX = 65_535;
+
+    @Option(
+            names = "--port",
+            paramLabel = "PORT",
+            description = "Port for etcd clients (default: the current port, initially " + EtcdSetupPlanner.DEFAULT_PORT
+                    + ").")
+    private Integer port;
+
+    @Option(
+            names = "--client-ca",
+            paramLabel = "FILE",
+            description =
+                    "Require a client certificate from one of the CAs in this PEM file. Replaces the current client CAs.")
+    private Path clientCa;
+
+    @Option(
+            names = "--revision-above",
+            paramLabel = "N",
+            description = "Make all later revisions exceed N. When you migrate from etcd, pass its last revision.")
+    private Long revisionAbove;
+
+    @Mixin
+    private ChangeOptions change;
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        if (port != null && (port < 1 || port > PORT_MAX)) {
+            throw new CtlException(ExitCode.USAGE, "--port must be between 1 and " + PORT_MAX);
+        }
+        if (revisionAbove != null && revisionAbove < 0) {
+            throw new CtlException(ExitCode.USAGE, "--revision-above must not be negative");
+        }
+        Optional<String> authorities = clientCa == null ? Optional.empty() : Optional.of(readClientCa());
+        ClusterStatus status = invocation.clusterProbe().collect();
+        RevisionHistoryEnabler history = new RevisionHistoryEnabler(
+                new RevisionsClient(invocation.client()), new RevisionSettings(null, null, revisionAbove));
+        Optional<Plan> historyPlan = history.plan(invocation.context().name(), status, invocation::agentOf);
+        List<EtcdNodeSetup> nodes =
+                new EtcdSetupPlanner(invocation, status).plan(Optional.ofNullable(port), authorities);
+        List<EtcdNodeSetup> withoutCa =
+                nodes.stream().filter(EtcdNodeSetup::needsClientCa).toList();
+        List<EtcdNodeSetup> restarted =
+                nodes.stream().filter(node -> !node.edits().isEmpty()).toList();
+        EtcdPortOperation operation = new EtcdPortOperation(invocation);
+        Optional<EtcdPortOperation.Parameters> rollout =
+                restarted.isEmpty() ? Optional.empty() : Optional.of(operation.parameters(status, restarted));
+
+        Plan plan = accessPlan(invocation.context().name(), nodes, withoutCa);
+        plan = rollout.map(operation::plan).map(plan::followedBy).orElse(plan);
+        plan = historyPlan.map(plan::followedBy).orElse(plan);
+        ConfirmationPrompt prompt = new ConfirmationPrompt(invocation, change).showConsequences();
+        if (plan.steps().isEmpty()) {
+            invocation.info("nothing to change");
+        } else if (!(rollout.isPresent()
+                ? prompt.permitsRolling(plan, rollout.get().rolling())
+                : prompt.confirm(plan))) {
+            return ExitCode.OK;
+        }
+        for (EtcdNodeSetup node : withoutCa) {
+            node.installClientCa();
+            invocation.success(describeInstallation(node));
+        }
+        if (rollout.isPresent()) {
+            operation.execute(rollout.get());
+        }
+        if (historyPlan.isPresent()) {
+            history.enable();
+        }
+        invocation.print(EtcdStatusCommand.report(invocation));
+        return ExitCode.OK;
+    }
+
+    /** Returns only the certificates, so that a private key in the same file is never copied to a node. */
+    private String readClientCa() throws IOException {
+        List<X509Certificate> certificates = PemFiles.certificates(clientCa);
+        if (certificates.stream()
+                .anyMatch(each -> each.getBasicConstraints() < 0 && !PemFiles.isSignedByAny(each, List.of(each)))) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    clientCa + " contains a certificate that is not a CA",
+                    "specify the CA that signed the client's certificate");
+        }
+        return CertificateAuthority.text(certificates);
+    }
+
+    private static Plan accessPlan(String cluster, List<EtcdNodeSetup> nodes, List<EtcdNodeSetup> withoutCa) {
+        List<String> consequences = new ArrayList<>();
+        if (!withoutCa.isEmpty()) {
+            consequences.add("new connections to the etcd port need a certificate from the installed client CA");
+        } else if (nodes.stream().allMatch(node -> node.clientCa().isEmpty())) {
+            consequences.add(
+                    nodes.stream().allMatch(EtcdNodeSetup::requiresAuthentication)
+                            ? "etcd clients log in with a token's name and secret; Kubernetes needs --client-ca instead"
+                            : "UNSECURED: etcd clients need no token to read and change every key");
+        }
+        consequences.add(
+                "an existing recovery kit lacks these settings; replace it: raftkvctl kit create FILE --replace");
+        return new Plan(
+                "Enable the etcd API in " + cluster,
+                withoutCa.stream().map(EtcdEnableCommand::describeInstallation).toList(),
+                consequences);
+    }
+
+    private static String describeInstallation(EtcdNodeSetup node) {
+        return node.id() + ": install the client CA as " + node.caFile().path();
+    }
+}

@@ -1,0 +1,99 @@
+package io.raftkv.ctl.feature.etcd;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.node.ConfigResponse;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.host.FreePortFinder;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument;
+import io.raftkv.ctl.service.config.EtcdSettings;
+import io.raftkv.ctl.service.credentials.TlsDirectory;
+import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Selects each member's etcd settings. An omitted option keeps the cluster's current setting. */
+final class EtcdSetupPlanner {
+    static final int DEFAULT_PORT = 2379;
+
+    private final Invocation invocation;
+    private final Map<String, ConfigResponse> configs = new TreeMap<>();
+
+    /** @throws CtlException if a member is down */
+    EtcdSetupPlanner(Invocation invocation, ClusterStatus status) {
+        this.invocation = invocation;
+        for (String id :
+                RollingUpdatePlan.selectNodes(invocation.context().name(), invocation.output(), status, List.of())) {
+            NodeStatus node = status.require(id);
+            if (!node.isUp()) {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        id + " is down, so its etcd port cannot be configured",
+                        "raftkvctl node start " + id);
+            }
+            status.requireCurrentHost(id);
+            configs.put(id, invocation.agentOf(status, node).config());
+        }
+    }
+
+    List<EtcdNodeSetup> plan(Optional<Integer> port, Optional<String> requestedCa) throws IOException {
+        Optional<String> clientCa = requestedCa.or(this::currentClientCa);
+        List<EtcdNodeSetup> nodes = new ArrayList<>();
+        for (String id : configs.keySet()) {
+            nodes.add(new EtcdNodeSetup(directory(id), configs.get(id), address(id, port), clientCa));
+        }
+        nodes.forEach(EtcdNodeSetup::requireApplicable);
+        return nodes;
+    }
+
+    private Optional<String> currentClientCa() {
+        List<String> installed = configs.keySet().stream()
+                .flatMap(id -> EtcdNodeSetup.installedClientCa(directory(id), configs.get(id)).stream())
+                .distinct()
+                .toList();
+        if (installed.size() > 1 || installed.contains("")) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "the members' client CA files differ or are missing",
+                    "raftkvctl etcd enable --client-ca FILE");
+        }
+        return installed.stream().findFirst();
+    }
+
+    /** A new port listens on the HTTP port's interface, so it does not expose the node to another network. */
+    private String address(String id, Optional<Integer> port) throws IOException {
+        boolean playground = invocation.hosts().isPlayground(directory(id).node());
+        if (playground && port.isPresent() && configs.size() > 1) {
+            throw new CtlException(
+                    ExitCode.USAGE, "a playground's nodes cannot share one port", "omit --port to use free ports");
+        }
+        Optional<String> current = configs.get(id).value(EtcdSettings.ADDR);
+        String base =
+                current.or(() -> configs.get(id).value("server.http_addr")).orElseThrow();
+        if (port.isPresent()) {
+            return EtcdSettings.withPort(base, port.get());
+        }
+        if (current.isPresent()) {
+            return base;
+        }
+        return EtcdSettings.withPort(base, playground ? FreePortFinder.choose(1).get(0) : clusterPort());
+    }
+
+    private int clusterPort() {
+        return configs.values().stream()
+                .flatMap(config -> config.value(EtcdSettings.ADDR).stream())
+                .map(EtcdSettings::port)
+                .findFirst()
+                .orElse(DEFAULT_PORT);
+    }
+
+    private TlsDirectory directory(String id) {
+        return new TlsDirectory(invocation.hosts(), NodeArgument.entry(invocation.context(), id));
+    }
+}
