@@ -3,6 +3,7 @@ package io.raftkv.it.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.it.cluster.Await;
+import io.raftkv.it.cluster.Http;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
 import io.raftkv.it.cluster.TestResponse;
@@ -99,8 +100,26 @@ class FullDiskIT {
     @Test
     @Tag("release-agent")
     void shouldReclaimTheSpaceOfDeletedKeys() throws IOException {
+        startWithShortWal();
+        fillDiskAndDeleteKeys();
+    }
+
+    /** A deletion only moves the value into the history, which the leader must prune for the follower. */
+    @Test
+    @Tag("release-agent")
+    void shouldReclaimSpaceWithTheRevisionHistory() throws IOException {
+        startWithShortWal();
+        assertThat(Http.send("PUT", node.url("/admin/revisions"), null).status())
+                .isEqualTo(200);
+        fillDiskAndDeleteKeys();
+    }
+
+    private void startWithShortWal() {
         node.set("limits.memory", "256MiB").set("wal.compaction_margin", "0");
         start("32MiB");
+    }
+
+    private void fillDiskAndDeleteKeys() throws IOException {
         TestNode leader = cluster.joining("node2", node).start();
         cluster.awaitVoters(2);
         assertThat(node.post("/cluster/transfer", "{}").status()).isEqualTo(200);

@@ -1,0 +1,254 @@
+package io.raftkv.ctl.feature.revisions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.Json;
+import io.raftkv.command.FormatVersions;
+import io.raftkv.ctl.testing.CtlRun;
+import io.raftkv.ctl.testing.KillableCtl;
+import io.raftkv.ctl.testing.UnresponsiveAgentDiagnostics;
+import io.raftkv.it.cluster.Http;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Uses the revision history on three real nodes. The tests share one cluster, and each has its own keys. */
+@ExtendWith(UnresponsiveAgentDiagnostics.class)
+final class RevisionHistoryIT {
+    private static final String FALLBACK = "instead of the revision history";
+
+    @TempDir
+    private static Path home;
+
+    private static KillableCtl program;
+
+    @BeforeAll
+    static void enableHistory() throws IOException {
+        program = new KillableCtl(home, new Random(0));
+        run("playground start");
+        run("context use playground");
+        for (String command : List.of("kv get a --revision 1", "kv list --consistent", "kv watch a --previous")) {
+            assertThat(refusal(command)).contains("raftkvctl revisions enable");
+        }
+        assertThat(run("revisions enable --dry-run").out()).contains("downgrade", "secrets", "CreateIndex");
+        assertThat(run("compact --dry-run").out()).doesNotContain("revision history");
+        run("revisions enable --max-age 2h --yes");
+        assertThat(json("revisions enable --max-size 64MiB --yes")
+                        .path("max_age_ms")
+                        .asLong())
+                .isEqualTo(Duration.ofHours(2).toMillis());
+        assertThat(run("revisions enable").err()).contains("nothing to change");
+    }
+
+    @AfterAll
+    static void stop() {
+        program.ctl("playground", "stop");
+    }
+
+    @Test
+    void shouldReadOneRevisionFromEveryNodeWhileKeysChange() throws IOException {
+        put("page/a", "old");
+        put("page/b", "old");
+        long revision = put("page/c", "old");
+        String before = run("kv list page/ --values --consistent -o json").out();
+        List<String> listed = new ArrayList<>();
+        String position = "pin_revision=true";
+
+        for (String url : program.agents().values()) {
+            JsonNode page = Http.send("GET", url + "/keys?prefix=page/&values=true&limit=1&" + position, null)
+                    .json();
+            listed.add(page.at("/keys/0/key").asText() + "="
+                    + page.at("/keys/0/value").asText());
+            position = "cursor=" + page.path("next_cursor").asText();
+            run("kv delete page/b");
+            put("page/bb", "new");
+            put("page/c", "new");
+        }
+
+        assertThat(listed).containsExactly("page/a=old", "page/b=old", "page/c=old");
+        assertThat(run("kv list page/ --values -o json --revision " + revision).out())
+                .isEqualTo(before);
+        assertThat(run("kv get page/b --revision " + revision).out()).isEqualTo("old");
+    }
+
+    @Test
+    void shouldUndoWithoutARepositoryOrALocalAgent() throws IOException {
+        for (String key : List.of("changed", "deleted", "conflict", "recreated")) {
+            put("undo/" + key, "good");
+        }
+        String since = "--prefix undo/ --since " + Instant.now().plusMillis(1);
+        long first = index() + 1;
+        put("undo/changed", "bad");
+        put("undo/conflict", "bad");
+        put("undo/created", "bad");
+        run("kv delete undo/deleted");
+        run("kv delete undo/recreated");
+        String until = " --until-index " + index();
+        put("undo/conflict", "later");
+        put("undo/recreated", "later");
+        run("kv delete undo/recreated");
+        String diff = "kv diff --values -o json --prefix undo/ --since-index " + first + until;
+        String fromHistory = withoutAgent(diff).out();
+
+        CtlRun undo = withoutAgent("kv undo --yes " + since + until);
+
+        assertThat(undo.code()).as(undo.err()).isEqualTo(ExitCode.PARTIAL);
+        assertThat(undo.out()).contains("1 reverted, 1 restored, 1 deleted", "undo/conflict", "undo/recreated");
+        assertThat(json("kv list undo/ --values").path("keys"))
+                .extracting(key ->
+                        key.path("key").asText() + "=" + key.path("value").asText())
+                .containsExactly("undo/changed=good", "undo/conflict=later", "undo/deleted=good");
+        // Raising the revision empties the history, but keeps the WALs.
+        run("revisions enable --yes --revision-above " + (put("other", "1") + 1000));
+        CtlRun fromLog = run(diff);
+        assertThat(fromLog.err()).contains(FALLBACK);
+        assertThat(fromLog.out()).isEqualTo(fromHistory);
+    }
+
+    @Test
+    void shouldLeaveRemainingTtlsToTheLog() throws IOException {
+        run("kv put timed value --ttl 1h");
+        String period = " timed --since-index " + (index() + 1);
+        run("kv delete timed");
+
+        assertThat(withoutAgent("kv diff" + period).err()).contains(FALLBACK, "remaining TTL of timed");
+        assertThat(withoutAgent("kv undo --yes" + period).err()).contains(FALLBACK, "remaining TTL of timed");
+        assertThat(program.ctl("kv", "get", "timed").code()).isEqualTo(ExitCode.NOT_FOUND);
+    }
+
+    @Test
+    void shouldPurgeASecretOnAFollowerAndResumeAWatchAfterItsRestart() throws IOException {
+        String secret = "q7Zp1xLw9VbN3kTr";
+        String follower = json("status").path("leader").asText().equals("node3") ? "node2" : "node3";
+        String onFollower = " --endpoints " + program.agents().get(follower);
+        String oldRead = "kv get password --revision " + put("password", secret);
+        run("kv delete password");
+        assertThat(run(oldRead + onFollower).out()).isEqualTo(secret);
+        run("snapshot create --node " + follower);
+        assertThat(filesWith(follower, secret)).anyMatch(file -> file.endsWith(".sst"));
+
+        assertThat(run("compact --yes --node " + follower).err()).contains("revision history is emptied");
+
+        assertThat(refusal(oldRead)).contains("has been compacted");
+        String watch = "kv watch watched --once" + onFollower + " --after ";
+        long first = put("watched", "first");
+        put("watched", "second");
+        long large = put("watched", "x".repeat(65 << 10));
+        run("kv delete watched");
+        // After a restart, the watch buffer begins at the snapshot.
+        run("kv list watched" + onFollower);
+        run("snapshot create --node " + follower);
+        run("playground kill " + follower);
+        run("playground start " + follower);
+
+        assertThat(run(watch + first).out()).contains("second").doesNotContain("first");
+        assertThat(run(watch + first + " --previous").out()).contains("second  (was first)");
+        assertThat(run(watch + large + " --previous").out()).contains("delete", "previous value is too large");
+    }
+
+    @Test
+    void shouldReproduceTheHashFromABackupAndCompactRevisionsInARestore() throws IOException {
+        long old = put("restored", "old");
+
+        long saved = put("restored", "saved");
+        Path archive = home.resolve("backup.tar.gz");
+        run("backup create " + archive);
+        JsonNode manifest = jsonFile(archive, "/MANIFEST.json");
+
+        run("backup verify " + archive);
+        assertThat(jsonFile(archive, "/snapshot-\\d+/MANIFEST.json")
+                        .required("format_version")
+                        .asInt())
+                .isEqualTo(FormatVersions.HISTORY);
+        assertThat(json("backup drill " + archive).findValue("state_hash").asText())
+                .isEqualTo(manifest.required("state_hash").asText());
+        put("restored", "lost");
+        run("restore run " + archive + " --yes --confirm playground");
+
+        assertThat(run("kv get restored").out()).isEqualTo("saved");
+        assertThat(refusal("kv get restored --revision " + saved)).contains("has been compacted");
+        assertThat(refusal("kv watch restored --once --after " + old)).contains("no longer");
+        assertThat(run("kv get restored --revision " + (put("restored", "new") - 1))
+                        .out())
+                .isEqualTo("saved");
+    }
+
+    /** Returns the first file whose name ends with a pattern. */
+    private static JsonNode jsonFile(Path archive, String name) throws IOException {
+        try (InputStream tar = new GZIPInputStream(Files.newInputStream(archive))) {
+            // In a tar header, a zero byte ends the name, and there is no brace.
+            String text = new String(tar.readAllBytes(), StandardCharsets.ISO_8859_1).split(name + "\0", 2)[1];
+            return Json.mapper()
+                    .reader()
+                    .without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                    .readTree(text.substring(text.indexOf('{')));
+        }
+    }
+
+    private static List<String> filesWith(String node, String text) throws IOException {
+        List<String> found = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(home)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                if (file.toString().contains("/" + node + "/")
+                        && Files.readString(file, StandardCharsets.ISO_8859_1).contains(text)) {
+                    found.add(file.toString());
+                }
+            }
+        }
+        return found;
+    }
+
+    private static long index() throws IOException {
+
+        String url = program.agents().get("node1");
+        assertThat(Http.send("GET", url + "/keys?limit=1", null).status())
+                .as("read barrier")
+                .isEqualTo(200);
+        return Http.send("GET", url + "/admin/hash", null)
+                .json()
+                .required("index")
+                .asLong();
+    }
+
+    private static long put(String key, String value) throws IOException {
+        return Json.mapper()
+                .readTree(program.succeed("kv", "put", key, value, "-o", "json").out())
+                .required("revision")
+                .asLong();
+    }
+
+    private static CtlRun withoutAgent(String line) {
+        return new KillableCtl(home, new Random(0), home.resolve("absent")).ctl(line.split(" "));
+    }
+
+    private static String refusal(String line) {
+        CtlRun refused = program.ctl(line.split(" "));
+        assertThat(refused.code()).as("%s: %s", line, refused.err()).isEqualTo(ExitCode.REFUSED);
+        return refused.err();
+    }
+
+    private static JsonNode json(String line) throws IOException {
+        return Json.mapper().readTree(run(line + " -o json").out());
+    }
+
+    private static CtlRun run(String line) {
+        return program.succeed(line.split(" "));
+    }
+}
