@@ -566,7 +566,7 @@
                 <goals>
                   <goal>check</goal>
                 </goals>
-                <phase>process-sources</phase>
+                <phase>validate</phase>
               </execution>
             </executions>
           </plugin>
