@@ -10,12 +10,17 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
+	"go.uber.org/zap"
 )
 
-const prefix = "/registry/pods/"
+const (
+	prefix      = "/registry/pods/"
+	attemptsMax = 10
+)
 
 var (
 	endpoints = flag.String("endpoints", "", "comma-separated addresses")
@@ -24,6 +29,7 @@ var (
 	duration  = flag.Duration("duration", 5*time.Second, "duration of the overwrites")
 	pause     = flag.Duration("pause", 0, "each writer's pause after a write")
 	ctx       = context.Background()
+	failures  atomic.Int64
 )
 
 func must[T any](result T, err error) T {
@@ -64,7 +70,27 @@ func list(client *clientv3.Client) (revisions []int64) {
 	}
 }
 
-// write updates objects conditionally. Each writer has its own share, which it visits in random order.
+// update writes an object conditionally. Like an API server, it retries after a timeout, with the revision that it reads.
+func update(client *clientv3.Client, object int, content string, revisions []int64) {
+	name := key(object)
+	for attempt := 0; ; attempt++ {
+		response, err := client.Txn(ctx).If(clientv3.Compare(clientv3.ModRevision(name), "=", revisions[object])).
+			Then(clientv3.OpPut(name, content)).Else(clientv3.OpGet(name)).Commit()
+		switch {
+		case err == nil && response.Succeeded:
+			revisions[object] = response.Header.Revision
+			return
+		case attempt == attemptsMax || (err == nil && attempt == 0):
+			log.Fatalf("cannot update %s at revision %d: %v", name, revisions[object], err)
+		case err == nil:
+			revisions[object] = response.Responses[0].GetResponseRange().Kvs[0].ModRevision
+		default:
+			failures.Add(1)
+		}
+	}
+}
+
+// write updates objects. Each writer has its own share, which it visits in random order.
 func write(client *clientv3.Client, revisions []int64, isDone func(passes int) bool) []time.Duration {
 	latencies := make([][]time.Duration, *clients)
 	order := rand.Perm(*objects)
@@ -76,14 +102,8 @@ func write(client *clientv3.Client, revisions []int64, isDone func(passes int) b
 			random := rand.New(rand.NewSource(rand.Int63()))
 			share := order[writer*len(order)/len(latencies) : (writer+1)*len(order)/len(latencies)]
 			for i := 0; !isDone(i / len(share)); i++ {
-				object, start := share[i%len(share)], time.Now()
-				name := key(object)
-				response := must(client.Txn(ctx).If(clientv3.Compare(clientv3.ModRevision(name), "=", revisions[object])).
-					Then(clientv3.OpPut(name, value(random))).Else(clientv3.OpGet(name)).Commit())
-				if !response.Succeeded {
-					log.Fatalf("%s does not have revision %d", name, revisions[object])
-				}
-				revisions[object] = response.Header.Revision
+				start := time.Now()
+				update(client, share[i%len(share)], value(random), revisions)
 				latencies[writer] = append(latencies[writer], time.Since(start))
 				time.Sleep(*pause)
 			}
@@ -95,7 +115,7 @@ func write(client *clientv3.Client, revisions []int64, isDone func(passes int) b
 
 func main() {
 	flag.Parse()
-	client := must(clientv3.New(clientv3.Config{Endpoints: strings.Split(*endpoints, ",")}))
+	client := must(clientv3.New(clientv3.Config{Endpoints: strings.Split(*endpoints, ","), Logger: zap.NewNop()}))
 	switch flag.Arg(0) {
 	case "fill":
 		write(client, make([]int64, *objects), func(passes int) bool { return passes > 0 })
@@ -107,8 +127,8 @@ func main() {
 		latencies := write(client, revisions, func(int) bool { return time.Since(start) > *duration })
 		perSecond := float64(len(latencies)) / time.Since(start).Seconds()
 		slices.Sort(latencies)
-		fmt.Printf(`{"overwrites_per_second": %.0f, "p99_micros": %d}`+"\n",
-			perSecond, latencies[len(latencies)*99/100].Microseconds())
+		fmt.Printf(`{"overwrites_per_second": %.0f, "p99_micros": %d, "failures": %d}`+"\n",
+			perSecond, latencies[len(latencies)*99/100].Microseconds(), failures.Load())
 	case "list":
 		start := time.Now()
 		listed := len(list(client))
