@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Dispatches changes to watchers. New changes are read once and fanned out to all waiting watchers. A watcher that was
- * busy catches up later from its position in the watch buffer or the revision
- * history. Confined to the {@link WatchHub} thread.
+ * busy catches up later from its position in the watch buffer or the revision history. Confined to the
+ * {@link WatchHub} thread.
  */
 final class WatchDispatcher {
     static final WatchTermination REVOKED =
@@ -37,6 +37,12 @@ final class WatchDispatcher {
      * bound this.
      */
     private static final int MAX_CACHED_CHANGES = 100_000;
+
+    /**
+     * Each epoch starts at least 2^32 revisions later. A position that is this far ahead comes from a restore that was
+     * rolled back, and waiting for it would hide every change from the client.
+     */
+    private static final long FUTURE_REVISIONS_MAX = 1L << 31;
 
     private final WatchBuffer buffer;
     private final LongSupplier nanoClock;
@@ -120,8 +126,8 @@ final class WatchDispatcher {
         watcher.stage = WatcherStage.FOLLOWING;
         long newest = buffer.newest();
         watcher.position = request.after().orElse(newest);
-        boolean known = watcher.position >= oldestPosition(watcher)
-                && (watcher.position <= newest || watcher.watchSink.waitsForFutureRevision());
+        long latest = watcher.watchSink.waitsForFutureRevision() ? newest + FUTURE_REVISIONS_MAX : newest;
+        boolean known = watcher.position >= oldestPosition(watcher) && watcher.position <= latest;
         if (needsHistory(watcher) && node.historyFloor().isEmpty()) {
             end(watcher, terminationFor(RevisionErrors.notEnabled()));
         } else if (!known || (request.initial() && request.after().isEmpty())) {

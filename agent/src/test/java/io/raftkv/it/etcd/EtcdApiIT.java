@@ -126,6 +126,16 @@ final class EtcdApiIT {
         }
 
         @Test
+        void shouldNotWaitForARevisionOfARestoreThatWasRolledBack() {
+            String key = newPrefix();
+            long ofNextEpoch = client().put(key, "v") + (1L << 32);
+
+            try (var watch = client().watch(watchOf(key).setStartRevision(ofNextEpoch))) {
+                assertThat(watch.next().getCompactRevision()).isPositive();
+            }
+        }
+
+        @Test
         void shouldKeepServingWhileDrained() throws IOException {
             String key = newPrefix();
             TestNode node = CLUSTER.nodes.node(FOR_TOKENS);
