@@ -2671,6 +2671,9 @@ components:
           type: string
           description: Set only by a joining agent.
         reads: {$ref: '#/components/schemas/ReadableFormats'}
+        etcd:
+          type: string
+          description: Set only by a joining agent.
 
     ReadableFormats:
       description: The format versions that a joining agent can read.

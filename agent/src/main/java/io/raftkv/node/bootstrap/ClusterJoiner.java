@@ -2,6 +2,7 @@ package io.raftkv.node.bootstrap;
 
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.config.AgentConfig;
+import io.raftkv.config.EtcdConfig;
 import io.raftkv.disk.AtomicFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -57,7 +58,8 @@ final class ClusterJoiner {
                 context.version(),
                 null,
                 formerCluster.map(UUID::toString).orElse(null),
-                AgentFormats.READABLE);
+                AgentFormats.READABLE,
+                config.etcd().map(EtcdConfig::advertiseUrl).orElse(null));
         boolean hasInitialMembers = config.raft().initialMembers().isSet();
         context.waiting()
                 .onWaiting(

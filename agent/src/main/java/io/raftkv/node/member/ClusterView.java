@@ -179,7 +179,7 @@ public final class ClusterView {
                 .isPresent();
     }
 
-    /** Returns whether another member recently reported that it is compacting its data. */
+    /** Returns the storage status that the other members have recently reported. */
     Stream<PeerStorageStatus> peerStorage() {
         return engine.progress().keySet().stream().flatMap(peer -> recentHello(peer).map(PeerHello::storage).stream());
     }

@@ -311,7 +311,8 @@ public final class JoinProcedure {
                             request.instanceId(),
                             parseBootId(request),
                             request.version(),
-                            request.reads()),
+                            request.reads(),
+                            request.etcd()),
                     nonvoter ? MemberIntent.NONVOTER : MemberIntent.VOTER);
         }
         NodeDescription member = existing.value().node();
@@ -323,7 +324,8 @@ public final class JoinProcedure {
                         request.instanceId() != null ? request.instanceId() : member.instanceId(),
                         Math.max(member.bootId(), parseBootId(request)),
                         request.version() != null ? request.version() : member.version(),
-                        request.version() != null ? request.reads() : member.reads()),
+                        request.version() != null ? request.reads() : member.reads(),
+                        request.version() != null ? request.etcd() : member.etcd()),
                 existing.value().intent());
     }
 
@@ -348,7 +350,8 @@ public final class JoinProcedure {
                         node.instanceId(),
                         node.bootId(),
                         node.version(),
-                        node.reads()),
+                        node.reads(),
+                        node.etcd()),
                 requested.intent(),
                 requested.http());
     }

@@ -20,6 +20,7 @@ final class KubernetesIT {
 
     @Test
     void shouldServeAnApiServerThroughAFollowerUntilItsTokenIsRevoked() throws Exception {
+        assertThat(CLUSTER.ctl("etcd", "status", "-o", "name")).hasLineCount(3);
         host.shell(CLUSTER.clientExports() + "etcdctl put private 1").succeed();
         assertThat(guide.setUp()).contains("install the client CA").doesNotContain("restart");
         KubeApiServer server = new KubeApiServer(host, guide.flags(guide.followerEndpoint()));

@@ -13,6 +13,7 @@ import io.raftkv.api.SupportedFormats;
  * @param clusterId the cluster that the joining node's data belongs to; {@code null} if it has no data
  * @param nonvoter whether the node remains a nonvoter after catching up
  * @param reads the formats that the joining node can read; {@code null} if sent by version 1.0.0 or by an operator
+ * @param etcd the URL of the joining node's etcd API; {@code null} if it has none, or if sent by an operator
  */
 public record JoinRequest(
         String nodeId,
@@ -24,7 +25,8 @@ public record JoinRequest(
         String version,
         Boolean nonvoter,
         String clusterId,
-        SupportedFormats reads) {
+        SupportedFormats reads,
+        String etcd) {
     public JoinRequest(
             String nodeId,
             String addr,
@@ -35,6 +37,6 @@ public record JoinRequest(
             String version,
             Boolean nonvoter,
             String clusterId) {
-        this(nodeId, addr, http, auto, instanceId, bootId, version, nonvoter, clusterId, null);
+        this(nodeId, addr, http, auto, instanceId, bootId, version, nonvoter, clusterId, null, null);
     }
 }
