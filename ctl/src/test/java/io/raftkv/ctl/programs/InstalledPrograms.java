@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Locates the files that {@code packaging/prerequisites programs} downloads. */
-final class InstalledPrograms {
+public final class InstalledPrograms {
     private static final Path BINARIES = Path.of(
             System.getProperty("raftkv.programs", System.getProperty("user.home") + "/.cache/raftkv/programs/bin"));
 
-    static final Path KUBERNETES = Path.of(System.getProperty("user.home"), ".cache/raftkv/kubernetes/bin");
+    public static final Path KUBERNETES = Path.of(System.getProperty("user.home"), ".cache/raftkv/kubernetes/bin");
 
     private InstalledPrograms() {}
 

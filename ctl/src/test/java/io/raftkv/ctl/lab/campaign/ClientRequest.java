@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 /**
  * One request of the writer script, which writes the keys {@code app/1}, {@code app/2} and so on, once each.
  *
- * @param status the HTTP status, or 0 if there was no response
+ * @param status the HTTP status or its equivalent for the etcd API, or 0 if the outcome is unknown
  */
 record ClientRequest(boolean write, long key, long startMillis, long endMillis, int status, long revision, long epoch) {
     static ClientRequest parse(String line) {

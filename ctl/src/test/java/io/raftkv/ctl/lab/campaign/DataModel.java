@@ -20,17 +20,19 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** The writes that the cluster must contain. They are compared with the writer's reads, the watcher and the cluster. */
+/** The writes that the cluster must contain. They are compared with the writer's reads, the watchers and the cluster. */
 final class DataModel {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final Workstation workstation;
+    private final List<String> watchers;
     private final List<ClientRequest> surviving = new ArrayList<>();
     private final Set<Long> discarded = new TreeSet<>();
     private int verifiedRequests;
 
-    DataModel(Workstation workstation) {
+    DataModel(Workstation workstation, boolean withEtcdApi) {
         this.workstation = workstation;
+        this.watchers = withEtcdApi ? List.of("watcher", "etcd-informer") : List.of("watcher");
     }
 
     /** Verifies the requests since the previous call, and that the results of earlier rounds have not changed. */
@@ -56,10 +58,13 @@ final class DataModel {
         surviving.addAll(kept);
         requireState("the cluster after " + loss, stored, Long.MAX_VALUE);
         requireLinearizable(requests, kept);
-        Await.that("the watcher has received every write", TIMEOUT, () -> {
-            Set<Long> received = ClientRequest.keysIn(Files.readString(workstation.file("/root/watcher.log")));
-            return kept.stream().allMatch(write -> received.contains(write.key()));
-        });
+        for (String watcher : watchers) {
+            Await.that("the " + watcher + " has received every write", TIMEOUT, () -> {
+                Set<Long> received =
+                        ClientRequest.keysIn(Files.readString(workstation.file("/root/" + watcher + ".log")));
+                return kept.stream().allMatch(write -> received.contains(write.key()));
+            });
+        }
     }
 
     /** Checks a state that ends with the given key. A write without an acknowledgment may or may not be present. */

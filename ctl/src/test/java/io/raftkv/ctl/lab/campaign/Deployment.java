@@ -1,6 +1,8 @@
 package io.raftkv.ctl.lab.campaign;
 
 import io.raftkv.ctl.lab.Lab;
+import io.raftkv.ctl.programs.InstalledPrograms;
+import io.raftkv.tls.TestAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +18,8 @@ final class Deployment {
     static final int SIZE = 3;
     static final List<String> HOSTS = List.of("node1", "node2", "node3", "node4", "node5", "node6");
 
-    private static final List<String> SCRIPTS = List.of("writer", "lock-job", "restored-keys");
+    private static final List<String> SCRIPTS =
+            List.of("writer", "lock-job", "restored-keys", "etcd-call", "etcd-informer");
 
     private final Lab lab;
     private final Workstation workstation;
@@ -52,16 +55,34 @@ final class Deployment {
         workstation.require("raftkvctl token create app --write app/ --write locks/ --out app.token");
     }
 
-    void create() throws Exception {
+    void create(boolean withEtcdApi) throws Exception {
         createCluster();
+        if (withEtcdApi) {
+            enableEtcdApi("--write app/");
+            workstation.install(InstalledPrograms.KUBERNETES.resolve("etcdctl"));
+        }
         TimelineCheck.deleteManyKeys(workstation);
         workstation.require("raftkvctl repo init /srv/repo --name main --encrypt --key-file /etc/raftkvctl/backup.key");
         installContinuousBackup();
-        startClient("writer", "bash writer");
+        startClient("writer", withEtcdApi ? "bash writer --etcd" : "bash writer");
         startClient("watcher", "raftkvctl kv watch app/ --initial --token-file app.token");
+        if (withEtcdApi) {
+            startClient("etcd-informer", "bash etcd-informer");
+        }
         for (String name : List.of("lock1", "lock2")) {
             startClient(name, "raftkvctl lock job --ttl 15s --token-file app.token -- bash lock-job");
         }
+    }
+
+    /** Opens the etcd port as the Kubernetes guide does, and grants access to the certificate in {@code etcd-app.pem}. */
+    void enableEtcdApi(String grants) throws Exception {
+        TestAuthority clientCa = TestAuthority.named("etcd clients");
+        Files.writeString(workstation.file("/root/etcd-ca.pem"), clientCa.pem());
+        Files.writeString(
+                workstation.file("/root/etcd-app.pem"),
+                clientCa.client("etcd-app").pem());
+        workstation.require("raftkvctl etcd enable --client-ca etcd-ca.pem --yes");
+        workstation.require("raftkvctl token create etcd-app --certificate " + grants);
     }
 
     void installContinuousBackup() throws Exception {

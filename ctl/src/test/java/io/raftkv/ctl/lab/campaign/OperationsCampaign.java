@@ -19,7 +19,8 @@ final class OperationsCampaign {
     private int next;
 
     /**
-     * @param seed the first round's seed; each further round uses the next number
+     * @param seed the first round's seed; each further round uses the next number. A cluster that starts with an odd
+     *     seed also serves the etcd API
      * @param lastStart the time after which no further round starts
      */
     OperationsCampaign(long seed, List<RoundSpec> rounds, Instant lastStart) {
@@ -35,8 +36,9 @@ final class OperationsCampaign {
             Files.deleteIfExists(logs.resolve("transcript.txt"));
             try (Lab lab = Lab.upPreinstalled(Deployment.HOSTS.size())) {
                 Deployment deployment = new Deployment(lab, new Workstation(lab, logs.resolve("transcript.txt")));
-                deployment.create();
-                runUntilFailure(deployment, logs);
+                boolean withEtcdApi = (seed + next) % 2 != 0;
+                deployment.create(withEtcdApi);
+                runUntilFailure(deployment, new DataModel(deployment.workstation(), withEtcdApi), logs);
             }
         }
         System.out.printf("campaign: %d rounds passed, %d failed%n", next - failures.size(), failures.size());
@@ -45,9 +47,8 @@ final class OperationsCampaign {
         }
     }
 
-    private void runUntilFailure(Deployment deployment, Path logs) throws Exception {
+    private void runUntilFailure(Deployment deployment, DataModel model, Path logs) throws Exception {
         int first = next;
-        DataModel model = new DataModel(deployment.workstation());
         Await.that(
                 "the first backup exists",
                 Duration.ofMinutes(1),

@@ -8,6 +8,7 @@ import io.raftkv.ctl.lab.Lab;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
@@ -86,6 +87,11 @@ final class Workstation {
         List<CommandResult> drained = List.copyOf(results);
         results.clear();
         return drained;
+    }
+
+    /** Copies a local program to the workstation's PATH. */
+    void install(Path program) throws IOException {
+        Files.copy(program, file("/usr/local/bin/" + program.getFileName()), StandardCopyOption.COPY_ATTRIBUTES);
     }
 
     Path file(String absolutePath) {
