@@ -419,7 +419,7 @@ public final class Wal implements Closeable {
 
     private void requireOpen() throws WalClosedException {
         if (closed != null) {
-            throw new WalClosedException(closed.getMessage(), closed);
+            throw new WalClosedException(closed.getMessage(), closed.getCause());
         }
     }
 

@@ -84,7 +84,10 @@ class WalCrashTest {
             assertThat(wal.lastIndex()).isEqualTo(acknowledged);
             assertThatThrownBy(() -> wal.append(WalFixture.entries(1, next, next, 10)))
                     .isInstanceOf(WalClosedException.class);
-            assertThatThrownBy(() -> wal.read(1)).isInstanceOf(WalClosedException.class);
+            assertThatThrownBy(() -> wal.read(1))
+                    .isInstanceOf(WalClosedException.class)
+                    .cause()
+                    .isNotInstanceOf(WalClosedException.class);
             assertThatThrownBy(() -> wal.truncatePrefix(1)).isInstanceOf(WalClosedException.class);
             assertThatThrownBy(() -> wal.truncateSuffix(1)).isInstanceOf(WalClosedException.class);
             assertThatThrownBy(() -> wal.reset(5)).isInstanceOf(WalClosedException.class);
