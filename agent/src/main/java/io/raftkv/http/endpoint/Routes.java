@@ -83,8 +83,7 @@ public final class Routes {
 
     public static List<Route> revisions(RevisionAdminEndpoints revisions) {
         return List.of(
-                Route.of("GET", "/admin/revisions", Role.MONITOR, revisions::show)
-                        .perKey(),
+                Route.of("GET", "/admin/revisions", Role.MONITOR, revisions::show),
                 Route.of("PUT", "/admin/revisions", Role.ADMIN, revisions::enable)
                         .withBody()
                         .withExecution(EndpointExecutionMode.IN_POOL)
