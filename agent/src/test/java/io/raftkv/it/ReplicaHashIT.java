@@ -71,7 +71,8 @@ final class ReplicaHashIT {
         assertThat(third.post("/admin/snapshot", "").status()).isEqualTo(200);
         third.terminate();
         differ(third.data());
-        started(third);
+        // The node may never become ready, because replicated node events alone can trigger the next comparison.
+        third.start();
         write(100);
 
         Await.that(third.id() + " says that it differs", SOON, () -> {

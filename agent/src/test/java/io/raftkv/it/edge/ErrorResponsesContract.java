@@ -170,7 +170,10 @@ abstract class ErrorResponsesContract {
                 List.of("", "30", "-1s", "11m", "soon", "999999999999d"),
                 "type",
                 List.of("", "JSON", "html", "text/html")));
-        // Each alone: the others are missing.
+        malformed.put("revision", malformed.get("after"));
+        malformed.put("pin_revision", malformed.get("initial"));
+        malformed.put("previous_values", malformed.get("initial"));
+        // Each parameter of an incremental backup is sent without the others.
         for (String ofContinuation : List.of("parent", "cluster_id", "epoch", "after_term", "after_index")) {
             malformed.put(ofContinuation, List.of("", "-1", "x", "b-20261122T020001Z"));
         }
