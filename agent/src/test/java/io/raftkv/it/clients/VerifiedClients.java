@@ -140,8 +140,11 @@ public final class VerifiedClients implements AutoCloseable {
     public void close() {
         followers.ifPresent(WatchWorkload::close);
         holders.ifPresent(LockWorkload::close);
-        etcdHistory.ifPresent(EtcdHistoryWorkload::close);
-        etcd.ifPresent(EtcdKvClient::close);
+        // A method reference would link the etcd clients, but the tests of raftkvctl do not have gRPC.
+        if (etcd.isPresent()) {
+            etcdHistory.orElseThrow().close();
+            etcd.get().close();
+        }
         workload.close();
     }
 }
