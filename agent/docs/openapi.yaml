@@ -344,7 +344,7 @@ paths:
         - $ref: '#/components/parameters/RequestId'
       responses:
         '200':
-          description: One session if `session` is set, otherwise a page of sessions.
+          description: One session if `session` is set, otherwise a page of the sessions that the caller may see.
           headers:
             X-Request-ID: {$ref: '#/components/headers/RequestId'}
             X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
@@ -893,7 +893,7 @@ paths:
         - $ref: '#/components/parameters/RequestId'
       responses:
         '200':
-          description: One line per thread.
+          description: One line per thread. Threads that are blocked on another thread's lock come first.
           headers:
             X-Request-ID: {$ref: '#/components/headers/RequestId'}
             X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
@@ -932,6 +932,7 @@ paths:
       operationId: getRevisions
       tags: [maintenance]
       summary: Describe the revision history
+      description: The read is linearizable.
       security: [{bearer: [monitor]}]
       parameters:
         - $ref: '#/components/parameters/RequestId'
@@ -1278,7 +1279,7 @@ paths:
       parameters:
         - name: hashes
           in: query
-          description: Include the hashes of the secrets.
+          description: Include the hashes and origins of the secrets.
           schema: {type: boolean, default: false}
         - $ref: '#/components/parameters/RequestId'
       responses:
@@ -1687,7 +1688,7 @@ components:
     ValueType:
       name: type
       in: query
-      description: Return the value as `application/json`. The value is not validated.
+      description: Return the value as `application/json`, as Prometheus `http_sd` requires. The value is not validated.
       schema: {type: string, enum: [json]}
     Prefix:
       name: prefix
@@ -1853,7 +1854,7 @@ components:
       description: '`<cluster ID>/<epoch>`, once the node knows both.'
       schema: {type: string}
     Timing:
-      description: The duration of each phase, if the request took longer than `log.slow_threshold`.
+      description: The duration of each phase in milliseconds, if the request took longer than `log.slow_threshold`.
       schema: {type: string}
     ETag:
       description: The key's revision, in quotes. For a lock, this is the fencing token.
@@ -3108,7 +3109,7 @@ components:
       required: [now_millis, step, columns, rows, events, damaged]
       properties:
         now_millis: {type: integer, format: int64}
-        oldest_millis: {type: integer, format: int64}
+        oldest_millis: {type: integer, format: int64, description: The oldest recorded hour.}
         step: {type: string, enum: [minute, hour]}
         columns: {type: array, items: {type: string}}
         rows:
@@ -3161,7 +3162,7 @@ components:
       required: [name, kind, grants, superseded]
       properties:
         name: {type: string}
-        kind: {type: string, enum: [token, jwt, none]}
+        kind: {type: string, enum: [token, jwt, none], description: The kind is `none` if authentication is disabled.}
         grants: {type: array, items: {$ref: '#/components/schemas/Grant'}}
         expires_ms: {type: integer, format: int64}
         superseded:
@@ -3190,7 +3191,7 @@ components:
         since_ms:
           type: integer
           format: int64
-          description: The time at which this node began to track token use.
+          description: The time at which this node began to track token use. `last_used_ms` covers only this node.
         tokens: {type: array, items: {$ref: '#/components/schemas/Token'}}
         denied: {type: array, items: {$ref: '#/components/schemas/RevokedSubject'}}
         origins: {type: array, items: {$ref: '#/components/schemas/SecretOrigin'}}

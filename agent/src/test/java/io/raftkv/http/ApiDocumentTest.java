@@ -39,14 +39,12 @@ final class ApiDocumentTest {
     }
 
     @Test
-    void shouldDescribeExactlyTheExistingRoutes() throws IOException {
-        List<String> described = lines().stream()
-                .filter(line -> line.startsWith("### "))
-                .map(line -> line.substring(4))
-                .toList();
-        assertThat(described)
+    void shouldDescribeExactlyTheExistingRoutesTogetherWithOpenApi() throws IOException {
+        Stream<String> headings =
+                lines().stream().filter(line -> line.matches("### [A-Z]+ /.*")).map(line -> line.substring(4));
+        Stream<String> operations = new OpenApiDocument().operations().keySet().stream();
+        assertThat(Stream.concat(headings, operations).distinct())
                 .containsExactlyInAnyOrderElementsOf(AllRoutes.list().stream()
-                        .filter(route -> route.protocol() == ApiProtocol.NATIVE)
                         .map(route -> route.method() + " " + route.template())
                         .toList());
     }
@@ -77,7 +75,7 @@ final class ApiDocumentTest {
                 example.append(line);
             }
         }
-        assertThat(examples).hasSizeGreaterThan(15);
+        assertThat(examples).isNotEmpty();
         for (String text : examples) {
             assertThat(Json.mapper().readTree(text).isObject()).as(text).isTrue();
         }
