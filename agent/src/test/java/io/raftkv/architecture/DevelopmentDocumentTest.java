@@ -13,9 +13,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** A promise whose test was renamed or deleted is a promise that nothing holds. */
-class ReliabilityDocumentTest {
-    private static final Path DOCUMENT = Path.of("docs/reliability.md");
+/** Checks that every test that the development guide names exists. */
+class DevelopmentDocumentTest {
+    private static final Path DOCUMENT = Path.of("../.github/DEVELOPMENT.md");
     private static final Pattern TEST_NAME = Pattern.compile("`(\\w+(?:Test|IT|Contract))`");
 
     @Test
