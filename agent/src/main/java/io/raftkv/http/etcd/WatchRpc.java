@@ -104,7 +104,7 @@ final class WatchRpc implements GrpcStreamListener {
             throw QueryParameters.badRequest("mvcc: watcher range is empty");
         }
         long after = request.getStartRevision() == 0 ? revision : Math.max(0, request.getStartRevision()) - 1;
-        Watch watch = new Watch(assignId(request.getWatchId()), request.getProgressNotify());
+        Watch watch = new Watch(assignId(request.getWatchId()), after, request.getProgressNotify());
         inFlight.addMultiplexedWatch();
         try {
             watch.subscription = keys.watch(
@@ -154,12 +154,17 @@ final class WatchRpc implements GrpcStreamListener {
         }
     }
 
-    /** Reports a revision only after every watch has been sent all of its events up to that revision. */
+    /**
+     * Reports a revision only after every watch has been sent all of its events up to that revision. The client moves all
+     * of its watches to that revision, so it must not precede the start of any watch either.
+     */
     private synchronized boolean tryReportProgress(ToLongFunction<WatchSubscription> delivered) {
         long revision = Long.MAX_VALUE;
+        long required = progressMin;
         for (Watch watch : watches.values()) {
             revision = Math.min(revision, delivered.applyAsLong(watch.subscription));
-            if (revision < progressMin) {
+            required = Math.max(required, watch.startsAfter);
+            if (revision < required) {
                 return false;
             }
         }
@@ -241,13 +246,15 @@ final class WatchRpc implements GrpcStreamListener {
 
     private final class Watch implements WatchSink {
         private final long id;
+        private final long startsAfter;
         private final boolean wantsProgress;
         private WatchSubscription subscription;
         private boolean started;
         private boolean writing;
 
-        Watch(long id, boolean wantsProgress) {
+        Watch(long id, long startsAfter, boolean wantsProgress) {
             this.id = id;
+            this.startsAfter = startsAfter;
             this.wantsProgress = wantsProgress;
         }
 

@@ -109,6 +109,27 @@ final class EtcdApiIT {
 
     @Nested
     final class OnFollower extends OnCluster implements RpcContract {
+        /** A client that comes from a more current node would otherwise move backward, and receive events twice. */
+        @Test
+        void shouldNotReportProgressBelowTheStartOfAnyWatch() {
+            String key = newPrefix();
+            long seenElsewhere = client().put(key, "1") + 1;
+            try (var stream = client().watch(watchOf(key))) {
+                stream.exchange(progressRequest());
+                stream.exchange(create(watchOf(newPrefix()).setStartRevision(seenElsewhere + 1)));
+                stream.send(progressRequest());
+                client().range(rangeOf(key));
+
+                client().put(key, "2");
+
+                assertThat(List.of(stream.next(), stream.next()))
+                        .filteredOn(response -> response.getWatchId() == -1)
+                        .singleElement()
+                        .satisfies(progress ->
+                                assertThat(progress.getHeader().getRevision()).isGreaterThanOrEqualTo(seenElsewhere));
+            }
+        }
+
         @Test
         void shouldReportUnsupportedFeatures() {
             assertCode(
