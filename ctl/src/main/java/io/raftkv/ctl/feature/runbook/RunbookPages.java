@@ -17,17 +17,16 @@ final class RunbookPages {
             Pattern.compile("(?m)^\\| ([^|\\[]*?)(?: \\| )?\\[([\\w-]+)(?:\\.md)?]\\(\\2\\.md\\) \\|(.*)$");
 
     /** Maps the page names of earlier releases, which alerts and scripts may still use, to the current names. */
-    private static final Map<String, String> RENAMED = Map.of(
-            "unusual",
-            "anomalies",
-            "rehearse",
-            "playground",
-            "configure",
-            "config-apply",
-            "configuration",
-            "config-diff",
-            "speed",
-            "benchmark");
+    private static final Map<String, String> RENAMED = Map.ofEntries(
+            Map.entry("unusual", "anomalies"),
+            Map.entry("rehearse", "playground"),
+            Map.entry("configure", "config-apply"),
+            Map.entry("configuration", "config-apply"),
+            Map.entry("speed", "benchmark"),
+            Map.entry("config-diff", "config-apply"),
+            Map.entry("lease", "interrupted"),
+            Map.entry("leader-transfer", "restart"),
+            Map.entry("restore-keys", "undo"));
 
     private RunbookPages() {}
 

@@ -36,7 +36,11 @@ final class RunbookCommandTest {
         "unusual,anomalies",
         "Rehearse,playground",
         "runbooks/configure.md,config-apply",
-        "configuration,config-diff",
+        "configuration,config-apply",
+        "config-diff,config-apply",
+        "lease,interrupted",
+        "leader-transfer,restart",
+        "restore-keys,undo",
         "speed,benchmark"
     })
     void shouldAcceptThePageNamesOfEarlierReleases(String earlier, String current) {
@@ -45,7 +49,7 @@ final class RunbookCommandTest {
 
     @Test
     void shouldShowLinkTargets() {
-        assertThat(show("lease")).contains("(quorum-loss.md)").doesNotContain("](");
+        assertThat(show("interrupted")).contains("(quorum-loss.md)").doesNotContain("](");
     }
 
     private String show(String page) {
