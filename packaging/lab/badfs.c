@@ -1,7 +1,7 @@
-// A disk that fails, for one process: in front of the C library's calls (ld.so(8), LD_PRELOAD), for files under
-// BADFS_DIR. While the file $BADFS_TRIGGER.fsync exists, forcing fails with EIO; while .enospc exists, writing fails
-// with ENOSPC; while .short exists, only half of each buffer is written. While .slow exists, forcing takes as many
-// milliseconds longer as it says.
+// Injects disk faults into one process by intercepting C library calls (ld.so(8), LD_PRELOAD) for files under
+// BADFS_DIR. While the file $BADFS_TRIGGER.fsync exists, fsync fails with EIO; while .enospc exists, writing fails
+// with ENOSPC; while .short exists, only half of each buffer is written. While .slow exists, fsync is delayed by the
+// number of milliseconds in that file.
 // build: gcc -O2 -shared -fPIC -o badfs.so badfs.c -ldl
 #define _GNU_SOURCE
 #include <dlfcn.h>

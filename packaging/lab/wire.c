@@ -1,6 +1,6 @@
-// A cable with delay and loss, for kernels without netem: joins a network interface (packet(7)) to a new tap device,
-// and holds each frame back. Frames keep their order. Both ends carry virtio_net_hdr, so that frames with checksums
-// and segments left to the hardware pass unchanged.
+// Emulates latency and loss on kernels without netem: joins a network interface (packet(7)) to a new tap device,
+// and delays each frame. Frames keep their order. Both ends carry virtio_net_hdr, so that frames with checksum
+// and segmentation offload pass unchanged.
 // usage: wire INTERFACE TAP DELAY_MICROS JITTER_MICROS LOSS_PERCENT
 #define _GNU_SOURCE
 #include <arpa/inet.h>
@@ -86,12 +86,12 @@ static void receive(struct direction *way) {
     }
 }
 
-// Sends what is due at that time; returns when the next frame is, or INT64_MAX.
+// Sends the frames that are due. Returns the next frame's due time, or INT64_MAX.
 static int64_t send_due(struct direction *way, int64_t micros) {
     while (way->first && way->first->due_micros <= micros) {
         struct frame *frame = way->first;
         if (write(way->to, frame->bytes, frame->length) < 0) {
-            // the other side is full or down: a lost frame, as on any cable
+            // Drop the frame if the receiver is full or down.
         }
         way->first = frame->next;
         if (!way->first) way->end = &way->first;

@@ -1,4 +1,4 @@
-# Scrapes the agents, and node_exporter on the machine that makes the backups. Change the targets and the name of the cluster.
+# Scrapes the agents and the backup host's node_exporter. Change the targets and the cluster name.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s
@@ -11,10 +11,10 @@ scrape_configs:
           - 'node2:8080'
           - 'node3:8080'
         labels:
-          cluster: 'prod'         # the alerts need it: one leader in each cluster
+          cluster: 'prod'         # required: the alerts expect one leader per cluster
     metrics_path: '/metrics'
 
-  - job_name: 'node'              # for the age of backups, with --collector.textfile.directory
+  - job_name: 'node'              # backup metrics; requires --collector.textfile.directory
     static_configs:
       - targets:
           - 'backup1:9100'
@@ -26,5 +26,5 @@ alerting:
             - 'alertmanager:9093'
 
 rule_files:
-  - 'raftkv_alerts.yml'           # the eight that every on-call engineer knows
+  - 'raftkv_alerts.yml'           # the core alerts
   - 'raftkv_more_alerts.yml'

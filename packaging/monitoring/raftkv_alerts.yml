@@ -2,7 +2,7 @@ groups:
   - name: raftkv_critical
     interval: 30s
     rules:
-      # Of each cluster: no node leads, and none knows a leader. Where only the scrape of the leader fails, the others know it.
+      # Fires if no node in a cluster is the leader or reports one, so a failed scrape of the leader alone does not trigger it.
       - alert: RaftNoLeader
         expr: |
           max by (cluster, job) (raftkv_raft_is_leader) == 0

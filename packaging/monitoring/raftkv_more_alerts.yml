@@ -22,7 +22,7 @@ groups:
           description: "{{ $labels.instance }} has diverged from other members at the same log index."
           runbook: "RaftReplicaDivergence"
 
-      # A disk that fails ends the node, and only its next start can say so. A torn tail is what a power cut leaves.
+      # A node exits on a disk failure and reports it after restarting. A torn tail is normal after a power failure.
       - alert: WalErrors
         expr: |
           sum by (cluster, job, instance) (increase(raftkv_wal_errors_total{kind!="torn_tail"}[1h])) > 0
@@ -56,7 +56,7 @@ groups:
           description: "Based on growth over the last hour. Writes are rejected before that, once storage.reserve is reached."
           runbook: "DataDiskFillsIn4Hours"
 
-      # The median of what a day has taken ignores one large file, and whatever comes and goes every night.
+      # The median daily growth ignores a single large file and nightly temporary files.
       - alert: DataDiskFillsIn14Days
         expr: |
           raftkv_data_dir_free_bytes
@@ -149,7 +149,7 @@ groups:
           description: "The member cannot help commit writes until it has caught up."
           runbook: "FollowerLag"
 
-      # A follower counts each write that it hands on to the leader as refused with "not_leader".
+      # A follower counts each write that it forwards to the leader as rejected with "not_leader".
       - alert: ProposalsFailing
         expr: |
           sum by (cluster, job, instance) (rate(raftkv_raft_proposals_failed_total{reason!="not_leader"}[5m])) > 0.1
@@ -207,7 +207,7 @@ groups:
           description: "{{ $value | humanize }} requests per second are rejected: {{ $labels.reason }}."
           runbook: "AuthFailures"
 
-  # Written by raftkvctl for node_exporter; the thresholds are for a backup each day and a drill each month.
+  # raftkvctl writes these metrics for node_exporter. The thresholds assume daily backups and monthly drills.
   - name: raftkv_backup
     interval: 1m
     rules:
@@ -250,7 +250,7 @@ groups:
           description: "A backup in {{ $labels.repo }} may be corrupt: the drill failed with exit code {{ $value }}."
           runbook: "DrillFailed"
 
-      # Also when a machine is down that had backups to report.
+      # The alert also fires if a host that reported backup metrics is down.
       - alert: TextfileStale
         expr: |
           node_textfile_scrape_error{job="node"} == 1

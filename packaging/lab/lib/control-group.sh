@@ -1,4 +1,4 @@
-# Each host has a control group of its own; else every host's systemd would believe to own the machine's.
+# Each host has its own cgroup. Otherwise, every host's systemd would manage the machine's root cgroup.
 
 control_group_roots() { # one per hierarchy in version 1, a single one in version 2
     if [[ -f /sys/fs/cgroup/cgroup.controllers ]]; then
@@ -17,7 +17,7 @@ enter_control_group() { # enter_control_group HOST: moves this shell there
         group=$root/$LAB_NAME/$1
         mkdir -p "$group"
         if [[ -f $root/cpuset.cpus && -f $group/cpuset.cpus ]]; then
-            for file in cpuset.cpus cpuset.mems; do # empty in a new group, and then nothing can enter it
+            for file in cpuset.cpus cpuset.mems; do # a new cgroup accepts no processes until these are set
                 cat "$root/$file" >"$root/$LAB_NAME/$file"
                 cat "$root/$file" >"$group/$file"
             done

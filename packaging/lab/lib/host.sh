@@ -1,7 +1,7 @@
-# One host: systemd as process 1 of a container, with namespaces of its own. Needs lib/control-group.sh.
+# A host is a container with its own namespaces and systemd as PID 1. Requires lib/control-group.sh.
 
 BOOT_SECONDS_MAX=120
-REBOOT_STATUS=133 # of systemd-nspawn, when the host asked for it
+REBOOT_STATUS=133 # systemd-nspawn's exit code when the host requests a reboot
 
 start_time_of() { # start_time_of PID: in clock ticks since the machine booted
     local stat fields
@@ -51,7 +51,7 @@ boot_host() { # does not wait
     disown
 }
 
-await_host() { # until its systemd has done what it does at boot
+await_host() { # waits until systemd has finished booting
     local host=$1 pid state= end=$((SECONDS + BOOT_SECONDS_MAX))
     while ((SECONDS < end)); do
         if pid=$(first_process_of "$host") && [[ $(readlink "/proc/$pid/ns/pid") != $(readlink /proc/self/ns/pid) ]]; then
@@ -73,7 +73,7 @@ await_host() { # until its systemd has done what it does at boot
     die "$host is '$state' after $BOOT_SECONDS_MAX s"
 }
 
-end_host() { # every process of it at once
+end_host() { # kills all of the host's processes at once
     local pid
     if pid=$(first_process_of "$1"); then
         kill -9 "$pid" 2>/dev/null || true

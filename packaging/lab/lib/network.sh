@@ -1,4 +1,4 @@
-# One switch, a bridge in a namespace of its own, and a cable to each host. The machine's own network is not touched.
+# The switch is a bridge in its own namespace, with a link to each host. The machine's network is not changed.
 
 make_switch() {
     ip netns add "$SWITCH"
@@ -27,7 +27,7 @@ write_hosts_file() { # write_hosts_file HOST: atomically, because the host may b
     mv "$file.new" "$file"
 }
 
-end_delay() { # end_delay HOST: what "slow" started
+end_delay() { # end_delay HOST: removes the delay that "slow" added
     local pid_file
     pid_file=$(directory_of "$1")/wire.pid
     [[ -s $pid_file ]] || return 0

@@ -1,6 +1,6 @@
 # The root file system that all hosts of one Debian release share, made once and kept until "down --purge".
 
-# What the tests need, and nothing besides: the first of them waits for it.
+# Install only the packages that the tests need, because the first test waits for the installation.
 PACKAGES=systemd,systemd-sysv,dbus,openssh-server,openssh-client,default-jre-headless,curl,jq,iproute2,iputils-ping,cron,\
 sudo,procps,rpm,tini${LAB_PACKAGES:+,$LAB_PACKAGES}
 
@@ -20,7 +20,7 @@ make_root_file_system() { # make_root_file_system DIRECTORY SUITE
         die "mmdebstrap failed, see $log"
     }
     rm -f "$new"/etc/ssh/ssh_host_* "$new/usr/sbin/policy-rc.d"
-    # An ordinary operator with sudo, and one who may only look.
+    # Create one user with sudo and one unprivileged user.
     chroot "$new" useradd -m -s /bin/bash deploy
     chroot "$new" useradd -m -s /bin/bash guest
     echo "deploy ALL=(ALL) NOPASSWD: ALL" >"$new/etc/sudoers.d/deploy"

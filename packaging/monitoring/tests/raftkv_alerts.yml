@@ -1,10 +1,10 @@
-# For each alert: silent at first, firing while the fault lasts, over afterwards. Run: promtool test rules raftkv_alerts.yml
+# Checks that each alert fires during its fault, and not before or after. Run: promtool test rules raftkv_alerts.yml
 rule_files:
   - ../raftkv_alerts.yml
 evaluation_interval: 1m
 
 tests:
-  # No node leads from 5m to 10m.
+  # There is no leader from 5m to 10m.
   - name: RaftNoLeader
     interval: 1m
     input_series:
@@ -32,7 +32,7 @@ tests:
       - expr: count(ALERTS{alertname="RaftNoLeader",alertstate="firing"}) or vector(0)
         eval_time: 15m
         exp_samples: [{labels: '{}', value: 0}]
-  # Only the leader's own answer is missing: the others know it.
+  # Only the leader's scrape fails. The followers still report a leader.
   - name: RaftNoLeader
     interval: 1m
     input_series:
@@ -56,7 +56,7 @@ tests:
       - expr: count(ALERTS{alertname="RaftNoLeader",alertstate="firing"}) or vector(0)
         eval_time: 19m
         exp_samples: [{labels: '{}', value: 0}]
-  # No node of the cluster answers at all.
+  # No node responds.
   - name: RaftNoLeader
     interval: 1m
     input_series:
@@ -74,7 +74,7 @@ tests:
       - expr: count(ALERTS{alertname="RaftNoLeader",alertstate="firing"}) or vector(0)
         eval_time: 19m
         exp_samples: [{labels: '{}', value: 0}]
-  # 10% of the requests of node1 fail from 10m to 20m, 1% of those of node2 always.
+  # On node1, 10% of requests fail from 10m to 20m. On node2, 1% fail throughout.
   - name: HighErrorRate
     interval: 1m
     input_series:
@@ -128,7 +128,7 @@ tests:
       - expr: count(ALERTS{alertname="ServiceDown",alertstate="firing"}) or vector(0)
         eval_time: 25m
         exp_samples: [{labels: '{}', value: 0}]
-  # After fast hours, 2% of the writes take more than 100 ms, then none.
+  # After hours of low latency, 2% of writes temporarily take more than 100 ms.
   - name: HighWriteLatency
     interval: 1m
     input_series:
@@ -162,7 +162,7 @@ tests:
       - expr: count(ALERTS{alertname="HighWriteLatency",alertstate="firing"}) or vector(0)
         eval_time: 19m
         exp_samples: [{labels: '{}', value: 1}]
-  # One read in ten is served from the cache, then nine.
+  # The cache hit rate rises from 10% to 90%.
   - name: LowCacheHitRate
     interval: 1m
     input_series:

@@ -1,4 +1,4 @@
-# For each alert: silent at first, firing while the fault lasts, over afterwards. Run: promtool test rules raftkv_backup_alerts.yml
+# Checks that each alert fires during its fault, and not before or after. Run: promtool test rules raftkv_backup_alerts.yml
 rule_files:
   - ../raftkv_more_alerts.yml
 evaluation_interval: 1h
@@ -24,7 +24,7 @@ tests:
       - expr: count(ALERTS{alertname="BackupLagging",alertstate="firing"}) or vector(0)
         eval_time: 6h
         exp_samples: [{labels: '{}', value: 0}]
-  # The backup of the second day did not take place.
+  # The second day's backup was missed.
   - name: BackupTooOld
     interval: 1h
     input_series:
@@ -55,7 +55,7 @@ tests:
       - expr: count(ALERTS{alertname="DrillTooOld",alertstate="firing"}) or vector(0)
         eval_time: 870h
         exp_samples: [{labels: '{}', value: 0}]
-  # The second test restore found a damaged backup.
+  # The second drill found a corrupt backup.
   - name: DrillFailed
     interval: 1h
     input_series:

@@ -1,4 +1,4 @@
-# Alerts over days, which are tested hour by hour. Run: promtool test rules raftkv_growth_alerts.yml
+# Tests the alerts that span days, in hourly steps. Run: promtool test rules raftkv_growth_alerts.yml
 rule_files:
   - ../raftkv_more_alerts.yml
 evaluation_interval: 1h

@@ -1,4 +1,4 @@
-# For each alert: silent at first, firing while the fault lasts, over afterwards. Run: promtool test rules raftkv_more_alerts.yml
+# Checks that each alert fires during its fault, and not before or after. Run: promtool test rules raftkv_more_alerts.yml
 rule_files:
   - ../raftkv_more_alerts.yml
 evaluation_interval: 1m
@@ -38,7 +38,7 @@ tests:
       - expr: count(ALERTS{alertname="RaftReplicaDivergence",alertstate="firing"}) or vector(0)
         eval_time: 25m
         exp_samples: [{labels: '{}', value: 0}]
-  # node1 reads damage. node2 comes back from a power cut.
+  # node1 reads corrupt data. node2 restarts after a power failure.
   - name: WalErrors
     interval: 1m
     input_series:
@@ -56,7 +56,7 @@ tests:
       - expr: count(ALERTS{alertname="WalErrors",alertstate="firing"}) or vector(0)
         eval_time: 80m
         exp_samples: [{labels: '{}', value: 0}]
-  # The disk ends the node at minute 10, and it is back at minute 12.
+  # The node exits on a disk failure at minute 10, and restarts at minute 12.
   - name: WalErrors
     interval: 1m
     input_series:
@@ -72,7 +72,7 @@ tests:
       - expr: count(ALERTS{alertname="WalErrors",alertstate="firing"}) or vector(0)
         eval_time: 80m
         exp_samples: [{labels: '{}', value: 0}]
-  # Found at minute 10; the node begins anew at minute 20.
+  # The corruption is found at minute 10, and the node is rebuilt at minute 20.
   - name: SnapshotDamaged
     interval: 1m
     input_series:
@@ -88,7 +88,7 @@ tests:
       - expr: count(ALERTS{alertname="SnapshotDamaged",alertstate="firing"}) or vector(0)
         eval_time: 30m
         exp_samples: [{labels: '{}', value: 0}]
-  # One GiB a minute, until somebody makes room.
+  # Usage grows by 1 GiB per minute until disk space is freed.
   - name: DataDiskFillsIn4Hours
     interval: 1m
     input_series:
@@ -162,7 +162,7 @@ tests:
       - expr: count(ALERTS{alertname="WalFsyncSlow",alertstate="firing"}) or vector(0)
         eval_time: 75m
         exp_samples: [{labels: '{}', value: 0}]
-  # One of three voters is away. The single node of another cluster can never lose one.
+  # One of three voters is down. The other cluster has a single node, so it never tolerates a failure.
   - name: RaftQuorumAtRisk
     interval: 1m
     input_series:
@@ -271,7 +271,7 @@ tests:
       - expr: count(ALERTS{alertname="InstanceRestarting",alertstate="firing"}) or vector(0)
         eval_time: 60m
         exp_samples: [{labels: '{}', value: 0}]
-  # It ends after 14 days and one hour, and is replaced.
+  # The certificate expires in 14 days and one hour, and is replaced.
   - name: CertificateExpiresSoon
     interval: 1m
     input_series:
@@ -302,7 +302,7 @@ tests:
       - expr: count(ALERTS{alertname="CertificateExpiresSoon",alertstate="firing"}) or vector(0)
         eval_time: 90m
         exp_samples: [{labels: '{}', value: 1}]
-  # It ends after 14 days and one hour, and is rotated; nobody uses a token on node2.
+  # The token expires in 14 days and one hour, and is rotated. No client uses a token on node2.
   - name: TokenExpiresSoon
     interval: 1m
     input_series:
@@ -350,7 +350,7 @@ tests:
       - expr: count(ALERTS{alertname="TextfileStale",alertstate="firing"}) or vector(0)
         eval_time: 35m
         exp_samples: [{labels: '{}', value: 0}]
-  # The machine that makes the backups is down from 10m to 30m, and so is one that has none to report.
+  # The backup host is down from 10m to 30m, as is a host without backup metrics.
   - name: TextfileStale
     interval: 1m
     input_series:
