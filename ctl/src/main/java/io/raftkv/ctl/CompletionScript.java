@@ -12,7 +12,7 @@ enum CompletionScript {
         # bash completion for raftkvctl. Printed by: raftkvctl completion bash
         _raftkvctl() {
             local word words=() typed kind= place
-            # bash makes three words of --context=prod; without the middle one they mean the same
+            # Bash splits --context=prod into three words. Dropping the "=" keeps the meaning.
             for word in "${COMP_WORDS[@]:1:COMP_CWORD}"; do
                 [[ $word == = ]] || words+=("$word")
             done

@@ -186,7 +186,7 @@ final class AgentChecks {
                         "the node behaves as it did in version 1.1, but an upgrade or a new node will"
                                 + " reject this setting",
                         "correct the setting on the node's host, then: raftkvctl node restart " + id,
-                        "config-diff")));
+                        "config-apply")));
     }
 
     private static String formatSeconds(double seconds) {

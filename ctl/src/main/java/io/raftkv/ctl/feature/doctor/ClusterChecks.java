@@ -297,7 +297,7 @@ final class ClusterChecks {
                             + differences.stream().map(SettingDifference::key).collect(Collectors.joining(", ")),
                     "the cluster behaves differently depending on which node is the leader",
                     alignmentRemedy(differences),
-                    "config-diff"));
+                    "config-apply"));
         }
         return findings;
     }
