@@ -21,7 +21,8 @@ import java.util.function.Supplier;
  *
  * <p>A batch is sent when it is full, when its oldest command has waited for {@code batchWaitTime}, or when no other
  * batch is in flight, whichever comes first. A single client therefore never waits, while many clients fill batches
- * naturally. A second batch that is as large as the first is also sent immediately, so that disk and CPU work overlap.
+ * naturally. A batch that is as large as its predecessor is also sent immediately, so that their round trips and disk
+ * writes overlap without making the batches smaller.
  *
  * <p>Clients that receive their responses together send their next commands at about the same time. After a large
  * batch, the next batch therefore lingers for a fraction of the last round. Otherwise the fastest client's command
@@ -38,8 +39,8 @@ public final class Proposer implements AutoCloseable {
     /** The next batch waits for returning clients for the last round's duration divided by this value. */
     private static final int LINGER_DIVISOR = 4;
 
-    /** Minimum size for sending a second batch early. A few clients are faster in a single batch. */
-    private static final int SECOND_BATCH_MIN = 4;
+    /** With this many entries in flight, a batch waits until it is full or {@code batchWaitTime} has passed. */
+    static final int PIPELINE_DEPTH = 4;
     /** A batch ends once its commands may load this much stored data, which every replica holds in memory at once. */
     private static final long LOADED_BYTES_MAX = 8L << 20;
 
@@ -267,7 +268,7 @@ public final class Proposer implements AutoCloseable {
         return isFull()
                 || remainingNanos() <= 0
                 || (inFlight == 0 && queue.size() * 2 >= lastSize)
-                || (inFlight == 1 && queue.size() >= Math.max(lastSize, SECOND_BATCH_MIN));
+                || (inFlight < PIPELINE_DEPTH && queue.size() >= lastSize);
     }
 
     private boolean isFull() {

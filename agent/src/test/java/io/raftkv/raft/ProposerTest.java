@@ -113,20 +113,15 @@ final class ProposerTest {
     }
 
     @Test
-    void shouldBatchCommandsWhileEntryIsInFlight() {
+    void shouldBatchCommandsOnceThePipelineIsFull() {
         proposer = proposer(new ProposerOptions(true, 100, 1 << 20, NEVER, 1000));
-        List<CompletableFuture<CommandResult>> results = new ArrayList<>();
-        results.add(proposer.submit(put("first")));
-        engine.awaitGroups(1);
-        for (int i = 0; i < 3; i++) {
-            results.add(proposer.submit(put("key" + i)));
-        }
-        engine.apply(0);
-        engine.awaitGroups(2);
-        engine.apply(1);
+        fillPipeline();
+        submit(3);
 
-        results.forEach(Await::result);
-        assertThat(engine.groupSizes()).containsExactly(1, 3);
+        engine.apply(0);
+
+        engine.awaitGroups(5);
+        assertThat(engine.groupSizes()).containsExactly(1, 1, 1, 1, 3);
     }
 
     @Test
@@ -139,12 +134,7 @@ final class ProposerTest {
         assertThat(proposer.proposeDue()).isFalse();
         submit(1);
         assertThat(proposer.proposeDue()).isTrue();
-
-        submit(20);
-        assertThat(proposer.proposeDue()).as("a third one").isFalse();
-        engine.apply(0);
-        assertThat(proposer.proposeDue()).isTrue();
-        assertThat(engine.groupSizes()).containsExactly(8, 8, 20);
+        assertThat(engine.groupSizes()).containsExactly(8, 8);
     }
 
     @Test
@@ -180,12 +170,11 @@ final class ProposerTest {
     @Test
     void shouldSendWhenBatchWaitTimeElapses() {
         proposer = proposer(new ProposerOptions(true, 100, 1 << 20, Duration.ofMillis(5), 1000));
-        proposer.submit(put("first"));
-        engine.awaitGroups(1);
+        fillPipeline();
 
-        proposer.submit(put("second"));
+        proposer.submit(put("waiting"));
 
-        engine.awaitGroups(2);
+        engine.awaitGroups(Proposer.PIPELINE_DEPTH + 1);
     }
 
     @Test
@@ -228,8 +217,7 @@ final class ProposerTest {
     @Test
     void shouldRejectAsOverloadedWhenQueueIsFull() {
         proposer = proposer(new ProposerOptions(true, 100, 1 << 20, NEVER, 3));
-        proposer.submit(put("first"));
-        engine.awaitGroups(1);
+        fillPipeline();
         IntStream.range(0, 3).forEach(i -> proposer.submit(put("key" + i)));
 
         Throwable refusal = Await.failure(proposer.submit(put("too many")));
@@ -268,8 +256,7 @@ final class ProposerTest {
     @Test
     void shouldRejectQueuedCommandsOnClose() {
         proposer = proposer(new ProposerOptions(true, 100, 1 << 20, NEVER, 1000));
-        CompletableFuture<CommandResult> underWay = proposer.submit(put("under way"));
-        engine.awaitGroups(1);
+        CompletableFuture<CommandResult> inFlight = fillPipeline().get(0);
         CompletableFuture<CommandResult> waiting = proposer.submit(put("waiting"));
 
         proposer.close();
@@ -279,7 +266,7 @@ final class ProposerTest {
         assertThat(((ProposalRejectedException) Await.failure(proposer.submit(put("late")))).reason())
                 .isEqualTo(ProposalRejectionReason.STOPPED);
         engine.apply(0);
-        Await.result(underWay);
+        Await.result(inFlight);
     }
 
     private Proposer proposer(ProposerOptions options) {
@@ -295,6 +282,15 @@ final class ProposerTest {
                 () -> ClockReading.NONE,
                 nanos,
                 () -> {});
+    }
+
+    private List<CompletableFuture<CommandResult>> fillPipeline() {
+        List<CompletableFuture<CommandResult>> results = new ArrayList<>();
+        for (int entries = 1; entries <= Proposer.PIPELINE_DEPTH; entries++) {
+            results.add(proposer.submit(put("in flight")));
+            engine.awaitGroups(entries);
+        }
+        return results;
     }
 
     private void submit(int commands) {
