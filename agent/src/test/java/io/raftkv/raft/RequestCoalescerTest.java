@@ -3,14 +3,17 @@ package io.raftkv.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class RequestCoalescerTest {
     private final List<CompletableFuture<Integer>> rounds = new CopyOnWriteArrayList<>();
+    private final AtomicLong nanos = new AtomicLong();
     private final RequestCoalescer<Integer> shared = new RequestCoalescer<>(this::begin, 100);
 
     private CompletableFuture<Integer> begin() {
@@ -80,9 +83,11 @@ final class RequestCoalescerTest {
 
     @Test
     void shouldNotBlockLaterCallersOnStuckRound() {
-        RequestCoalescer<Integer> impatient = new RequestCoalescer<>(this::begin, 100, Duration.ofMillis(20), 8);
+        RequestCoalescer<Integer> impatient =
+                new RequestCoalescer<>(this::begin, 100, Duration.ofMillis(20), 8, nanos::get);
         CompletableFuture<Integer> stuck = impatient.join();
         CompletableFuture<Integer> late = impatient.join();
+        nanos.addAndGet(Duration.ofMillis(20).toNanos());
 
         Await.until("a second round begins", () -> rounds.size() == 2);
         assertThat(late).isNotDone();
@@ -97,8 +102,27 @@ final class RequestCoalescerTest {
     }
 
     @Test
+    void shouldPipelineALimitedNumberOfRoundsAtIntervals() {
+        RequestCoalescer<Integer> pipelined =
+                new RequestCoalescer<>(this::begin, 100, Duration.ofHours(1), 8, nanos::get);
+        List<CompletableFuture<Integer>> callers = new ArrayList<>();
+        for (int i = 0; i < 10; i++) {
+            callers.add(pipelined.join());
+            nanos.addAndGet(RequestCoalescer.PIPELINE_INTERVAL_NANOS / 2);
+        }
+        assertThat(rounds).hasSize(RequestCoalescer.PIPELINE_DEPTH);
+
+        for (int round = 0; round < rounds.size(); round++) {
+            rounds.get(round).complete(round);
+        }
+
+        assertThat(callers).map(caller -> caller.getNow(-1)).containsExactly(0, 1, 1, 2, 2, 3, 3, 4, 4, 4);
+    }
+
+    @Test
     void shouldLimitConcurrentRounds() {
-        RequestCoalescer<Integer> impatient = new RequestCoalescer<>(this::begin, 100, Duration.ofMillis(1), 2);
+        RequestCoalescer<Integer> impatient =
+                new RequestCoalescer<>(this::begin, 100, Duration.ofMillis(1), 2, System::nanoTime);
         impatient.join();
         impatient.join();
         Await.until("a second round begins", () -> rounds.size() == 2);

@@ -72,7 +72,9 @@ public final class JraftEngine implements RaftEngine {
     /** A round sent to a dead leader ends only when it times out, and the new leader may respond much sooner. */
     private static final Duration READ_ROUND_OVERLAP_DELAY = Duration.ofMillis(250);
 
-    private static final int READ_ROUNDS_MAX = 8;
+    /** Allows a full pipeline, and then one round per overlap delay until the first round times out. */
+    private static final int READ_ROUNDS_MAX = 12;
+
     private static final Duration READ_ROUND_TIMEOUT = Duration.ofSeconds(2);
     /** Disables the engine's timeout, whose timer thread would permanently wake every millisecond. */
     private static final int NO_ENGINE_TIMEOUT = -1;
@@ -99,8 +101,8 @@ public final class JraftEngine implements RaftEngine {
     private final JraftLogStorage log;
     private final SnapshotSaver saver;
     private final JraftStateMachine stateMachine;
-    private final RequestCoalescer<Long> readRounds =
-            new RequestCoalescer<>(this::readRound, READERS_WAITING_MAX, READ_ROUND_OVERLAP_DELAY, READ_ROUNDS_MAX);
+    private final RequestCoalescer<Long> readRounds = new RequestCoalescer<>(
+            this::readRound, READERS_WAITING_MAX, READ_ROUND_OVERLAP_DELAY, READ_ROUNDS_MAX, System::nanoTime);
     private final RequestCoalescer<SnapshotManifest> snapshotRounds =
             new RequestCoalescer<>(this::snapshotRound, SNAPSHOT_CALLERS_WAITING_MAX);
 
