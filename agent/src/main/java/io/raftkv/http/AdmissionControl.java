@@ -35,7 +35,6 @@ public final class AdmissionControl {
         Request request = exchange.request();
         if (exchange.route().mayWait(exchange.target().query())) {
             inFlight.park(exchange);
-            exchange.connection().shrink();
         }
         // The forwarding node has already counted this request. Here, all of its clients would share one rate limit.
         if (mark.isVerifiedIn(request.getHeaders())) {

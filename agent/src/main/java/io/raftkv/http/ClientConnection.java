@@ -44,13 +44,6 @@ public final class ClientConnection {
         return stream == null ? Optional.empty() : stream.certificateName();
     }
 
-    /** Frees memory that a connection does not need while its only request waits. */
-    void shrink() {
-        if (stream == null) {
-            http().disableHeaderCache();
-        }
-    }
-
     /** Runs a task on the connection's thread. */
     void execute(Runnable task) {
         if (stream == null) {

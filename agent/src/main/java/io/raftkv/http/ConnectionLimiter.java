@@ -153,9 +153,6 @@ public final class ConnectionLimiter implements Connection.Listener {
     public void onOpened(Connection connection) {
         if (connection instanceof RawTargetConnection http) {
             open.add(http);
-            if (count() > max) {
-                http.disableHeaderCache();
-            }
         }
     }
 

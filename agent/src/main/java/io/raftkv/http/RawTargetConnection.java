@@ -49,14 +49,6 @@ public final class RawTargetConnection extends HttpConnection {
         return socket;
     }
 
-    /**
-     * Disables Jetty's header cache, which takes 100 KiB per connection from its second request on. At most
-     * {@code limits.max_connections} connections may have one. Must not be called while a request is being parsed.
-     */
-    void disableHeaderCache() {
-        getParser().setHeaderCacheSize(0);
-    }
-
     /** Returns the current request's target exactly as sent. */
     public String target() {
         return target;
@@ -98,8 +90,8 @@ public final class RawTargetConnection extends HttpConnection {
     protected HttpParser newHttpParser(HttpCompliance compliance) {
         HttpParser parser =
                 new ChunkWatchingParser(requestHandler, getHttpConfiguration().getRequestHeaderSize(), compliance);
-        parser.setHeaderCacheSize(getHttpConfiguration().getHeaderCacheSize());
-        parser.setHeaderCacheCaseSensitive(getHttpConfiguration().isHeaderCacheCaseSensitive());
+        // Jetty's header cache takes 100 KiB per connection, is no faster than parsing, and ignores the case of tokens.
+        parser.setHeaderCacheSize(0);
         return parser;
     }
 

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -182,6 +183,18 @@ final class AccessControlTest {
             assertThat(client.answer(false).status()).isEqualTo(401);
         }
         assertThat(SERVER.kv.writes).isEqualTo(before);
+    }
+
+    @Test
+    void shouldCompareTokensCaseSensitivelyOnAReusedConnection() throws IOException {
+        String header = SERVER.tokens.issue(Grant.of(Role.READ));
+        try (RawClient client = SERVER.client()) {
+            assertThat(client.get("/keys", header).status()).isEqualTo(200);
+            assertThat(client.get("/keys", header).status()).isEqualTo(200);
+
+            assertThat(client.get("/keys", header.toUpperCase(Locale.ROOT)).status())
+                    .isEqualTo(401);
+        }
     }
 
     @Test
