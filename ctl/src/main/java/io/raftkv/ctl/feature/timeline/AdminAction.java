@@ -45,6 +45,9 @@ final class AdminAction {
     private static final Map<String, String> REQUESTS = Map.ofEntries(
             Map.entry(BACKUP, "backup"),
             Map.entry("POST /admin/snapshot", "snapshot"),
+            Map.entry("POST /admin/compact", "compact"),
+            Map.entry("PUT /admin/consul", "consul enable"),
+            Map.entry("PUT /admin/revisions", "revisions enable"),
             Map.entry(TRANSFER, "leader transfer"),
             Map.entry(DRAIN, "drain"),
             Map.entry("POST /admin/undrain", "undrain"),

@@ -265,6 +265,17 @@ final class TimelineBuilderTest {
     }
 
     @Test
+    void shouldNameTheCommandsBehindAnotherAdministratorsRequests() {
+        timelineFixture
+                .request("03:00", "bob@ops2", null, "PUT /admin/consul", 200)
+                .request("04:00", "bob@ops2", null, "PUT /admin/revisions", 200)
+                .request("05:00", "bob@ops2", null, "POST /admin/compact", 200);
+
+        assertThat(String.join("\n", timelineFixture.reported()))
+                .containsSubsequence(": consul enable", ": revisions enable", ": compact");
+    }
+
+    @Test
     void shouldNotDescribeTheContentsOfAnUnreadAuditLog() {
         timelineFixture
                 .ordinaryLoad()
