@@ -1,7 +1,7 @@
-# Clusters of etcd and of raftkv-agent on loopback, in one temporary directory that is removed at the end. Sourced by the
-# scripts beside it, which set $here. Members are called etcd1, agent1 and so on; $pids holds their processes.
-# After "use closed" all functions mean a second pair of clusters, closed-etcd1 and closed-agent1 and so on, with TLS for
-# clients and members, and with tokens. After "use baseline" they mean a cluster of the build in $baseline_dist.
+# Starts etcd and RaftKV clusters on loopback, in a temporary directory that is removed on exit. The benchmarks source this
+# file after setting $here. Members are named etcd1, agent1 and so on, and $pids maps these names to process IDs.
+# "use secured" selects a second pair of clusters with TLS and tokens, and "use baseline" a cluster of the build in
+# $baseline_dist. With $all_secured, every cluster has TLS and tokens.
 # shellcheck shell=bash
 agent=$here/../../agent/target/dist/bin/raftkv-agent
 ctl=$here/../../ctl/target/dist/bin/raftkvctl
@@ -13,6 +13,8 @@ install_package() { # PACKAGE
 require() { command -v "$1" >/dev/null || install_package "$2"; } # COMMAND PACKAGE
 # shellcheck source=etcd.sh
 . "$here/etcd.sh"
+# shellcheck source=cpu-quota.sh
+. "$here/cpu-quota.sh"
 require curl curl
 require jq jq
 require cc gcc
@@ -33,6 +35,7 @@ clean_up() {
     kill -KILL "${pids[@]}" || true
     stop_all
     rm -rf "$work"
+    remove_cpu_quotas
 }
 trap 'clean_up 2>/dev/null' EXIT
 trap 'trap "" INT TERM; exit 130' INT TERM
@@ -41,23 +44,24 @@ await() { # WHAT COMMAND...: until the command succeeds, for at most a minute
     local what=$1 deadline=$((SECONDS + 60))
     shift
     until "$@" >/dev/null 2>&1; do
-        [ $SECONDS -lt $deadline ] || { echo "waited in vain for $what; see the end of its log:" >&2; tail -n 5 "$work"/*.log >&2; exit 1; }
+        [ $SECONDS -lt $deadline ] || { echo "timed out waiting for $what; the logs end with:" >&2; tail -n 5 "$work"/*.log >&2; exit 1; }
         sleep 0.1
     done
 }
 
 ca=$work/ca/bench/ca.pem
 
-use() { # open|closed|baseline
+use() { # default|secured|baseline
+    scheme=http${all_secured:+s}
     case $1 in
-        closed) side=closed- scheme=https port_offset=100 ;;
-        baseline) side=baseline- scheme=http port_offset=200 ;;
-        *) side='' scheme=http port_offset=0 ;;
+        secured) side=secured- scheme=https port_offset=100 ;;
+        baseline) side=baseline- port_offset=200 ;;
+        *) side='' port_offset=0 ;;
     esac
 }
-use open
+use default
 
-use_cluster() { # [closed-|baseline-]agent|etcd: also sets $system to agent or etcd
+use_cluster() { # [secured-|baseline-]agent|etcd: also sets $system to agent or etcd
     system=${1#*-}
     use "${1%-*}"
 }
@@ -76,27 +80,27 @@ ask() { if [ "$scheme" = https ]; then curl -sf --cacert "$ca" "$@"; else curl -
 
 operate() { "$ctl" --config "$work/contexts.yaml" --context bench --quiet "$@" >/dev/null; }
 
-# What closed clusters need before they start. Both systems get the same certificates.
+# Must run before a secured cluster starts. Both systems use the same certificates.
 make_credentials() { # COUNT
     local node nodes=()
     [ -x "$ctl" ] || { echo "no $ctl: build it first with mvn -DskipTests package" >&2; exit 1; }
-    for ((node = 1; node <= $1; node++)); do nodes+=(--node "id=node$node,http=$(use closed && agent_url "$node")"); done
+    for ((node = 1; node <= $1; node++)); do nodes+=(--node "id=node$node,http=$(use secured && agent_url "$node")"); done
     operate context add bench "${nodes[@]}"
     operate tls init
     for ((node = 1; node <= $1; node++)); do operate tls add "node$node" --out "$work/node$node.pem"; done
     head -c 48 /dev/urandom | base64 >"$work/secret"
-    echo 'auth: {enabled: true}' >"$work/closed.yaml"
-    RAFTKV_JWT_SECRET_FILE=$work/secret "$agent" token operator --role admin --config "$work/closed.yaml" >"$work/admin.token"
+    echo 'auth: {enabled: true}' >"$work/secured.yaml"
+    RAFTKV_JWT_SECRET_FILE=$work/secret "$agent" token operator --role admin --config "$work/secured.yaml" >"$work/admin.token"
 }
 
-administer() { operate --ca "$ca" --token-file "$work/admin.token" "$@"; }
+administer() { "$ctl" --endpoints "$(agent_url 1)" --ca "$ca" --token-file "$work/admin.token" --quiet "$@" >/dev/null; }
 
 start_etcd() { # NODE COUNT
     local peers='' node name=${side}etcd$1 own=$work/node$1.pem tls=()
     for ((node = 1; node <= $2; node++)); do peers+="${peers:+,}m$node=$(peer_url "$node")"; done
     [ "$scheme" = http ] || tls=(--cert-file "$own" --key-file "$own" --peer-cert-file "$own" --peer-key-file "$own"
-        --peer-trusted-ca-file "$ca" --peer-client-cert-auth)
-    etcd --name "m$1" --data-dir "$work/$name" --listen-client-urls "$(etcd_url "$1")" --advertise-client-urls "$(etcd_url "$1")" \
+        --peer-trusted-ca-file "$ca" --peer-client-cert-auth --auth-token-ttl 86400)
+    exec_member "$name" etcd --name "m$1" --data-dir "$work/$name" --listen-client-urls "$(etcd_url "$1")" --advertise-client-urls "$(etcd_url "$1")" \
         --listen-peer-urls "$scheme://127.0.0.1:$(peer_port "$1")" \
         --initial-advertise-peer-urls "$(peer_url "$1")" --initial-cluster "$peers" \
         --logger zap --log-level error "${tls[@]}" >>"$work/$name.log" 2>&1 &
@@ -119,9 +123,10 @@ start_etcd_cluster() { # COUNT
     for ((node = 1; node <= $1; node++)); do start_etcd "$node" "$1"; done
     for ((node = 1; node <= $1; node++)); do await "${side}etcd $node" etcd_healthy "$node"; done
     await "a leader of ${side}etcd" etcd_leader "$1"
+    [ "$scheme" = http ] || make_etcd_token
 }
 
-# Switches authentication on, and gets the token of a user who may write the keys of kv-load: from "k" up to "l".
+# Enables authentication, and saves the token of a user who may write kv-load's keys, which start with "k".
 make_etcd_token() {
     local path body
     while read -r path body; do
@@ -136,7 +141,7 @@ user/grant {"user":"load","role":"load"}
 enable {}
 authenticate {"name":"load","password":"load"}
 END
-    jq -r .token "$work/answer" >"$work/etcd.token"
+    jq -r .token "$work/answer" >"$work/${side}etcd.token"
 }
 
 start_agent() { # NODE COUNT; with a COUNT of 1, each NODE is on its own
@@ -144,7 +149,7 @@ start_agent() { # NODE COUNT; with a COUNT of 1, each NODE is on its own
     [ "$side" != baseline- ] || launcher=${baseline_dist:?}/bin/raftkv-agent
     if [ "$1" = 1 ] || [ "$2" = 1 ]; then bootstrap=true; else join=$(agent_url 1); fi
     if [ "$scheme" = https ]; then
-        options=(--config "$work/closed.yaml")
+        options=(--config "$work/secured.yaml")
         variables=("RAFTKV_JWT_SECRET_FILE=$work/secret" RAFTKV_RAFT__TLS__PEER_NAME=member.raftkv)
         for section in RAFTKV_TLS RAFTKV_RAFT__TLS; do
             variables+=("${section}__ENABLED=true" "${section}__CA=$ca" "${section}__"{CERTIFICATE,KEY}"=$work/node$1.pem")
@@ -156,7 +161,7 @@ start_agent() { # NODE COUNT; with a COUNT of 1, each NODE is on its own
         RAFTKV_RAFT__RAFT_ADDR=127.0.0.1:$(raft_port "$1") RAFTKV_RAFT__ADVERTISE_ADDR=127.0.0.1:$(advertised "$(raft_port "$1")") \
         RAFTKV_SERVER__ADVERTISE_HTTP=$scheme://127.0.0.1:$(advertised "$(http_port "$1")") \
         RAFTKV_RAFT__BOOTSTRAP=$bootstrap RAFTKV_RAFT__JOIN_ADDR=$join RAFTKV_LIMITS__MEMORY=${agent_memory:-1GiB} \
-        RAFTKV_STORAGE__RESERVE=64MiB env "${variables[@]}" "$launcher" "${options[@]}" >>"$work/$name.log" 2>&1 &
+        RAFTKV_STORAGE__RESERVE=64MiB exec_member "$name" env "${variables[@]}" "$launcher" "${options[@]}" >>"$work/$name.log" 2>&1 &
     pids[$name]=$!
 }
 
@@ -174,7 +179,7 @@ agent_leader() { # COUNT
     return 1
 }
 
-# A closed cluster gets a token that may write the keys of kv-load.
+# A secured cluster gets a token that may write the keys of kv-load.
 start_agent_cluster() { # COUNT
     local node
     start_agent 1 "$1"
@@ -182,7 +187,7 @@ start_agent_cluster() { # COUNT
     for ((node = 2; node <= $1; node++)); do start_agent "$node" "$1"; done
     await "$1 voters" agents_voting "$1"
     for ((node = 1; node <= $1; node++)); do await "${side}agent $node" agent_healthy "$node"; done
-    [ "$scheme" = http ] || administer token create load --write k --out "$work/agent.token"
+    [ "$scheme" = http ] || administer token create load --write k --out "$work/${side}agent.token"
 }
 
 compile() { # PROGRAM [SOURCE...]: from PROGRAM.c beside this file, into $work
@@ -221,9 +226,8 @@ load_member() { # TARGET NODE OPTIONS...: kv-load with what that cluster asks fo
     if [ "$target" = http ]; then system=agent port=$(http_port "$2"); else port=$(etcd_port "$2"); fi
     shift 2
     for pid in $(pids_of $system); do options+=(--pid "$pid"); done
-    [ "$scheme" = http ] || options+=(--ca "$ca")
-    [ "$scheme" = http ] || [ ! -e "$work/$system.token" ] || options+=(--token-file "$work/$system.token")
+    [ "$scheme" = http ] || options+=(--ca "$ca" --token-file "$work/$side$system.token")
     "$here/kv-load" --target "$target" --port "$port" "${options[@]}" "$@"
 }
 
-print_load_average() { awk '{ printf "load average at the end: %s on %d processors\n", $1, n }' n="$(nproc)" /proc/loadavg; }
+print_load_average() { awk '{ printf "load average at the end: %s on %d CPUs\n", $1, n }' n="$(nproc)" /proc/loadavg; }
