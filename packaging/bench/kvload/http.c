@@ -152,7 +152,8 @@ bool http_receive(struct connection *connection) {
     struct client *client = connection->clients;
     bool ok = (status >= 200 && status < 300) || (status == 404 && !client->is_put);
     if (!ok) {
-        note_error(in->bytes, end);
+        size_t skipped = body_length ? head_length : 0; // The body names the error code.
+        note_error(in->bytes + skipped, end - skipped);
     }
     bool found = status != 404 && body_length >= (size_t)settings.value_bytes;
     memmove(in->bytes, in->bytes + end, in->length - end);
