@@ -216,6 +216,7 @@ paths:
       operationId: listChanges
       tags: [keys]
       summary: List the changes in the revision history
+      description: Without `after`, the list is complete for the log entries after `oldest.index`.
       security: [{bearer: [read]}]
       parameters:
         - $ref: '#/components/parameters/Prefix'
@@ -344,7 +345,7 @@ paths:
         - $ref: '#/components/parameters/RequestId'
       responses:
         '200':
-          description: One session if `session` is set, otherwise a page of the sessions that the caller may see.
+          description: One session if `session` is set, otherwise a page of the sessions that the caller may see, ordered by ID.
           headers:
             X-Request-ID: {$ref: '#/components/headers/RequestId'}
             X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
@@ -453,7 +454,7 @@ paths:
         - $ref: '#/components/parameters/RequestId'
       responses:
         '200':
-          description: The leader, and the responding node's state.
+          description: The leader, and the responding node's state. The request needs no quorum.
           headers:
             X-Request-ID: {$ref: '#/components/headers/RequestId'}
             X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
@@ -692,6 +693,7 @@ paths:
       operationId: deleteRecord
       tags: [cluster]
       summary: Delete a record
+      description: Succeeds even if the record does not exist.
       security: [{bearer: [admin]}]
       parameters:
         - name: name
@@ -820,7 +822,7 @@ paths:
         - $ref: '#/components/parameters/RequestId'
       responses:
         '200':
-          description: This node's statistics.
+          description: This node's statistics, including those of disabled features.
           headers:
             X-Request-ID: {$ref: '#/components/headers/RequestId'}
             X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
@@ -932,7 +934,7 @@ paths:
       operationId: getRevisions
       tags: [maintenance]
       summary: Describe the revision history
-      description: The read is linearizable.
+      description: The read is linearizable. While the history is disabled, the response has only `enabled` and `revision`.
       security: [{bearer: [monitor]}]
       parameters:
         - $ref: '#/components/parameters/RequestId'
@@ -1053,6 +1055,7 @@ paths:
       operationId: getStateHash
       tags: [maintenance]
       summary: Show the state hash
+      description: Use the hash to compare replicas at the same index.
       security: [{bearer: [backup]}]
       parameters:
         - $ref: '#/components/parameters/RequestId'
@@ -1112,6 +1115,7 @@ paths:
       operationId: deleteBackupPosition
       tags: [maintenance]
       summary: Delete a repository's position
+      description: Succeeds even if the repository has no position.
       security: [{bearer: [backup]}]
       parameters:
         - name: repository
@@ -1682,8 +1686,8 @@ components:
       name: wait
       in: query
       description: >-
-        Wait up to this long, such as `30s`, for the key to change. The maximum is `10m`. Not allowed with
-        `consistency=stale`.
+        Wait up to this long, such as `30s`, while the key matches `If-None-Match`. Without that header, wait for a
+        missing key to be created. The maximum is `10m`. Not allowed with `revision` or `consistency=stale`.
       schema: {type: string}
     ValueType:
       name: type
@@ -2036,7 +2040,7 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/ApiError'}
     ConditionFailed:
-      description: '`CONDITION_FAILED`: a condition was not met.'
+      description: '`CONDITION_FAILED`: a condition was not met. For a single key that exists, `ETag` is its current revision.'
       headers:
         ETag: {$ref: '#/components/headers/ETag'}
         X-Request-ID: {$ref: '#/components/headers/RequestId'}
@@ -2338,6 +2342,9 @@ components:
         current: {$ref: '#/components/schemas/KeyValue'}
 
     KeyValue:
+      description: >-
+        A key or value that is not UTF-8 is Base64-encoded. `holder` is the session that has locked the key, if the key
+        outlives that session.
       type: object
       required: [key, value, encoding, revision]
       properties:
@@ -2551,7 +2558,10 @@ components:
       required: [session, ttl_ms]
       properties:
         session: {$ref: '#/components/schemas/SessionId'}
-        ttl_ms: {type: integer, format: int64}
+        ttl_ms:
+          type: integer
+          format: int64
+          description: For a session that was created through the Consul API, this is twice the requested TTL.
         name: {type: string}
         by:
           type: string
@@ -2769,7 +2779,7 @@ components:
         code:
           type: string
           description: A stable code, listed in api.md. Later versions may add codes.
-        message: {type: string}
+        message: {type: string, description: The wording may change between versions.}
         remedy: {type: string}
         details: {type: object, additionalProperties: {type: string}}
 
@@ -2983,7 +2993,7 @@ components:
         key: {type: string}
         value:
           type: string
-          description: Secrets are masked.
+          description: Absent if the key is unset. Secrets are masked.
         source: {type: string, enum: [default, file, environment, flag]}
         origin:
           type: string
@@ -3010,7 +3020,7 @@ components:
       properties:
         port: {type: string, enum: [http, raft]}
         file: {type: string}
-        sha256: {type: string}
+        sha256: {type: string, description: The fingerprint of the certificate that the port presents to new connections.}
         issuer: {type: string}
         names: {type: array, items: {type: string}}
         not_after_ms: {type: integer, format: int64}
@@ -3029,6 +3039,7 @@ components:
           description: Reasons why peers may reject the certificate.
 
     CertificateValidity:
+      description: The chain's earliest-expiring certificate.
       type: object
       required: [subject, not_before_ms, not_after_ms]
       properties:
@@ -3197,6 +3208,7 @@ components:
         origins: {type: array, items: {$ref: '#/components/schemas/SecretOrigin'}}
 
     SecretOrigin:
+      description: Records who issued a secret. See formats/access.md.
       type: object
       required: [sha256, token, issued_by, traced, updated_ms]
       properties:
@@ -3344,7 +3356,7 @@ components:
         take_over:
           type: integer
           format: int64
-          description: The number of another holder's lease to revoke.
+          description: The number of another holder's lease to revoke. That holder loses the lease immediately.
 
     Lease:
       type: object
@@ -3362,7 +3374,7 @@ components:
         expires_in_ms:
           type: integer
           format: int64
-          description: The remaining TTL. Only the leader reports it.
+          description: The remaining TTL. Only the leader reports it. At 0, any operation can acquire the lease.
 
     DrainStatus:
       type: object
