@@ -135,8 +135,10 @@ final class ForkedHistoryIT {
 
         assertThat(follower.output()).contains("Creating a full backup: the cluster's history has diverged");
         ctl.succeed("backup", "prune", "--keep-daily", "7", "--yes");
-        assertThat(newestOf("open")).isEqualTo(lost);
-        ctl.succeed("backup", "branch", "retire", lost, "--yes");
+        assertThat(ctl.succeed("backup", "list").out()).contains(lost);
+        // Before the revert, the follower may have added a backup with the event log's records of the restart.
+        assertThat(newestOf("open")).isGreaterThanOrEqualTo(lost);
+        ctl.succeed("backup", "branch", "retire", newestOf("open"), "--yes");
         ctl.succeed("backup", "prune", "--keep-daily", "1", "--yes");
         assertThat(states()).containsExactly("running");
         assertThat(restoreLatest()).isEqualTo("live");

@@ -80,7 +80,12 @@ final class RetainedLogIT {
 
         assertThat(ctl.succeed("backup", "create", "--incremental").out()).contains("based on");
 
-        assertThat(ctl.succeed("backup", "status", "--max-lag", "1ms").out()).contains("every change is backed up");
+        // The node writes the records of its restart to the event log in the background, possibly after that backup.
+        Await.that("every change is backed up", Duration.ofMinutes(1), () -> {
+            ctl.succeed("backup", "create", "--incremental");
+            CtlRun status = ctl.ctl("backup", "status", "--max-lag", "1ms");
+            return status.code() == ExitCode.OK && status.out().contains("every change is backed up");
+        });
         ctl.succeed("restore", "keys", "setting", "--to-time", beforeBadWrite.toString(), "--overwrite", "--yes");
         assertThat(ctl.succeed("kv", "get", "setting").out()).startsWith("good");
     }
