@@ -3,6 +3,7 @@ package io.raftkv.ctl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.Json;
+import io.raftkv.ctl.testing.LiveFiles;
 import io.raftkv.disk.TextFileReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -117,11 +118,11 @@ final class JdkCompatibilityIT {
                         .readTree(ctl("data", "hash", "restored", "-o", "json"))
                         .isObject())
                 .isTrue();
-        try (Stream<Path> files = Files.walk(home.resolve("state"))) {
-            Path log =
-                    files.filter(file -> file.endsWith("agent.log")).findFirst().orElseThrow();
-            assertThat(TextFileReader.read(log).lines()).allMatch(line -> line.matches("\\d{4}-\\d\\d-\\d\\dT.*"));
-        }
+        Path log = LiveFiles.walk(home.resolve("state"))
+                .filter(file -> file.endsWith("agent.log"))
+                .findFirst()
+                .orElseThrow();
+        assertThat(TextFileReader.read(log).lines()).allMatch(line -> line.matches("\\d{4}-\\d\\d-\\d\\dT.*"));
     }
 
     /** With the newest Java, which has an ahead-of-time cache from version 25 on. */

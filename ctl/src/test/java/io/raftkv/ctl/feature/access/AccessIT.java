@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.KillableCtl;
+import io.raftkv.ctl.testing.LiveFiles;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -14,7 +14,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -91,14 +90,11 @@ final class AccessIT {
         for (String node : NODES) {
             program.succeed("playground", "kill", node);
         }
-        try (Stream<Path> files = Files.walk(home)) {
-            for (Path config : files.filter(file -> file.toString().matches(".*/node\\d/config.yaml"))
-                    .toList()) {
-                Files.writeString(
-                        config,
-                        "auth: {enabled: true, jwt_secret: " + "s".repeat(32) + "}\n",
-                        StandardOpenOption.APPEND);
-            }
+        for (Path config : LiveFiles.walk(home)
+                .filter(file -> file.toString().matches(".*/node\\d/config.yaml"))
+                .toList()) {
+            Files.writeString(
+                    config, "auth: {enabled: true, jwt_secret: " + "s".repeat(32) + "}\n", StandardOpenOption.APPEND);
         }
         for (String node : NODES) {
             program.succeed("node", "start", node); // the first has no snapshot yet, and knows no other member
@@ -150,14 +146,10 @@ final class AccessIT {
     }
 
     private void shouldNotLeakSecretsToFiles() throws IOException {
-        try (Stream<Path> files = Files.walk(home)) {
-            for (Path file : files.filter(
-                            path -> path.toString().matches(".*(log|jsonl?|yaml|audit.*)") && Files.isRegularFile(path))
-                    .toList()) {
-                assertThat(Files.readString(file, StandardCharsets.ISO_8859_1))
-                        .as("%s", file)
-                        .doesNotContainPattern("raftkv_[0-9A-Za-z]{36}|eyJhbGci");
-            }
+        for (Path file : LiveFiles.walk(home)
+                .filter(path -> path.toString().matches(".*(log|jsonl?|yaml|audit.*)"))
+                .toList()) {
+            assertThat(LiveFiles.read(file)).as("%s", file).doesNotContainPattern("raftkv_[0-9A-Za-z]{36}|eyJhbGci");
         }
     }
 }

@@ -11,12 +11,12 @@ import io.raftkv.ctl.testing.Await;
 import io.raftkv.ctl.testing.ContinuousWriter;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.KillableCtl;
+import io.raftkv.ctl.testing.LiveFiles;
 import io.raftkv.ctl.testing.UnresponsiveAgentDiagnostics;
 import io.raftkv.it.clients.VerifiedClients;
 import io.raftkv.it.cluster.Http;
 import io.raftkv.it.cluster.Server;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -253,17 +253,13 @@ final class AccessMigrationIT {
     }
 
     private void shouldNotLeakSecretsToFiles() throws IOException {
-        try (Stream<Path> files = Files.walk(home)) {
-            for (Path file : files.filter(Files::isRegularFile)
-                    .filter(
-                            path -> !path.toString()
-                                    .matches(
-                                            ".*/(raftkv\\.env|node\\.pem|ca\\.key|retired/.*|tokens/playground|data/(?!audit).*)"))
-                    .toList()) {
-                assertThat(Files.readString(file, StandardCharsets.ISO_8859_1))
-                        .as("%s", file)
-                        .doesNotContainPattern("raftkv_[0-9A-Za-z]{36}|eyJhbGci|v\\d_[0-9a-f]{64}|PRIVATE KEY");
-            }
+        for (Path file : LiveFiles.walk(home)
+                .filter(path -> !path.toString()
+                        .matches(".*/(raftkv\\.env|node\\.pem|ca\\.key|retired/.*|tokens/playground|data/(?!audit).*)"))
+                .toList()) {
+            assertThat(LiveFiles.read(file))
+                    .as("%s", file)
+                    .doesNotContainPattern("raftkv_[0-9A-Za-z]{36}|eyJhbGci|v\\d_[0-9a-f]{64}|PRIVATE KEY");
         }
     }
 

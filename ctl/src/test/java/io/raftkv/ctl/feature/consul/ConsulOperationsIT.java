@@ -9,6 +9,7 @@ import io.raftkv.ctl.base.client.MetricsSample;
 import io.raftkv.ctl.feature.support.UnpackedBundle;
 import io.raftkv.ctl.testing.Await;
 import io.raftkv.ctl.testing.KillableCtl;
+import io.raftkv.ctl.testing.LiveFiles;
 import io.raftkv.ctl.testing.UnresponsiveAgentDiagnostics;
 import io.raftkv.it.cluster.Http;
 import io.raftkv.it.cluster.TestResponse;
@@ -183,15 +184,12 @@ final class ConsulOperationsIT {
         assertThat(bundle.text("nodes/node2/agent.log")).contains("\"route\":\"/v1/kv/{key}\"", "slow operation");
         assertThat(bundle.text("nodes/node2/audit.jsonl")).contains("/v1/");
         secrets.forEach(bundle::assertWithout);
-        try (Stream<Path> files = Files.walk(home)) {
-            assertThat(files.filter(file -> file.toString().matches(".*\\.(log|jsonl)")))
-                    .anyMatch(file -> file.endsWith("agent.log"))
-                    .anyMatch(file -> file.getParent().endsWith("audit"))
-                    .allSatisfy(file -> assertThat(Files.readString(file, StandardCharsets.ISO_8859_1)
-                                    .lines())
-                            .filteredOn(line -> secrets.stream().anyMatch(line::contains))
-                            .isEmpty());
-        }
+        assertThat(LiveFiles.walk(home).filter(file -> file.toString().matches(".*\\.(log|jsonl)")))
+                .anyMatch(file -> file.endsWith("agent.log"))
+                .anyMatch(file -> file.getParent().endsWith("audit"))
+                .allSatisfy(file -> assertThat(LiveFiles.read(file).lines())
+                        .filteredOn(line -> secrets.stream().anyMatch(line::contains))
+                        .isEmpty());
     }
 
     private static void sendGoodAndBadRequests(String url, String secret) throws IOException {

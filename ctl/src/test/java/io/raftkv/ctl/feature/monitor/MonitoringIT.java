@@ -9,6 +9,7 @@ import io.raftkv.ctl.base.client.PrometheusClient;
 import io.raftkv.ctl.base.context.ClientTlsFiles;
 import io.raftkv.ctl.testing.Await;
 import io.raftkv.ctl.testing.CtlRun;
+import io.raftkv.ctl.testing.LiveFiles;
 import io.raftkv.ctl.testing.SmallDisk;
 import io.raftkv.ctl.testing.UnresponsiveAgentDiagnostics;
 import java.io.IOException;
@@ -32,7 +33,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -239,9 +239,9 @@ final class MonitoringIT {
     }
 
     private static List<Path> tables(Path state) throws IOException {
-        try (Stream<Path> files = Files.walk(state)) {
-            return files.filter(file -> file.toString().endsWith(".sst")).toList();
-        }
+        return LiveFiles.walk(state)
+                .filter(file -> file.toString().endsWith(".sst"))
+                .toList();
     }
 
     /** From every agent, whatever it answers. */

@@ -6,14 +6,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.ctl.testing.CtlRun;
+import io.raftkv.ctl.testing.LiveFiles;
 import io.raftkv.ctl.testing.UnresponsiveAgentDiagnostics;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -72,31 +70,21 @@ final class DataIT {
         succeed("snapshot", "create", "--context", "playground");
         succeed("kv", "delete", "password", "--context", "playground");
         assertThat(ctl("compact", "--context", "playground").code()).isEqualTo(ExitCode.CONFIRMATION_NEEDED);
-        assertThat(filesWith(secret)).anyMatch(name -> name.endsWith(".wal")).anyMatch(name -> name.endsWith(".sst"));
+        assertThat(LiveFiles.containing(home, secret))
+                .anyMatch(name -> name.endsWith(".wal"))
+                .anyMatch(name -> name.endsWith(".sst"));
 
         CtlRun compacted = ctl("compact", "--yes", "--context", "playground");
 
         assertThat(compacted.code()).as(compacted.err()).isEqualTo(ExitCode.OK);
         assertThat(compacted.err()).contains("existing backups still hold");
         succeed("playground", "kill", "node1");
-        assertThat(filesWith(secret)).isEmpty();
+        assertThat(LiveFiles.containing(home, secret)).isEmpty();
         assertThat(data("verify").out()).contains("everything is intact");
         assertThat(json(data("hash", "-o", "json")).path("key_count").asInt()).isEqualTo(1);
     }
 
-    private List<String> filesWith(String text) throws IOException {
-        List<String> found = new ArrayList<>();
-        try (Stream<Path> files = Files.walk(home)) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(text)) {
-                    found.add(file.toString());
-                }
-            }
-        }
-        return found;
-    }
-
-    /** Where the record begins whose change this is. */
+    /** Returns the offset of the WAL record that contains a change. */
     private static long offsetOf(String change, Iterable<String> dump) {
         String record = "";
         for (String line : dump) {

@@ -9,6 +9,7 @@ import io.raftkv.api.Json;
 import io.raftkv.command.FormatVersions;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.KillableCtl;
+import io.raftkv.ctl.testing.LiveFiles;
 import io.raftkv.ctl.testing.UnresponsiveAgentDiagnostics;
 import io.raftkv.it.cluster.Http;
 import java.io.IOException;
@@ -21,7 +22,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -203,16 +203,7 @@ final class RevisionHistoryIT {
     }
 
     private static List<String> filesWith(String node, String text) throws IOException {
-        List<String> found = new ArrayList<>();
-        try (Stream<Path> files = Files.walk(home)) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                if (file.toString().contains("/" + node + "/")
-                        && Files.readString(file, StandardCharsets.ISO_8859_1).contains(text)) {
-                    found.add(file.toString());
-                }
-            }
-        }
-        return found;
+        return LiveFiles.containing(home.resolve(".local/state/raftkvctl/playgrounds/playground/" + node), text);
     }
 
     private static long index() throws IOException {

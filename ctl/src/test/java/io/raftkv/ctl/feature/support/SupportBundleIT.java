@@ -10,6 +10,7 @@ import io.raftkv.ctl.base.context.ContextStore;
 import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.KillableCtl;
+import io.raftkv.ctl.testing.LiveFiles;
 import io.raftkv.ctl.testing.UnresponsiveAgentDiagnostics;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -120,11 +121,9 @@ final class SupportBundleIT {
     }
 
     private List<Path> files(String name) throws IOException {
-        try (Stream<Path> all = Files.walk(home)) {
-            return all.filter(
-                            file -> Files.isRegularFile(file) && file.toString().matches(".*/(" + name + ")"))
-                    .toList();
-        }
+        return LiveFiles.walk(home)
+                .filter(file -> file.toString().matches(".*/(" + name + ")"))
+                .toList();
     }
 
     private UnpackedBundle bundle(String name, ExitCode expected, String... options) throws Exception {
