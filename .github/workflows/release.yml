@@ -25,7 +25,8 @@ jobs:
   test:
     needs: parts
     runs-on: ubuntu-24.04
-    timeout-minutes: 45 # 30 minutes for the tests, plus the downloads and the build.
+    # The tests' time budget, plus 15 minutes for the downloads and the build.
+    timeout-minutes: ${{ matrix.part == 'soak' && 90 || 45 }}
     strategy:
       fail-fast: false
       matrix:

@@ -2,6 +2,12 @@ package io.raftkv.ctl.programs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.Json;
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.base.context.ContextStore;
+import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.KillableCtl;
 import io.raftkv.ctl.testing.RelabeledAgent;
@@ -10,13 +16,17 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -25,6 +35,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 final class ProgramCluster implements BeforeAllCallback, AfterAllCallback {
     private final Map<Guide, String> tokens = new HashMap<>();
     private final List<String> options;
+    private final Supplier<Path> agent;
     private Path home;
     private KillableCtl ctl;
     private Map<String, String> urls;
@@ -37,13 +48,19 @@ final class ProgramCluster implements BeforeAllCallback, AfterAllCallback {
 
     /** @param options additional options for {@code playground start} */
     ProgramCluster(List<String> options) {
+        this(options, () -> KillableCtl.AGENT.resolve("bin/raftkv-agent"));
+    }
+
+    /** @param agent provides the launcher of the agent that the nodes start with */
+    ProgramCluster(List<String> options, Supplier<Path> agent) {
         this.options = options;
+        this.agent = agent;
     }
 
     @Override
     public void beforeAll(ExtensionContext context) throws IOException {
         home = Files.createTempDirectory("raftkv-cluster");
-        ctl = new KillableCtl(home, new Random(0));
+        ctl = new KillableCtl(home, new Random(0), agent.get());
         List<String> start = new ArrayList<>(List.of(
                 "playground",
                 "start",
@@ -66,6 +83,20 @@ final class ProgramCluster implements BeforeAllCallback, AfterAllCallback {
     /** Runs {@code raftkvctl} as an administrator, requires success, and returns the output. */
     synchronized String ctl(String... arguments) {
         return ctl.succeed(arguments).out().strip();
+    }
+
+    /** Like {@link #ctl}, but with JSON output. */
+    JsonNode json(String... arguments) throws IOException {
+        return Json.mapper()
+                .readTree(ctl(Stream.concat(Stream.of(arguments), Stream.of("-o", "json"))
+                        .toArray(String[]::new)));
+    }
+
+    /** Returns an administrator's client, which the caller must close. */
+    AgentClient connect() {
+        Context context =
+                ContextStore.open(Optional.empty(), shellEnvironment()).require("playground");
+        return AgentClient.of(context, context.tokenFile().map(GlobalOptions::readToken), Duration.ofMinutes(1));
     }
 
     /** Runs a guide's examples of a subcommand, replacing some arguments. */
