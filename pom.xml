@@ -42,7 +42,6 @@
     <jansi.version>3.30.16</jansi.version>
     <java-diff-utils.version>4.16</java-diff-utils.version>
     <java-jwt.version>4.6.2</java-jwt.version>
-    <jmh.version>1.37</jmh.version>
     <jetty.version>12.1.14</jetty.version>
     <jraft.version>1.4.1</jraft.version>
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
@@ -300,11 +299,6 @@
         <version>${assertj.version}</version>
       </dependency>
       <dependency>
-        <groupId>org.openjdk.jmh</groupId>
-        <artifactId>jmh-core</artifactId>
-        <version>${jmh.version}</version>
-      </dependency>
-      <dependency>
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit</artifactId>
         <version>${archunit.version}</version>
@@ -516,7 +510,7 @@
       <id>torture</id>
       <properties>
         <raftkv.torture>true</raftkv.torture>
-        <raftkv.it.tags>!release-programs</raftkv.it.tags>
+        <raftkv.it.tags>!(release-programs | release-soak)</raftkv.it.tags>
         <raftkv.test.brief/>
         <raftkv.test.limit/>
       </properties>

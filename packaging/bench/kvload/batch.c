@@ -10,11 +10,6 @@ static char *text(char *target, const char *words) {
     return target + length;
 }
 
-static char *encoded(char *target, const char *bytes, size_t length) {
-    base64(bytes, length, target);
-    return target + base64_length(length);
-}
-
 static char *number(char *target, uint32_t value) { // a protobuf varint
     while (value > 127) {
         *target++ = (char)(value | 128);
@@ -32,20 +27,12 @@ static uint32_t number_length(uint32_t value) {
     return length;
 }
 
-static char *plain_put(char *target, const char *key, const char *value) {
+static char *json_put(char *target, const char *key, const char *value) {
     target = text(target, "{\"op\":\"put\",\"key\":\"");
     memcpy(target, key, KEY_BYTES);
     target = text(target + KEY_BYTES, "\",\"value\":\"");
     memcpy(target, value, (size_t)settings.value_bytes);
     return text(target + settings.value_bytes, "\"}");
-}
-
-static char *json_put(char *target, const char *key, const char *value) {
-    target = text(target, "{\"requestPut\":{\"key\":\"");
-    target = encoded(target, key, KEY_BYTES);
-    target = text(target, "\",\"value\":\"");
-    target = encoded(target, value, (size_t)settings.value_bytes);
-    return text(target, "\"}}");
 }
 
 // TxnRequest.success (field 2) of RequestOp.request_put (field 2) of PutRequest.
@@ -68,8 +55,7 @@ static char *grpc_put(char *target, const char *key, const char *value) {
 }
 
 size_t batch_body(struct client *client, char *target) {
-    static const char *const OPENING[] = {"{\"operations\":[", "{\"success\":[", ""};
-    char *end = text(target, OPENING[settings.target]);
+    char *end = text(target, settings.target == TARGET_HTTP ? "{\"operations\":[" : "");
     for (uint32_t i = 0; i < BATCH_PUTS; i++) {
         char key[KEY_BYTES];
         key_text((client->key + i) % settings.keys, key);
@@ -81,7 +67,7 @@ size_t batch_body(struct client *client, char *target) {
         if (i > 0) {
             *end++ = ',';
         }
-        end = settings.target == TARGET_HTTP ? plain_put(end, key, value) : json_put(end, key, value);
+        end = json_put(end, key, value);
     }
     if (settings.target != TARGET_ETCD_GRPC) {
         end = text(end, "]}");

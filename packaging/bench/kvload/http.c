@@ -1,4 +1,4 @@
-// HTTP/1.1: a plain key-value store, and etcd's JSON gateway. One client per connection, so one answer is due at most.
+// The HTTP/1.1 client. Each client has its own connection, so at most one response is pending.
 #define _GNU_SOURCE
 #include <stdio.h>
 #include <stdlib.h>
@@ -18,7 +18,7 @@ struct template {
 static struct template templates[KIND_COUNT];
 static char common_headers[REQUEST_BYTES / 4]; // of every request
 
-static void prepare_plain(struct template *template, bool is_put) {
+static void prepare_template(struct template *template, bool is_put) {
     int length = snprintf(template->bytes, REQUEST_BYTES, "%s %s", is_put ? "PUT" : "GET", settings.path_prefix);
     template->key_offset = (size_t)length;
     length += snprintf(template->bytes + length, (size_t)(REQUEST_BYTES - length), "........%s HTTP/1.1\r\n%s",
@@ -31,30 +31,14 @@ static void prepare_plain(struct template *template, bool is_put) {
     template->length = (size_t)length;
 }
 
-static void prepare_json(struct template *template, bool is_put) {
-    const char *body = is_put ? "{\"key\":\"AAAAAAAAAAA=\",\"value\":\"" : "{\"key\":\"AAAAAAAAAAA=\"}";
-    size_t value_length = is_put ? base64_length((size_t)settings.value_bytes) + strlen("\"}") : 0;
-    int length = snprintf(
-        template->bytes, REQUEST_BYTES,
-        "POST /v3/kv/%s HTTP/1.1\r\n%sContent-Type: application/json\r\nContent-Length: %zu\r\n\r\n",
-        is_put ? "put" : "range", common_headers, strlen(body) + value_length);
-    template->key_offset = (size_t)length + strlen("{\"key\":\"");
-    length += snprintf(template->bytes + length, (size_t)(REQUEST_BYTES - length), "%s", body);
-    template->length = (size_t)length;
-}
-
 void http_prepare(void) {
     int length = snprintf(common_headers, sizeof common_headers, "Host: %s\r\n", settings.host);
     if (settings.token[0]) {
-        snprintf(common_headers + length, sizeof common_headers - (size_t)length, "Authorization: %s%s\r\n",
-                 settings.target == TARGET_HTTP ? "Bearer " : "", settings.token);
+        snprintf(common_headers + length, sizeof common_headers - (size_t)length, "Authorization: Bearer %s\r\n",
+                 settings.token);
     }
     for (int kind = 0; kind < KIND_COUNT; kind++) {
-        if (settings.target == TARGET_HTTP) {
-            prepare_plain(&templates[kind], kind == KIND_PUT);
-        } else {
-            prepare_json(&templates[kind], kind == KIND_PUT);
-        }
+        prepare_template(&templates[kind], kind == KIND_PUT);
     }
 }
 
@@ -63,10 +47,9 @@ static void send_batch(struct client *client) {
     char body[MATERIAL_BYTES];
     size_t body_length = batch_body(client, body);
     char head[REQUEST_BYTES];
-    const char *path = settings.target == TARGET_HTTP ? "/batch" : "/v3/kv/txn";
     int length = snprintf(head, sizeof head,
-                          "POST %s HTTP/1.1\r\n%sContent-Type: application/json\r\nContent-Length: %zu\r\n\r\n",
-                          path, common_headers, body_length);
+                          "POST /batch HTTP/1.1\r\n%sContent-Type: application/json\r\nContent-Length: %zu\r\n\r\n",
+                          common_headers, body_length);
     buffer_put(out, head, (size_t)length);
     buffer_put(out, body, body_length);
 }
@@ -82,24 +65,10 @@ void http_send(struct client *client) {
     buffer_put(out, template->bytes, template->length);
     char key[KEY_BYTES];
     key_text(client->key, key);
-    char *key_place = out->bytes + start + template->key_offset;
-    if (settings.target == TARGET_HTTP) {
-        memcpy(key_place, key, KEY_BYTES);
-    } else {
-        base64(key, KEY_BYTES, key_place);
+    memcpy(out->bytes + start + template->key_offset, key, KEY_BYTES);
+    if (client->is_put) {
+        buffer_put(out, value_material(&client->seed), (size_t)settings.value_bytes);
     }
-    if (!client->is_put) {
-        return;
-    }
-    const char *value = value_material(&client->seed);
-    if (settings.target == TARGET_HTTP) {
-        buffer_put(out, value, (size_t)settings.value_bytes);
-        return;
-    }
-    char encoded[MATERIAL_BYTES];
-    base64(value, (size_t)settings.value_bytes, encoded);
-    buffer_put(out, encoded, base64_length((size_t)settings.value_bytes));
-    buffer_put(out, "\"}", strlen("\"}"));
 }
 
 // The end of a chunked body that begins at offset, 0 when it is not complete; its length goes to body_length.

@@ -1,4 +1,4 @@
-// kvload: a closed loop of clients against etcd (gRPC or its JSON gateway) or an HTTP key-value store on loopback, with the
+// kvload: a closed loop of clients against etcd (gRPC) or an HTTP key-value store on loopback, with the
 // same workload, event loop and statistics for each. Run it through ../kv-load, which builds it; see ../README.md.
 #define _GNU_SOURCE
 #include <getopt.h>
@@ -14,7 +14,7 @@ enum phase { WARMING_UP, MEASURING };
 enum { ERROR_TEXT_BYTES = 300, GRPC_CLIENTS_PER_CONNECTION = 16 };
 enum { VALUE_BYTES_MAX = 100000, VALUE_BYTES_MAX_ELSEWHERE = 4000 }; // alone in an HTTP request; in a batch or in gRPC
 static const uint64_t FILL_LIMIT_NANOS = 300ull * 1000 * 1000 * 1000;
-static const char *const TARGETS[] = {"http", "etcd-json", "etcd-grpc"};
+static const char *const TARGETS[] = {"http", "etcd-grpc"};
 static const char *const OPERATIONS[] = {"put", "get", "mixed", "batch", "fill"};
 
 struct settings settings = {.target = TARGET_HTTP,
@@ -175,7 +175,7 @@ static void report(void) {
 }
 
 static void usage(void) {
-    fprintf(stderr, "usage: kv-load --target http|etcd-json|etcd-grpc --port PORT --operation put|get|mixed|batch|fill\n"
+    fprintf(stderr, "usage: kv-load --target http|etcd-grpc --port PORT --operation put|get|mixed|batch|fill\n"
                     "  --clients N (1)  --seconds S (5)  --warmup S (2)  --keys N (100000)  --value BYTES (256)\n"
                     "  --read-percent N (90, of mixed)  --prefix PATH (/keys/)  --pid PID (server to charge, repeatable)\n"
                     "  --get-query TEXT (appended to the path of each get, such as ?consistent)\n"
@@ -224,7 +224,7 @@ static void parse(int count, char **arguments) {
         {"ca", 1, 0, 'a'},      {"token-file", 1, 0, 'f'}, {"per-second", 0, 0, 'e'}, {0}};
     for (int option; (option = getopt_long(count, arguments, "", OPTIONS, NULL)) != -1;) {
         switch (option) {
-            case 't': settings.target = (enum target)index_of(optarg, TARGETS, 3); break;
+            case 't': settings.target = (enum target)index_of(optarg, TARGETS, 2); break;
             case 'p': add_port(atoi(optarg)); break;
             case 'o': settings.operation = (enum operation)index_of(optarg, OPERATIONS, 5); break;
             case 'c': settings.clients = atoi(optarg); break;
