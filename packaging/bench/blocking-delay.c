@@ -1,5 +1,5 @@
 // blocking-delay WRITER_PORT READER_PORT QUERIES WRITES key|prefix
-// Sends that many Consul blocking queries, each on its own connection, and then changes the key that they wait for. For each
+// Sends QUERIES Consul blocking queries, each on its own connection, and then changes the key that they wait for. For each
 // write, it prints the microseconds from sending the put to receiving the last response.
 #include "wire.h"
 
@@ -7,7 +7,7 @@
 #define KEY PREFIX "key"
 #define INDEX_HEADER "X-Consul-Index:"
 #define LENGTH_HEADER "Content-Length:"
-// The server cannot signal that a query is waiting, so it gets this much time for each query.
+// The server cannot signal that a query is waiting, so the client waits SETTLE_MICROS per query.
 enum { SETTLE_MICROS = 400, RESPONSE_BYTES = 4096 };
 
 // Reads one response and returns its index, or 0 if it has none.

@@ -19,10 +19,10 @@ require curl curl
 require jq jq
 require cc gcc
 echo '#include <openssl/ssl.h>' | cc -E - >/dev/null 2>&1 || install_package libssl-dev
-[ -x "$agent" ] || { echo "no $agent: build it first with mvn -DskipTests package" >&2; exit 1; }
+[ -x "$agent" ] || { echo "$agent is missing: build it first with mvn -DskipTests package" >&2; exit 1; }
 
 work=$(mktemp -d)
-export XDG_CONFIG_HOME=$work/config XDG_STATE_HOME=$work/state RAFTKV_CONFIG_DIR=$work/config # of raftkvctl
+export XDG_CONFIG_HOME=$work/config XDG_STATE_HOME=$work/state RAFTKV_CONFIG_DIR=$work/config # isolates raftkvctl's files
 declare -A pids
 stop_all() {
     for name in "${!pids[@]}"; do kill "${pids[$name]}" 2>/dev/null || true; done
@@ -40,7 +40,7 @@ clean_up() {
 trap 'clean_up 2>/dev/null' EXIT
 trap 'trap "" INT TERM; exit 130' INT TERM
 
-await() { # WHAT COMMAND...: until the command succeeds, for at most a minute
+await() { # WHAT COMMAND...: retries the command until it succeeds, for at most a minute
     local what=$1 deadline=$((SECONDS + 60))
     shift
     until "$@" >/dev/null 2>&1; do
@@ -83,7 +83,7 @@ operate() { "$ctl" --config "$work/contexts.yaml" --context bench --quiet "$@" >
 # Must run before a secured cluster starts. Both systems use the same certificates.
 make_credentials() { # COUNT
     local node nodes=()
-    [ -x "$ctl" ] || { echo "no $ctl: build it first with mvn -DskipTests package" >&2; exit 1; }
+    [ -x "$ctl" ] || { echo "$ctl is missing: build it first with mvn -DskipTests package" >&2; exit 1; }
     for ((node = 1; node <= $1; node++)); do nodes+=(--node "id=node$node,http=$(use secured && agent_url "$node")"); done
     operate context add bench "${nodes[@]}"
     operate tls init
@@ -122,7 +122,7 @@ start_etcd_cluster() { # COUNT
     local node
     for ((node = 1; node <= $1; node++)); do start_etcd "$node" "$1"; done
     for ((node = 1; node <= $1; node++)); do await "${side}etcd $node" etcd_healthy "$node"; done
-    await "a leader of ${side}etcd" etcd_leader "$1"
+    await "the ${side}etcd leader" etcd_leader "$1"
     [ "$scheme" = http ] || make_etcd_token
 }
 
@@ -144,7 +144,7 @@ END
     jq -r .token "$work/answer" >"$work/${side}etcd.token"
 }
 
-start_agent() { # NODE COUNT; with a COUNT of 1, each NODE is on its own
+start_agent() { # NODE COUNT; with a COUNT of 1, each NODE is standalone
     local join='' bootstrap=false name=${side}agent$1 section variables=() options=() launcher=$agent
     [ "$side" != baseline- ] || launcher=${baseline_dist:?}/bin/raftkv-agent
     if [ "$1" = 1 ] || [ "$2" = 1 ]; then bootstrap=true; else join=$(agent_url 1); fi
@@ -179,7 +179,7 @@ agent_leader() { # COUNT
     return 1
 }
 
-# A secured cluster gets a token that may write the keys of kv-load.
+# A secured cluster gets a token that may write kv-load's keys.
 start_agent_cluster() { # COUNT
     local node
     start_agent 1 "$1"
@@ -190,7 +190,7 @@ start_agent_cluster() { # COUNT
     [ "$scheme" = http ] || administer token create load --write k --out "$work/${side}agent.token"
 }
 
-compile() { # PROGRAM [SOURCE...]: from PROGRAM.c beside this file, into $work
+compile() { # PROGRAM [SOURCE...]: compiles PROGRAM.c from this directory into $work
     cc -O2 -std=gnu11 -Wall -Wextra -o "$work/$1" "$here/$1.c" "${@:2}"
 }
 
@@ -221,7 +221,7 @@ pids_of() { # agent|etcd
     done
 }
 
-load_member() { # TARGET NODE OPTIONS...: kv-load with what that cluster asks for, charging all its members; one line of JSON
+load_member() { # TARGET NODE OPTIONS...: runs kv-load with the cluster's credentials and PIDs, and prints one line of JSON
     local target=$1 system=etcd port pid options=()
     if [ "$target" = http ]; then system=agent port=$(http_port "$2"); else port=$(etcd_port "$2"); fi
     shift 2

@@ -1,20 +1,21 @@
 // lock-delay http|etcd-grpc PORT release WAITERS RELEASES PAUSE_MICROS
 // lock-delay http|etcd-grpc PORT death LOCKS
-// Everybody has a session and a connection of its own. With "release", one lock goes round: whoever has released it waits for it
-// again, and after the pause the new holder releases it. Prints for each release the microseconds from sending it to the next
-// holder's answer. With "death", each lock has one waiter, and a holder that renews once more and then never again. Prints the
-// microseconds from sending that renewal to the waiter's answer, minus the ttl.
+// Each client has its own session and connection.
+// With "release", the clients contend for one lock. Each holder releases the lock after the pause and then waits for it again.
+// Prints the microseconds from sending each release until the next holder receives its response.
+// With "death", each lock has one waiter, and a holder that stops renewing its session. Prints the microseconds from sending
+// the last renewal until the waiter receives its response, minus the TTL.
 #include "sessions.h"
 
 enum { NAME_BYTES = 100, LONG_TTL_SECONDS = 600, SHORT_TTL_SECONDS = 3, SETTLE_MICROS = 300000 };
-// Both systems look for ended sessions twice a second. The deaths are spread evenly over one such round.
+// Both systems check for expired sessions twice a second. The simulated crashes are spread evenly over one such interval.
 enum { ROUND_MICROS = 500000 };
 
 struct contender {
     struct caller *caller;
     uint64_t session;
     char lock[NAME_BYTES];
-    char proof[NAME_BYTES]; // that a release needs: the header with the revision, or etcd's key
+    char proof[NAME_BYTES]; // needed to release the lock: the revision header, or etcd's lock key
     long holder_renewed_micros;
 };
 
@@ -66,7 +67,7 @@ static void release(struct contender *holder) {
 static struct contender *next_answered(void) {
     for (;;) {
         struct epoll_event ready;
-        if (epoll_wait(events, &ready, 1, PATIENCE_MILLIS) != 1) fail("nobody has got the lock");
+        if (epoll_wait(events, &ready, 1, PATIENCE_MILLIS) != 1) fail("timed out waiting for a client to acquire the lock");
         struct contender *contender = ready.data.ptr;
         if (receive_answer(contender->caller)) return contender;
     }
@@ -81,16 +82,16 @@ static void go_round(int waiters, int releases, int pause_micros) {
     }
     struct contender *holder = next_answered();
     usleep(SETTLE_MICROS);
-    // At the end all leave in turn: the Lock API of etcd 3.4 grants nothing more after many waiters have disconnected at once.
+    // The clients leave one at a time at the end, because etcd 3.4 stops granting locks after many waiters disconnect at once.
     for (int left = releases + waiters; left > 0; left--) {
         struct contender *former = holder;
         keep_proof(former);
         long begun = micros(), taken = 0;
         release(former);
-        for (int answers = 0; answers < 2; answers++) { // to the release and to the next holder, in any order
+        for (int answers = 0; answers < 2; answers++) { // the release and acquire responses arrive in any order
             struct contender *answered = next_answered();
             if (answered == former) continue;
-            if (taken) fail("two have got the lock");
+            if (taken) fail("two clients acquired the same lock");
             taken = micros();
             holder = answered;
         }

@@ -1,7 +1,7 @@
 // open-watches PORT WATCHERS OF_PREFIX PREFIX
-// Opens that many watches of an agent, each on a connection of its own: OF_PREFIX of them on that prefix, each other one on a key
-// that nobody writes. Prints "open" when all are, and reads what comes. On SIGTERM it prints one line of JSON: how many watches
-// the agent has ended, and the fewest deletes that a watcher of the prefix has got.
+// Opens WATCHERS watches on an agent, each on its own connection. OF_PREFIX of them watch PREFIX, and the others each watch an
+// idle key. Prints "open" when all watches are established, and then reads their events. On SIGTERM, prints one line of JSON
+// with the number of watches that the agent closed and the fewest deletes that any prefix watcher received.
 #include "wire.h"
 
 #include <signal.h>
@@ -14,7 +14,7 @@ struct watcher {
     int socket;
     bool open;
     long deletes;
-    char rest[REST_BYTES]; // the end of the last read, because a text may be cut there
+    char rest[REST_BYTES]; // the end of the last read, because a search string may span two reads
 };
 
 static volatile sig_atomic_t stopped;

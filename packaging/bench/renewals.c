@@ -1,7 +1,8 @@
 // renewals http|etcd-grpc PORT open SESSIONS
 // renewals http|etcd-grpc PORT renew SECONDS PER_SECOND [PID...]
-// The first opens sessions of ten minutes and prints their ids. The second reads these, and renews them in turn from 64
-// connections, at that pace or with 0 at full speed. It prints one line of JSON, with the processor time of those processes.
+// "open" creates sessions with a ten-minute TTL and prints their IDs. "renew" reads the IDs from stdin and renews the sessions
+// round-robin over 64 connections, at PER_SECOND renewals per second (0 means unlimited). It prints one line of JSON that
+// includes the CPU time of the given processes.
 #include "sessions.h"
 
 #include "kvload/load.h"
@@ -28,7 +29,7 @@ static void renew(double seconds, long per_second) {
     struct account before = account_take();
     long begun = micros(), elapsed, sent = 0, confirmed = 0;
     while ((elapsed = micros() - begun) < seconds * 1e6) {
-        // The idle ones are the first in the array.
+        // Idle callers come first in the array.
         while (idle > 0 && (!per_second || sent < elapsed * per_second / 1000000)) {
             send_renewal(callers[--idle], sessions[sent++ % count]);
         }

@@ -1,4 +1,4 @@
-// Sessions of the agents and leases of etcd, for clients that have a connection each and one request under way.
+// Requests for RaftKV sessions and etcd leases. Each client has its own connection and at most one request in flight.
 #pragma once
 #include "wire.h"
 
@@ -9,11 +9,11 @@ enum { ANSWER_BYTES_MAX = 4096, FRAME_HEAD_BYTES = 9, GRPC_HEAD_BYTES = 5 };
 struct caller {
     int socket;
     uint32_t next_stream;
-    uint32_t renewal_stream; // etcd takes all renewals of a client on one stream; 0 before the first
-    uint32_t awaited_stream; // 0 when no answer is due
+    uint32_t renewal_stream; // an etcd client sends all renewals on one stream; 0 before the first renewal
+    uint32_t awaited_stream; // 0 when no response is pending
     uint8_t in[ANSWER_BYTES_MAX];
     size_t in_length;
-    char answer[ANSWER_BYTES_MAX]; // the last one: head and body as a string, or a message of protobuf
+    char answer[ANSWER_BYTES_MAX]; // the last response: HTTP headers and body as a string, or a protobuf message
     size_t answer_length;
 };
 
@@ -26,7 +26,7 @@ static inline struct caller *new_caller(int port) {
     return caller;
 }
 
-// @param headers each with its line end
+// @param headers the header lines, each terminated by CRLF
 __attribute__((format(printf, 3, 4))) static inline void send_http(struct caller *caller, const char *headers, const char *line, ...) {
     struct request request = {0};
     va_list arguments;
@@ -62,7 +62,8 @@ static inline uint64_t read_number(const char **at) {
     }
 }
 
-// @return the number in a field of etcd's answer, or 0; for bytes their length, and where they are in *bytes
+// @return the value of a numeric field in etcd's response, or 0 if the field is absent. For a bytes field, returns the length
+// and points *bytes to the data.
 static inline uint64_t answer_field(const struct caller *caller, uint64_t field, const char **bytes) {
     for (const char *at = caller->answer; at < caller->answer + caller->answer_length;) {
         uint64_t tag = read_number(&at), number = read_number(&at);
@@ -101,7 +102,7 @@ static inline bool take_http(struct caller *caller) {
     return true;
 }
 
-// A message of these calls is so small that it comes in one frame.
+// The responses to these calls are small enough to fit in one frame.
 static inline bool take_grpc(struct caller *caller) {
     bool answered = false;
     while (caller->in_length >= FRAME_HEAD_BYTES) {
@@ -121,17 +122,18 @@ static inline bool take_grpc(struct caller *caller) {
             caller->awaited_stream = 0;
             answered = true;
         } else if (awaited && (type == FRAME_RESET || (type == FRAME_HEADERS && flags & FLAG_END_STREAM))) {
-            fail("etcd has refused a call");
+            fail("etcd rejected a call");
         }
         consume(caller, FRAME_HEAD_BYTES + length);
     }
     return answered;
 }
 
-// Reads once. A refusal ends the program, so that it never counts as work. @return whether the answer is complete
+// Reads from the socket once. Exits on an error response, so that failed requests are never counted.
+// @return whether the response is complete
 static inline bool receive_answer(struct caller *caller) {
     ssize_t count = read(caller->socket, caller->in + caller->in_length, ANSWER_BYTES_MAX - 1 - caller->in_length);
-    if (count <= 0) fail("no answer");
+    if (count <= 0) fail("no response");
     caller->in_length += (size_t)count;
     return grpc ? take_grpc(caller) : take_http(caller);
 }
@@ -172,7 +174,7 @@ static inline void send_renewal(struct caller *caller, uint64_t session) {
     }
 }
 
-// etcd says that a lease has ended by an ordinary answer without a ttl.
+// etcd reports an expired lease with a normal response that has no TTL.
 static inline void check_renewal(const struct caller *caller) {
-    if (grpc && !answer_field(caller, 3, NULL)) fail("a lease has ended");
+    if (grpc && !answer_field(caller, 3, NULL)) fail("a lease has expired");
 }

@@ -1,7 +1,7 @@
 // watch-delay http|etcd-grpc WRITER_PORT WATCHER_PORT WATCHERS WRITES
-// Opens that many watches of one key on loopback, each on a connection of its own. Then it puts the key again and again, each
-// time 5 ms after the last watcher has got the value before, and prints for each put the microseconds from sending it to the
-// last watcher. It finds a value by its text, which is the same in JSON and protobuf, and parses nothing else.
+// Opens WATCHERS watches on one key over loopback, each on its own connection. Then writes the key repeatedly, each time 5 ms
+// after all watchers have received the previous value. Prints the microseconds from sending each put until the last watcher
+// receives it. Events are not parsed: the program searches for the value's text, which is the same in JSON and protobuf.
 #include "wire.h"
 
 #define KEY "watched"
@@ -10,8 +10,8 @@ enum { PAUSE_MICROS = 5000, REPEAT_MILLIS = 1000, OPENED_AT_ONCE = 200 };
 
 struct watcher {
     int socket;
-    int has; // the number of the last value that it has got
-    char rest[VALUE_BYTES]; // the end of the last read, because a value may be cut there
+    int has; // the number of the last value that this watcher received
+    char rest[VALUE_BYTES]; // the end of the last read, because a value may span two reads
 };
 
 static int events;
@@ -34,7 +34,7 @@ static void open_watch(struct watcher *watcher, int port) {
 static void put(const char *value) {
     static uint32_t stream = 1;
     char answers[READ_BYTES];
-    while (recv(writer, answers, sizeof answers, MSG_DONTWAIT) > 0) {} // that the watchers got it says enough
+    while (recv(writer, answers, sizeof answers, MSG_DONTWAIT) > 0) {} // discards responses, since the watch events confirm the put
     struct request request = {0};
     if (grpc) {
         struct request message = {0};
@@ -49,17 +49,17 @@ static void put(const char *value) {
     send_whole(writer, &request);
 }
 
-// @return whether that value has come with this read
+// @return whether this read delivered the value
 static bool receive(struct watcher *watcher, const char *value) {
     char bytes[VALUE_BYTES + READ_BYTES];
     memcpy(bytes, watcher->rest, VALUE_BYTES);
     ssize_t count = read(watcher->socket, bytes + VALUE_BYTES, READ_BYTES);
-    if (count <= 0) fail("a watch has ended");
+    if (count <= 0) fail("a watch was closed");
     memcpy(watcher->rest, bytes + count, VALUE_BYTES);
     return memmem(bytes, VALUE_BYTES + (size_t)count, value, VALUE_BYTES);
 }
 
-// @param repeats whether the put is sent again while somebody lacks it: a watch that is just beginning may miss it
+// @param repeats whether to resend the put until all watchers have the value, because a new watch may miss the first put
 static long spread(int watchers, bool repeats) {
     static int number;
     char value[VALUE_BYTES + 1];
@@ -69,7 +69,7 @@ static long spread(int watchers, bool repeats) {
     for (int lacking = watchers; lacking > 0;) {
         struct epoll_event ready[EVENTS_MAX];
         int count = epoll_wait(events, ready, EVENTS_MAX, repeats ? REPEAT_MILLIS / 10 : REPEAT_MILLIS);
-        if (micros() - begun > PATIENCE_MILLIS * 1000L) fail("a value has not reached all watchers");
+        if (micros() - begun > PATIENCE_MILLIS * 1000L) fail("timed out waiting for a value to reach all watchers");
         if (count == 0 && repeats) put(value);
         for (int i = 0; i < count; i++) {
             struct watcher *watcher = ready[i].data.ptr;

@@ -1,4 +1,4 @@
-// What the small programs beside it share: requests over HTTP/1.1 and gRPC to a port on loopback, on sockets that block.
+// Shared code for the benchmark clients: sends HTTP/1.1 and gRPC requests to a loopback port over blocking sockets.
 #pragma once
 #define _GNU_SOURCE
 #include <arpa/inet.h>
@@ -41,7 +41,7 @@ static inline void add(struct request *request, const void *bytes, size_t length
 
 static inline void add_text(struct request *request, const char *text) { add(request, text, strlen(text)); }
 
-// With its length before it, as HPACK and protobuf have it below 127 bytes.
+// Appends a tag and a length-prefixed string. HPACK and protobuf encode lengths below 127 in the same way.
 static inline void add_counted(struct request *request, uint8_t tag, const char *text) {
     add(request, (uint8_t[]){tag, (uint8_t)strlen(text)}, 2);
     add_text(request, text);
@@ -64,7 +64,7 @@ static inline void add_call(struct request *request, uint32_t stream, const char
     struct request head = {{0x83, 0x86}, 2}; // POST, http
     add_counted(&head, 0x04, path);
     add_counted(&head, 0x01, "localhost");
-    add(&head, "\x0f", 1); // with the next byte: content-type
+    add(&head, "\x0f", 1); // this byte and the next encode content-type
     add_counted(&head, 0x10, "application/grpc");
     add_frame(request, FRAME_HEADERS, FLAG_END_HEADERS, stream, head.bytes, head.length);
     add_message(request, stream, message, flags);
@@ -79,7 +79,7 @@ static inline int connect_to(int port) {
     int made = socket(AF_INET, SOCK_STREAM, 0);
     if (made < 0 || connect(made, (struct sockaddr *)&address, sizeof address)) fail("cannot connect; see ulimit -n");
     setsockopt(made, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
-    if (grpc) { // with windows that never make the server wait
+    if (grpc) { // uses large flow-control windows, so that the server never blocks
         struct request greeting = {0};
         add_text(&greeting, "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
         add_frame(&greeting, FRAME_SETTINGS, 0, 0, (uint8_t[]){0, 4, 0x10, 0, 0, 0}, 6);

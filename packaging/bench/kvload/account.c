@@ -1,4 +1,4 @@
-// Processor time and memory of the servers, of this program and of the machine, from /proc.
+// Reads the CPU time of the servers, this process and the whole machine, and the servers' memory use.
 #include <stdio.h>
 #include <string.h>
 #include <sys/resource.h>
@@ -27,7 +27,7 @@ static void add_process(int pid, double ticks_per_second, struct account *accoun
     }
     line[fread(line, 1, sizeof line - 1, file)] = 0;
     fclose(file);
-    // The name of the program, in parentheses, may contain anything: count fields from its end.
+    // The process name, in parentheses, may contain any character, so count fields from the closing parenthesis.
     char *fields = strrchr(line, ')');
     unsigned long user, system;
     long pages;

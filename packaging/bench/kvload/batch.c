@@ -1,5 +1,5 @@
-// The body of one atomic request of several puts, in the words of each target. The keys differ: etcd refuses a key that is
-// put twice in one transaction.
+// Builds the body of an atomic request with several puts, in each target's format. The keys are distinct, because etcd
+// rejects a transaction that puts the same key twice.
 #include <string.h>
 
 #include "load.h"
@@ -35,7 +35,7 @@ static char *json_put(char *target, const char *key, const char *value) {
     return text(target + settings.value_bytes, "\"}");
 }
 
-// TxnRequest.success (field 2) of RequestOp.request_put (field 2) of PutRequest.
+// Encodes a PutRequest inside RequestOp.request_put (field 2) inside TxnRequest.success (field 2).
 static char *grpc_put(char *target, const char *key, const char *value) {
     uint32_t value_bytes = (uint32_t)settings.value_bytes;
     uint32_t put = 2 + KEY_BYTES + 1 + number_length(value_bytes) + value_bytes;

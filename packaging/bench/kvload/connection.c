@@ -65,7 +65,7 @@ static bool is_awaited(const struct connection *connection) {
     return false;
 }
 
-// An attempt to connect counts as an error only where there is no other port to go to.
+// A failed connection attempt counts as an error only if there is no other port to try.
 void connection_fail(struct connection *connection, const char *why) {
     bool alone = settings.port_count == 1;
     if (alone || is_awaited(connection)) {
@@ -125,7 +125,7 @@ static void opened(struct connection *connection) {
     flush(connection);
 }
 
-// What a client sends in a handshake fits into the buffer of a new socket, so it only ever waits to read.
+// The client's handshake messages fit in a new socket's send buffer, so the handshake only waits for reads.
 static void shake_hands(struct connection *connection) {
     if (tls_shake_hands(connection)) {
         opened(connection);
@@ -150,7 +150,7 @@ static void connected(struct connection *connection) {
     }
 }
 
-// False if nothing came.
+// Returns false if no data was received.
 static bool receive(struct connection *connection) {
     struct buffer *in = &connection->in;
     if (in->capacity - in->length < READ_BYTES) {
@@ -179,7 +179,7 @@ static void readable(struct connection *connection) {
     }
     bool sane = settings.target == TARGET_ETCD_GRPC ? grpc_receive(connection) : http_receive(connection);
     if (!sane) {
-        connection_fail(connection, "an answer that is none");
+        connection_fail(connection, "invalid response");
     } else if (connection->leaving && !is_awaited(connection)) {
         hang_up(connection);
     } else if (connection->state == OPEN) {
@@ -214,7 +214,7 @@ static void tick(struct connection *connections, int count) {
         for (int j = 0; connection->state == OPEN && j < connection->client_count; j++) {
             struct client *client = &connection->clients[j];
             if (client->waiting && now > client->started_nanos + TIMEOUT_NANOS) {
-                connection_fail(connection, "no answer within 5 seconds");
+                connection_fail(connection, "no response within 5 seconds");
             }
         }
     }

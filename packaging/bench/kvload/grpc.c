@@ -1,4 +1,4 @@
-// As much of HTTP/2, HPACK and protobuf as etcd's Put, Range and Txn need (RFC 9113, RFC 7541).
+// Implements the subset of HTTP/2, HPACK and protobuf that etcd's Put, Range and Txn need (RFC 9113, RFC 7541).
 #include <arpa/inet.h>
 #include <stdlib.h>
 #include <string.h>
@@ -18,7 +18,8 @@ enum { HEADER_PATH_PUT, HEADER_PATH_RANGE, HEADER_PATH_TXN, HEADER_AUTHORITY, HE
 struct grpc_state {
     uint32_t next_stream;
     struct client *by_stream[STREAM_SLOTS];
-    // Position at which a header entered the peer's dynamic table, 0 for not yet: as real clients do, each is sent once.
+    // Each header's insertion position in the peer's dynamic table, or 0 if the header has not been sent yet.
+    // Like real clients, kvload sends each header in full only once.
     uint32_t table_position[HEADER_COUNT];
     uint32_t table_entries;
     int64_t send_window;
@@ -56,7 +57,7 @@ void grpc_greet(struct connection *connection) {
     grpc->send_window = INITIAL_WINDOW_BYTES;
     grpc->held_back = calloc((size_t)connection->client_count, sizeof *grpc->held_back);
     buffer_put(&connection->out, "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n", 24);
-    // No header table for answers (nothing to track), no push, windows that never make the server wait.
+    // Disable the dynamic table for responses and disable server push. Large flow-control windows keep the server from blocking.
     static const uint8_t SETTINGS[] = {0, 1, 0, 0, 0, 0, 0, 2, 0, 0, 0, 0, 0, 4, 1, 0, 0, 0};
     put_frame(connection, sizeof SETTINGS, FRAME_SETTINGS, 0, 0);
     buffer_put(&connection->out, SETTINGS, sizeof SETTINGS);
@@ -70,7 +71,8 @@ static size_t literal(uint8_t *target, const char *text) {
     return length + 1;
 }
 
-// A header by its place in the peer's table; the first time in full, named by the static table or by a literal.
+// Encodes a header as an index into the peer's dynamic table. On first use, encodes the full header, with a name from the
+// static table or a literal name.
 static size_t header(struct grpc_state *grpc, uint8_t *target, int which, uint8_t name_index, const char *name,
                      const char *value) {
     uint32_t position = grpc->table_position[which];
@@ -209,7 +211,7 @@ static bool take_frame(struct connection *connection, const uint8_t *frame, uint
                 buffer_put(&connection->out, payload, length);
             }
             return true;
-        case FRAME_GOAWAY: // the calls under way may still be answered
+        case FRAME_GOAWAY: // calls in flight may still complete
             connection->leaving = true;
             return true;
         case FRAME_WINDOW_UPDATE:

@@ -9,14 +9,14 @@
 
 enum { REQUEST_BYTES = 1024 };
 
-// A request is a template into which the key is written, and a value behind it.
+// A request is built by writing the key into a template and appending the value.
 struct template {
     char bytes[REQUEST_BYTES];
     size_t length;
     size_t key_offset;
 };
 static struct template templates[KIND_COUNT];
-static char common_headers[REQUEST_BYTES / 4]; // of every request
+static char common_headers[REQUEST_BYTES / 4]; // sent with every request
 
 static void prepare_template(struct template *template, bool is_put) {
     int length = snprintf(template->bytes, REQUEST_BYTES, "%s %s", is_put ? "PUT" : "GET", settings.path_prefix);
@@ -71,7 +71,7 @@ void http_send(struct client *client) {
     }
 }
 
-// The end of a chunked body that begins at offset, 0 when it is not complete; its length goes to body_length.
+// Returns the end of the chunked body that starts at offset, or 0 if the body is incomplete. Stores its length in body_length.
 static size_t chunked_end(const struct buffer *in, size_t offset, size_t *body_length) {
     *body_length = 0;
     for (;;) {

@@ -1,5 +1,5 @@
-// kvload: a closed loop of clients against etcd (gRPC) or an HTTP key-value store on loopback, with the
-// same workload, event loop and statistics for each. Run it through ../kv-load, which builds it; see ../README.md.
+// kvload is a closed-loop load generator for etcd (gRPC) or an HTTP key-value store on loopback. Both targets use the
+// same workload, event loop and statistics. The ../kv-load script builds and runs it; see ../README.md.
 #define _GNU_SOURCE
 #include <getopt.h>
 #include <signal.h>
@@ -12,7 +12,7 @@
 
 enum phase { WARMING_UP, MEASURING };
 enum { ERROR_TEXT_BYTES = 300, GRPC_CLIENTS_PER_CONNECTION = 16 };
-enum { VALUE_BYTES_MAX = 100000, VALUE_BYTES_MAX_ELSEWHERE = 4000 }; // alone in an HTTP request; in a batch or in gRPC
+enum { VALUE_BYTES_MAX = 100000, VALUE_BYTES_MAX_ELSEWHERE = 4000 }; // the lower limit applies to batches and gRPC
 static const uint64_t FILL_LIMIT_NANOS = 300ull * 1000 * 1000 * 1000;
 static const char *const TARGETS[] = {"http", "etcd-grpc"};
 static const char *const OPERATIONS[] = {"put", "get", "mixed", "batch", "fill"};
@@ -177,13 +177,14 @@ static void report(void) {
 static void usage(void) {
     fprintf(stderr, "usage: kv-load --target http|etcd-grpc --port PORT --operation put|get|mixed|batch|fill\n"
                     "  --clients N (1)  --seconds S (5)  --warmup S (2)  --keys N (100000)  --value BYTES (256)\n"
-                    "  --read-percent N (90, of mixed)  --prefix PATH (/keys/)  --pid PID (server to charge, repeatable)\n"
+                    "  --read-percent N (90, for mixed)  --prefix PATH (/keys/)  --pid PID (server process to measure, repeatable)\n"
                     "  --get-query TEXT (appended to the path of each get, such as ?consistent)\n"
-                    "  --ca FILE (speak TLS, and trust this CA)  --token-file FILE (send this token with each request)\n"
-                    "  --per-second (also print per_second: the successes in each whole second after the warm-up)\n"
-                    "With several --port, clients are spread over them in groups of 16, and go to the next one after a failure.\n"
-                    "SIGTERM ends the run early, with its report.\n"
-                    "batch is 10 puts in one atomic request, and one operation; fill writes each key once, in batches. One line of JSON on stdout; exit 1 when nothing succeeded.\n");
+                    "  --ca FILE (use TLS and trust this CA)  --token-file FILE (send this token with each request)\n"
+                    "  --per-second (also print per_second: the successful operations in each full second after the warmup)\n"
+                    "With several --port options, clients are spread over the ports in groups of 16, and switch ports after a failure.\n"
+                    "SIGTERM stops the run early and prints the results.\n"
+                    "batch sends 10 puts in one atomic request, which counts as one operation. fill writes each key once, in batches.\n"
+                    "Prints one line of JSON to stdout. Exits with status 1 if no operation succeeded.\n");
     exit(2);
 }
 
@@ -202,7 +203,7 @@ static void read_token(const char *path) {
     bool read = file && fgets(settings.token, sizeof settings.token, file);
     size_t length = strcspn(settings.token, "\r\n");
     if (!read || length == 0 || length > TOKEN_BYTES_MAX) {
-        fprintf(stderr, "kv-load: no token of at most %d characters in %s\n", TOKEN_BYTES_MAX, path);
+        fprintf(stderr, "kv-load: cannot read a token of at most %d characters from %s\n", TOKEN_BYTES_MAX, path);
         exit(2);
     }
     settings.token[length] = 0;
@@ -271,7 +272,7 @@ int main(int count, char **arguments) {
     for (int i = 0; i < settings.clients; i++) {
         struct connection *connection = &connections[i / per_connection];
         connection->socket = -1;
-        connection->node = i / GRPC_CLIENTS_PER_CONNECTION % settings.port_count; // the same spread for every target
+        connection->node = i / GRPC_CLIENTS_PER_CONNECTION % settings.port_count; // the same distribution for every target
         connection->clients = connection->client_count++ ? connection->clients : &clients[i];
         clients[i].connection = connection;
         clients[i].seed = 0x9E3779B97F4A7C15ull * (uint64_t)(i + 1) ^ now_nanos();

@@ -1,4 +1,4 @@
-// What the parts of kvload share: settings, clients, connections. One thread runs everything.
+// Shared declarations for kvload: settings, clients and connections. The program is single-threaded.
 #pragma once
 #include <stdbool.h>
 #include <stddef.h>
@@ -10,16 +10,16 @@ enum operation { OPERATION_PUT, OPERATION_GET, OPERATION_MIXED, OPERATION_BATCH,
 
 enum { KEY_BYTES = 8, MATERIAL_BYTES = 1 << 18, READ_BYTES = 64 << 10, BATCH_PUTS = 10 };
 enum { PORTS_MAX = 9 };
-enum { TOKEN_BYTES_MAX = 126 }; // HPACK says a length up to this in one byte
+enum { TOKEN_BYTES_MAX = 126 }; // the largest length that HPACK encodes in one byte
 
 struct settings {
     enum target target;
     enum operation operation;
-    char host[64]; // host:port, as the Host header has it
-    int ports[PORTS_MAX]; // of one cluster
+    char host[64]; // host:port for the Host header
+    int ports[PORTS_MAX]; // all ports belong to the same cluster
     int port_count;
     const char *ca_file; // NULL without TLS
-    char token[TOKEN_BYTES_MAX + 2]; // empty without one
+    char token[TOKEN_BYTES_MAX + 2]; // empty if no token is used
     const char *path_prefix;
     const char *get_query;
     int clients;
@@ -37,16 +37,16 @@ struct buffer {
     char *bytes;
     size_t length;
     size_t capacity;
-    size_t sent; // only of an output buffer
+    size_t sent; // used only by output buffers
 };
 
 struct connection;
 
-// A client has one request outstanding, or none.
+// A client has at most one request in flight.
 struct client {
     struct connection *connection;
     bool waiting;
-    bool repeat; // the last one failed and must be sent again: a fill writes every key
+    bool repeat; // the last request failed and must be retried, because a fill must write every key
     bool is_put;
     uint32_t key;
     uint32_t stream;
@@ -60,8 +60,8 @@ enum connection_state { CLOSED, CONNECTING, SHAKING_HANDS, OPEN };
 struct connection {
     enum connection_state state;
     int socket;
-    int node; // which of the ports
-    bool leaving; // no more requests: it is closed when the last one is answered
+    int node; // index into settings.ports
+    bool leaving; // draining: the connection sends no more requests and closes after the last response
     bool wants_write;
     uint64_t retry_nanos;
     struct buffer in;
@@ -77,19 +77,19 @@ void connections_run(struct connection *connections, int count);
 void connection_fail(struct connection *connection, const char *why);
 void buffer_put(struct buffer *buffer, const void *bytes, size_t length);
 
-// tls.c: failures are told as send and recv tell them, with EAGAIN for "not yet"
+// tls.c: errors are reported like those of send and recv, with EAGAIN if the call would block
 void tls_prepare(void);
 void tls_begin(struct connection *connection);
 void tls_end(struct connection *connection);
 bool tls_shake_hands(struct connection *connection);
 ssize_t tls_send(struct connection *connection, const void *bytes, size_t length);
 ssize_t tls_receive(struct connection *connection, void *bytes, size_t length);
-bool tls_has_more(const struct connection *connection); // than epoll knows of
+bool tls_has_more(const struct connection *connection); // whether OpenSSL has buffered data that epoll cannot report
 
-// batch.c: the body of an atomic request of BATCH_PUTS puts, to the client's key and those after it
+// batch.c: builds the body of an atomic request that puts BATCH_PUTS consecutive keys, starting at the client's key
 size_t batch_body(struct client *client, char *target);
 
-// http.c and grpc.c: send one request; take as many answers as have arrived, false when the peer talks nonsense
+// http.c and grpc.c: *_send sends one request; *_receive handles all complete responses and returns false on a protocol error
 void http_prepare(void);
 void http_send(struct client *client);
 bool http_receive(struct connection *connection);
@@ -117,20 +117,20 @@ struct statistics {
     uint64_t errors;
     uint64_t misses;
     uint64_t longest_nanos;
-    uint64_t longest_gap_nanos; // in which nothing succeeded
+    uint64_t longest_gap_nanos; // the longest interval without a successful operation
 };
 extern struct statistics statistics;
 void statistics_begin(uint64_t nanos);
 void statistics_add(uint64_t started_nanos, uint64_t finished_nanos);
 void statistics_end_gap(uint64_t nanos);
 double statistics_quantile_micros(double quantile);
-void statistics_print_seconds(uint64_t ended_nanos); // a JSON array: the successes of each whole second
+void statistics_print_seconds(uint64_t ended_nanos); // prints the successful operations per full second as a JSON array
 
-// account.c: what the operating system charges
+// account.c: CPU time and memory use, as reported by the operating system
 struct account {
     double server_seconds;
     double own_seconds;
-    double busy_seconds; // of the whole machine
+    double busy_seconds; // the whole machine's CPU time
     uint64_t server_rss_bytes;
 };
 void account_add_process(int pid);

@@ -1,4 +1,4 @@
-// Latencies in a histogram of 128 steps per power of two: an error below 0.8 %.
+// Records latencies in a histogram with 128 buckets per power of two, which keeps the error below 0.8%.
 #include <stdio.h>
 
 #include "load.h"

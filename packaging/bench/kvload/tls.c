@@ -1,4 +1,4 @@
-// TLS on a socket that never blocks, with OpenSSL. The server's certificate is checked as a real client would.
+// Implements TLS on non-blocking sockets with OpenSSL. Like a real client, kvload verifies the server's certificate.
 #include <errno.h>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
@@ -15,15 +15,15 @@ void tls_prepare(void) {
     signal(SIGPIPE, SIG_IGN); // OpenSSL writes without MSG_NOSIGNAL
     context = SSL_CTX_new(TLS_client_method());
     if (!context || !SSL_CTX_load_verify_locations(context, settings.ca_file, NULL)) {
-        fprintf(stderr, "kv-load: no certificate of a CA in %s\n", settings.ca_file);
+        fprintf(stderr, "kv-load: cannot load a CA certificate from %s\n", settings.ca_file);
         exit(2);
     }
     SSL_CTX_set_verify(context, SSL_VERIFY_PEER, NULL);
     X509_VERIFY_PARAM_set1_ip_asc(SSL_CTX_get0_param(context), "127.0.0.1");
-    // Go chooses this one where the processor has AES. So both systems do the same work.
+    // Use the cipher suite that Go selects on CPUs with AES instructions, so that both systems do the same work.
     SSL_CTX_set_ciphersuites(context, "TLS_AES_128_GCM_SHA256");
     SSL_CTX_set_mode(context, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
-    SSL_CTX_set_read_ahead(context, 1); // one system call for an answer, as without TLS
+    SSL_CTX_set_read_ahead(context, 1); // one system call per response, as without TLS
     if (settings.target == TARGET_ETCD_GRPC) {
         SSL_CTX_set_alpn_protos(context, (const unsigned char *)"\2h2", 3);
     }
@@ -39,7 +39,7 @@ void tls_end(struct connection *connection) {
     connection->tls = NULL;
 }
 
-// The result of a call of OpenSSL as that of a system call.
+// Converts the result of an OpenSSL call to a system call's return value and errno.
 static ssize_t outcome(SSL *tls, int result) {
     if (result > 0) {
         return result;
