@@ -91,7 +91,10 @@ final class OverloadIT {
                 assertThat(response.code()).isEqualTo("OUTCOME_UNKNOWN");
             }
         }
-        assertThat(leader.json("/health").path("status").asText()).isEqualTo("healthy");
+        Await.that(
+                "the node's next stall check clears the problem",
+                Duration.ofSeconds(60),
+                () -> leader.json("/health").path("status").asText().equals("healthy"));
     }
 
     @Test

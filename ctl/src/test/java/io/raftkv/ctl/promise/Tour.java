@@ -163,11 +163,16 @@ final class Tour {
 
     private static Set<String> files(Path directory) throws IOException {
         Set<String> names = new TreeSet<>();
-        try (Stream<Path> files = Files.walk(directory)) {
-            files.filter(Files::isRegularFile)
-                    .map(file -> directory.relativize(file).toString().replaceAll("\\d+", "N"))
-                    .filter(name -> !name.startsWith("state/")) // RocksDB's own, and made anew at each start
-                    .forEach(name -> names.add("file " + name));
+        for (String child : directory.toFile().list()) {
+            // RocksDB can replace the files in this directory at any time, and a node recreates it at each start.
+            if (child.equals("state")) {
+                continue;
+            }
+            try (Stream<Path> files = Files.walk(directory.resolve(child))) {
+                files.filter(Files::isRegularFile)
+                        .map(file -> directory.relativize(file).toString().replaceAll("\\d+", "N"))
+                        .forEach(name -> names.add("file " + name));
+            }
         }
         return names;
     }
