@@ -348,7 +348,7 @@ public final class AgentAuditLog {
                 return false;
             }
             return switch (route.method()) {
-                case "GET", "HEAD" -> exportsData(route);
+                case "GET", "HEAD" -> route.exportsData();
                 case "PUT" -> !route.template().equals(LEASE) || status >= 400;
                 default -> !BETWEEN_MEMBERS.contains(route.template());
             };
@@ -365,10 +365,6 @@ public final class AgentAuditLog {
 
         private static boolean isAuthFailure(int status) {
             return status == 401 || status == 403;
-        }
-
-        private static boolean exportsData(Route route) {
-            return route.template().equals("/admin/backup") || route.template().startsWith("/admin/snapshot/");
         }
     }
 

@@ -142,8 +142,10 @@ public final class RequestRecorder {
         return accessLog || isSlow(exchange, System.nanoTime() - exchange.startNanos());
     }
 
+    /** Ignores requests that take long on purpose: watches wait for changes, and backups are throttled. */
     private boolean isSlow(Exchange exchange, long nanos) {
-        return slow.isSlow(nanos) && !exchange.isParked();
+        Route route = exchange.route();
+        return slow.isSlow(nanos) && !exchange.isParked() && (route == null || !route.exportsData());
     }
 
     /**

@@ -94,6 +94,11 @@ public record Route(
         return protocol().isData(this);
     }
 
+    /** Returns whether this route streams a backup. */
+    boolean exportsData() {
+        return template.equals("/admin/backup");
+    }
+
     /**
      * Returns whether followers may forward this route in batches.
      */

@@ -189,7 +189,7 @@ final class LimitsTest {
     }
 
     @Test
-    void shouldExplainSlowOperationsToTheClientAndInTheLog() throws IOException {
+    void shouldExplainSlowOperationsOtherThanBackupsToTheClientAndInTheLog() throws IOException {
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         lines.start();
         Logger logger = (Logger) LoggerFactory.getLogger(SlowOperationLog.class);
@@ -197,6 +197,10 @@ final class LimitsTest {
         try (TestServer server = new TestServer()) {
             server.log = new LoggingConfig("info", "text", Duration.ofNanos(1), false);
             server.start();
+            server.node.backup = () -> new FakeBackup(1);
+            try (RawClient client = server.client().readingChunks()) {
+                assertThat(client.get("/admin/backup").status()).isEqualTo(200);
+            }
             try (RawClient client = server.client()) {
                 RawClient.Answer response = client.put("/keys/secret-key", "secret-value", "X-Request-ID: slow-1");
                 assertThat(response.header("Server-Timing")).contains("total;dur=");
