@@ -1042,7 +1042,6 @@ paths:
             Trailer: {$ref: '#/components/headers/Trailer'}
             X-Request-ID: {$ref: '#/components/headers/RequestId'}
             X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
-            Server-Timing: {$ref: '#/components/headers/Timing'}
           content:
             application/gzip:
               schema: {type: string, format: binary}

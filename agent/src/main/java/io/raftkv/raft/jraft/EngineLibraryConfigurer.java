@@ -22,9 +22,8 @@ final class EngineLibraryConfigurer {
     static void apply() {
         setIfAbsent("bolt.channel_write_buf_low_water_mark", Integer.toString(CHANNEL_LOW_MARK_BYTES));
         setIfAbsent("bolt.channel_write_buf_high_water_mark", Integer.toString(CHANNEL_HIGH_MARK_BYTES));
-        // Disables the engine's object pools. Each thread's pool would keep up to 256 replication buffers of up to 4
-        // MiB,
-        // which is enough to exhaust the leader's heap.
+        // Disables the engine's object pools. Each thread's pool would keep up to 256 replication buffers of up to
+        // 4 MiB, which is enough to exhaust the leader's heap.
         setIfAbsent("jraft.recyclers.maxCapacityPerThread", "0");
         // Otherwise the library looks for its own logging configuration, with methods that logback no longer has.
         setIfAbsent("sofa.middleware.log.disable", "true");
