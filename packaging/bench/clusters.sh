@@ -190,8 +190,8 @@ start_agent_cluster() { # COUNT
     [ "$scheme" = http ] || administer token create load --write k --out "$work/${side}agent.token"
 }
 
-compile() { # PROGRAM [SOURCE...]: compiles PROGRAM.c from this directory into $work
-    cc -O2 -std=gnu11 -Wall -Wextra -o "$work/$1" "$here/$1.c" "${@:2}"
+compile() { # PROGRAM: compiles PROGRAM.c from this directory into $work
+    cc -O2 -std=gnu11 -Wall -Wextra -o "$work/$1" "$here/$1.c"
 }
 
 start_delay_relay() { # agent|etcd COUNT: delays the traffic between a cluster's members by $delay_micros in each direction
