@@ -27,19 +27,19 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * What scripts see of a real cluster: exit codes, statuses, and the shape of each answer. Its stations are the lines of
- * a file:
+ * Records what scripts observe on a real cluster: exit codes, HTTP statuses and the structure of each response. Each
+ * line of the scenario file is one step:
  *
  * <pre>
- * raftkvctl ARGUMENTS         with JSON as output
- * GET URL [BODY]              or another method
- * until WORD STATION          the same again, for a minute at most, until the answer has the word; only the last one
- * counts append FILE TEXT            to a file, which is made if need be
- * files DIRECTORY             the names in it
+ * raftkvctl ARGUMENTS   runs a command with JSON output
+ * METHOD URL [BODY]     sends a request
+ * until WORD STEP       repeats a step for up to a minute, and records the first response that contains the word
+ * append FILE TEXT      appends a line to a file, and creates the file if necessary
+ * files DIRECTORY       lists a directory's files
  * </pre>
  *
- * <p>{@code {name}} stands for the last value of the field of that name in any answer, {@code {home}} for a directory
- * of the tour.
+ * <p>{@code {name}} expands to the latest value of that field in any response, and {@code {home}} to a temporary
+ * directory.
  */
 final class Tour {
     private static final Pattern NAME = Pattern.compile("\\{([a-z_]+)}");
@@ -60,19 +60,19 @@ final class Tour {
                 "RAFTKVCTL_TIMEOUT", "3m");
     }
 
-    /** Prints it for the {@code raftkvctl} of the class path: STATIONS AGENT HOME. */
+    /** Prints the results for the {@code raftkvctl} on the class path. The arguments are SCENARIO AGENT HOME. */
     public static void main(String[] paths) throws Exception {
         through(Path.of(paths[0]), Path.of(paths[1]), Path.of(paths[2])).forEach(System.out::println);
-        System.exit(0); // without waiting for threads that were left
+        System.exit(0); // Does not wait for leftover threads.
     }
 
     /** @param home an empty directory */
-    static SortedSet<String> through(Path stations, Path agent, Path home) throws Exception {
+    static SortedSet<String> through(Path scenario, Path agent, Path home) throws Exception {
         Tour tour = new Tour(agent, home);
         try {
-            for (String station : Files.readAllLines(stations)) {
-                if (!station.isEmpty() && !station.startsWith("#")) {
-                    tour.lines.addAll(tour.visit(station));
+            for (String step : Files.readAllLines(scenario)) {
+                if (!step.isEmpty() && !step.startsWith("#")) {
+                    tour.lines.addAll(tour.visit(step));
                 }
             }
         } finally {
@@ -81,37 +81,37 @@ final class Tour {
         return tour.lines;
     }
 
-    private Set<String> visit(String station) throws Exception {
-        String line = NAME.matcher(station)
+    private Set<String> visit(String step) throws Exception {
+        String line = NAME.matcher(step)
                 .replaceAll(name -> Matcher.quoteReplacement(seen.getOrDefault(name.group(1), name.group())));
         if (NAME.matcher(line).find()) {
-            return Set.of(station + ": no answer had that field");
+            return Set.of(step + ": no response had that field");
         }
         String[] words = line.split(" ", 3);
         return switch (words[0]) {
             case "raftkvctl" ->
-                raftkvctl(station, line.substring(words[0].length() + 1).split(" "));
-            case "until" -> until(words[1], station.split(" ", 3)[2]);
+                raftkvctl(step, line.substring(words[0].length() + 1).split(" "));
+            case "until" -> until(words[1], step.split(" ", 3)[2]);
             case "append" -> append(Path.of(words[1]), words[2]);
             case "files" -> files(Path.of(words[1]));
-            default -> request(NAME.matcher(station).replaceFirst(""), words);
+            default -> request(NAME.matcher(step).replaceFirst(""), words);
         };
     }
 
-    private Set<String> until(String word, String station) throws Exception {
+    private Set<String> until(String word, String step) throws Exception {
         long begun = System.nanoTime();
-        Set<String> answer;
+        Set<String> results;
         do {
-            answer = visit(station);
-            if (answer.stream().anyMatch(line -> (line + " ").contains(" " + word + " "))) {
-                return answer;
+            results = visit(step);
+            if (results.stream().anyMatch(line -> (line + " ").contains(" " + word + " "))) {
+                return results;
             }
         } while (System.nanoTime() - begun < TIMEOUT_NANOS);
-        throw new AssertionError("no " + word + " in the answer to " + station + ":\n" + String.join("\n", answer));
+        throw new AssertionError("no " + word + " in the response to " + step + ":\n" + String.join("\n", results));
     }
 
-    /** By reflection, as its parts have other packages in other versions. */
-    private Set<String> raftkvctl(String station, String... arguments) throws Exception {
+    /** Uses reflection, because the parameter types are in different packages in older versions. */
+    private Set<String> raftkvctl(String step, String... arguments) throws Exception {
         Method run = Arrays.stream(Class.forName("io.raftkv.ctl.RaftkvCtl").getMethods())
                 .filter(method -> method.getName().equals("run"))
                 .findFirst()
@@ -121,39 +121,39 @@ final class Tour {
         Object console = run.getParameterTypes()[2].getConstructors()[0].newInstance(
                 InputStream.nullInputStream(), new PrintStream(out), new PrintStream(err), false, false, false);
         Object code = run.invoke(null, List.of(arguments), environment, console);
-        Set<String> answer = answer(station, out.toString(StandardCharsets.UTF_8));
+        Set<String> results = structureOf(step, out.toString(StandardCharsets.UTF_8));
         for (String line : err.toString(StandardCharsets.UTF_8).lines().toList()) {
             if (line.startsWith("{")) {
-                answer.addAll(answer(station, line));
+                results.addAll(structureOf(step, line));
             }
         }
         // Versions 1.0 and 1.1 return a constant of their own.
         Object status = code instanceof Integer
                 ? code
                 : code.getClass().getMethod("value").invoke(code);
-        answer.add(station + ": exit " + status);
-        return answer;
+        results.add(step + ": exit " + status);
+        return results;
     }
 
-    private Set<String> request(String station, String... words) throws IOException, InterruptedException {
+    private Set<String> request(String step, String... words) throws IOException, InterruptedException {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(words[1]))
                 .method(words[0], words.length < 3 ? BodyPublishers.noBody() : BodyPublishers.ofString(words[2]));
         if (words[1].endsWith("/admin/lease")) {
             request.header("X-Raftkv-Lease", seen.getOrDefault("lease", "0"));
         }
         HttpResponse<String> response = http.send(request.build(), BodyHandlers.ofString());
-        Set<String> answer = answer(station, response.body());
-        answer.add(station + ": status " + response.statusCode());
+        Set<String> results = structureOf(step, response.body());
+        results.add(step + ": status " + response.statusCode());
         response.headers().map().keySet().stream()
                 .filter(name -> name.startsWith("x-") || name.equals("etag"))
-                .forEach(name -> answer.add(station + ": header " + name));
-        return answer;
+                .forEach(name -> results.add(step + ": header " + name));
+        return results;
     }
 
-    private Set<String> answer(String station, String text) throws IOException {
-        Set<String> answer = new TreeSet<>();
-        Shape.of(text, seen).forEach(line -> answer.add(station + ": " + line));
-        return answer;
+    private Set<String> structureOf(String step, String text) throws IOException {
+        Set<String> results = new TreeSet<>();
+        Shape.of(text, seen).forEach(line -> results.add(step + ": " + line));
+        return results;
     }
 
     private static Set<String> append(Path file, String text) throws IOException {
