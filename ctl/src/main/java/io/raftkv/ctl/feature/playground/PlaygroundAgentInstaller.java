@@ -21,6 +21,9 @@ import java.util.Optional;
  * identifier.
  */
 final class PlaygroundAgentInstaller implements AgentInstaller {
+    /** Allows for a busy machine, on which all nodes are checked at once and each check starts several JVMs. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+
     private static final String EXAMINE = """
             "$1" --formats 2>/dev/null </dev/null || "$1" --version </dev/null
             """;
@@ -124,7 +127,8 @@ final class PlaygroundAgentInstaller implements AgentInstaller {
 
     private static List<String> run(String script, String program, String configuration) {
         return Host.local(Host.THIS_MACHINE)
-                .run(HostCommand.of("sh", "-c", script, "examine", program, configuration))
+                .run(HostCommand.of("sh", "-c", script, "examine", program, configuration)
+                        .withTimeout(TIMEOUT))
                 .lines();
     }
 
@@ -154,8 +158,7 @@ final class PlaygroundAgentInstaller implements AgentInstaller {
             if (!next.equals(currentBinary())) {
                 NodeDirectory files = playground.filesOf(node);
                 Optional<String> compatibleConfig = files.configWithoutNames();
-                if (compatibleConfig.isPresent()
-                        && formatsOf(next).filter(InitialAccess::supportsTokens).isEmpty()) {
+                if (compatibleConfig.isPresent() && isKnownToPredateHostNames(next)) {
                     Files.writeString(files.config(), compatibleConfig.get());
                 }
                 files.switchBinary(currentBinary(), next);
@@ -163,6 +166,12 @@ final class PlaygroundAgentInstaller implements AgentInstaller {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private static boolean isKnownToPredateHostNames(Path program) {
+        return formatsOf(program)
+                .filter(info -> !InitialAccess.supportsTokens(info))
+                .isPresent();
     }
 
     @Override

@@ -21,14 +21,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A playground of the real agents that the build made. */
+/** Runs playgrounds with the agent of this build. */
 @ExtendWith(UnresponsiveAgentDiagnostics.class)
 @Tag("release-ctl")
 final class PlaygroundIT {
     private static final Path AGENT =
             Path.of("../agent/target/dist/bin/raftkv-agent").toAbsolutePath();
 
-    /** For each command: a machine that does much else at the same time is no failure of the product. */
+    /** The timeout of each command, which allows for a busy machine. */
     private static final String TIMEOUT = "3m";
 
     @TempDir
@@ -95,6 +95,20 @@ final class PlaygroundIT {
 
         assertThat(software.validate(playground.filesOf(node).config().toString()))
                 .isEmpty();
+    }
+
+    @Test
+    void shouldKeepHostNamesRestrictedWhenTheNewAgentsVersionIsUnknown() throws Exception {
+        succeed("playground", "start", "--nodes", "1");
+        Playground playground = Playground.find(home.resolve(".local/state/raftkvctl/playgrounds/playground"))
+                .orElseThrow();
+        PlaygroundNode node = playground.node("node1");
+        Path config = playground.filesOf(node).config();
+        String restricted = Files.readString(config);
+
+        new PlaygroundAgentInstaller(playground, node).install("/bin/false", Duration.ZERO);
+
+        assertThat(config).hasContent(restricted);
     }
 
     @Test
