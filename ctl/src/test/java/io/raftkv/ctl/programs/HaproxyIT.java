@@ -2,6 +2,7 @@ package io.raftkv.ctl.programs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.ctl.base.client.AgentClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,12 +82,21 @@ final class HaproxyIT {
     private List<RunningProgram> startQueryOnEachNode() throws Exception {
         long index = endpoint.get(PATH).json().at("/0/ModifyIndex").asLong();
         List<RunningProgram> queries = new ArrayList<>();
-        while (queries.size() < CLUSTER.nodes().size()) {
-            RunningProgram query = curl(endpoint.token(), "--verbose", keyUrl() + "?raw&wait=10m&index=" + index);
-            query.awaitOutput("> GET");
-            queries.add(query);
+        try (AgentClient client = CLUSTER.connect()) {
+            while (queries.size() < CLUSTER.nodes().size()) {
+                RunningProgram query = curl(endpoint.token(), keyUrl() + "?raw&wait=10m&index=" + index);
+                queries.add(query);
+                query.await("the query reaches a node", () -> countNodesWithAQuery(client) == queries.size());
+            }
         }
         return queries;
+    }
+
+    private static long countNodesWithAQuery(AgentClient client) {
+        return CLUSTER.nodes().stream()
+                .map(node -> client.at(CLUSTER.url(node).toString()).metrics())
+                .filter(metrics -> metrics.contains("\nraftkv_waiting_requests 1.0\n"))
+                .count();
     }
 
     private void assertThatAllSeeAChange(List<RunningProgram> queries) throws Exception {
