@@ -21,6 +21,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,6 +43,13 @@ final class LargeListsIT {
     final ProgramHost host = new ProgramHost(CLUSTER);
 
     private final ExecutorService clients = Executors.newFixedThreadPool(16);
+
+    /** These tests send gigabytes over TLS, and only the C2 compiler uses the CPU's AES instructions. */
+    @BeforeAll
+    static void restartWithProductionJvmOptions() throws IOException {
+        CLUSTER.useProductionJvmOptionsAfterRestart();
+        CLUSTER.ctl("node", "restart", "--all", "--yes");
+    }
 
     @BeforeEach
     void requireMemoryLimit() {

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -167,6 +168,16 @@ final class ProgramCluster implements BeforeAllCallback, AfterAllCallback {
 
     String leader() {
         return ctl("leader", "show", "-o", "name");
+    }
+
+    /** Overrides a playground's defaults, which are the C1 compiler and the serial collector. */
+    void useProductionJvmOptionsAfterRestart() throws IOException {
+        for (String node : nodes()) {
+            Files.writeString(
+                    directory(node).resolve("raftkv.env"),
+                    "\nJAVA_OPTS=\"-XX:TieredStopAtLevel=4 -XX:+UseG1GC\"\n",
+                    StandardOpenOption.APPEND);
+        }
     }
 
     /** Upgrades every node to a second build of the current agent. */

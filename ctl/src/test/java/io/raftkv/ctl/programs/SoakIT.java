@@ -9,8 +9,6 @@ import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.WriteCondition;
 import io.raftkv.ctl.testing.Await;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +47,8 @@ final class SoakIT {
     @Test
     @Timeout(value = MINUTES + 15, unit = TimeUnit.MINUTES)
     void shouldNotLeakMemoryThreadsDescriptorsOrDiskSpace() throws Exception {
-        restartWithProductionJvmOptions();
+        CLUSTER.useProductionJvmOptionsAfterRestart();
+        CLUSTER.ctl("config", "apply", "--set", "limits.memory=1GiB", "--yes");
         ContinuousBackup backup = new ContinuousBackup(host, CLUSTER, ContinuousBackup.CURRENT_CTL);
         List<ResourceRecorder> recorders = createRecorders(backup);
         try (Patroni primary = new Patroni(host, "primary");
@@ -71,17 +70,6 @@ final class SoakIT {
         System.out.println(CLUSTER.ctl("backup", "drill", "--repo", "main", "--random-time"));
         assertThat(failures).isEmpty();
         assertSoftly(softly -> recorders.forEach(recorder -> recorder.assertLeveledOff(softly)));
-    }
-
-    /** A playground defaults to the C1 compiler and the serial collector. */
-    private static void restartWithProductionJvmOptions() throws IOException {
-        for (String node : CLUSTER.nodes()) {
-            Files.writeString(
-                    CLUSTER.directory(node).resolve("raftkv.env"),
-                    "\nJAVA_OPTS=\"-XX:TieredStopAtLevel=4 -XX:+UseG1GC\"\n",
-                    StandardOpenOption.APPEND);
-        }
-        CLUSTER.ctl("config", "apply", "--set", "limits.memory=1GiB", "--yes");
     }
 
     private static List<ResourceRecorder> createRecorders(ContinuousBackup backup) throws IOException {
