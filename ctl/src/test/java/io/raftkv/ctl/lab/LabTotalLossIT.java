@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Destroys a secured cluster and its workstation. Each test recovers on new hosts from the items in the safe. */
-@Tag("release-lab-recovery")
+@Tag("release-lab-total-loss")
 final class LabTotalLossIT {
     private static final String PASSPHRASE = "correct horse battery staple";
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A Kubernetes control plane on the workstation loses all of its RaftKV hosts. */
-@Tag("release-lab-recovery")
+@Tag("release-lab-total-loss")
 final class LabKubernetesIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
