@@ -77,6 +77,7 @@ final class ProgramCluster implements BeforeAllCallback, AfterAllCallback {
 
     @Override
     public void afterAll(ExtensionContext context) throws IOException {
+        tokens.clear(); // A retry reuses this object for a new cluster.
         ctl.ctl("playground", "stop");
         new LocalDisk().deleteTree(home);
     }
