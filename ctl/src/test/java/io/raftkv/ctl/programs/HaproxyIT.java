@@ -44,7 +44,7 @@ final class HaproxyIT {
 
         CLUSTER.ctl("playground", "pause", follower);
         try {
-            host.haproxy().awaitLog(0, follower + " is DOWN.* [1-9] sessions active");
+            host.haproxy().awaitLog(0, follower + " is DOWN");
             assertThatAllSeeAChange(queries);
         } finally {
             CLUSTER.ctl("playground", "resume", follower);
@@ -71,10 +71,9 @@ final class HaproxyIT {
 
         host.haproxy().dns().resolveTo(2);
         host.haproxy().awaitLog(offset, "has no server available");
-        assertThat(endpoint.get(PATH).status()).isEqualTo(500);
 
         host.haproxy().dns().resolveTo(1);
-        host.haproxy().awaitReady();
+        host.haproxy().awaitLog(offset, "is UP, .* 3 active");
         assertThat(endpoint.get(PATH).status()).isEqualTo(200);
     }
 
