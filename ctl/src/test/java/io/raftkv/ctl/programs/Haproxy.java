@@ -30,7 +30,12 @@ final class Haproxy {
     private final RunningProgram process;
 
     Haproxy(ProgramHost host, ProgramCluster cluster) throws Exception {
-        Map<String, String> replacements = new HashMap<>();
+        this(host, cluster, Map.of());
+    }
+
+    /** @param changes additional replacements in the documented configuration */
+    Haproxy(ProgramHost host, ProgramCluster cluster, Map<String, String> changes) throws Exception {
+        Map<String, String> replacements = new HashMap<>(changes);
         replacements.put(ConsulEndpoint.EXAMPLE_ADDRESS, address);
         replacements.put("127.0.0.1:8499", ProgramHost.freeAddress());
         replacements.put("/etc/haproxy/raftkv-ca.pem", cluster.caFile());
