@@ -20,6 +20,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,6 +38,12 @@ final class KubernetesOperationsIT {
     final ProgramHost host = new ProgramHost(CLUSTER);
 
     private final KubernetesGuide guide = new KubernetesGuide(CLUSTER, host);
+
+    /** A playground's C1 compiler makes TLS so slow that a 1 MiB value can delay heartbeats on a busy machine. */
+    @BeforeAll
+    static void raiseElectionTimeout() {
+        CLUSTER.ctl("config", "apply", "--set", "raft.election_timeout=3s", "--yes");
+    }
 
     @BeforeEach
     void setUpEmptyStore() throws Exception {
