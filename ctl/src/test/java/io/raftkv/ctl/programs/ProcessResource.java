@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /** A resource that a JVM could leak, measured from outside the process. */
 enum ProcessResource {
     HEAP_MIB(2),
-    NATIVE_MIB(16),
+    NATIVE_MIB(8),
     THREADS(4),
     DESCRIPTORS(8),
     /** Hard links are counted once per name. The tolerance is one WAL segment. */
@@ -32,7 +32,7 @@ enum ProcessResource {
         this.tolerance = tolerance;
     }
 
-    /** Returns the amount by which two peaks can differ without a leak. */
+    /** Returns the amount by which two minimums can differ without a leak. */
     int tolerance() {
         return tolerance;
     }
@@ -42,7 +42,7 @@ enum ProcessResource {
         return switch (this) {
             case HEAP_MIB -> heapBytesAfterFullGc(pid) / MIB;
             case NATIVE_MIB -> anonymousBytesOutsideHeap(proc) / MIB;
-            case THREADS -> countEntries(proc.resolve("task"));
+            case THREADS -> countEntries(proc.resolve("task")) - countBoltCoreThreads(pid);
             case DESCRIPTORS -> countEntries(proc.resolve("fd"));
             case DISK_MIB ->
                 LiveFiles.walk(directory)
@@ -53,14 +53,28 @@ enum ProcessResource {
     }
 
     private static long heapBytesAfterFullGc(long pid) throws IOException, InterruptedException {
-        Process jcmd = new ProcessBuilder(
-                        System.getProperty("java.home") + "/bin/jcmd", Long.toString(pid), "GC.class_histogram")
+        String histogram = jcmd(pid, "GC.class_histogram");
+        Matcher total = LIVE_BYTES.matcher(histogram);
+        assertThat(total.find()).as("%s", histogram).isTrue();
+        return Long.parseLong(total.group(1));
+    }
+
+    /** Bolt's executor starts a thread for each task until it has 20 threads, which can take an hour on the leader. */
+    private static long countBoltCoreThreads(long pid) throws IOException, InterruptedException {
+        return jcmd(pid, "Thread.print")
+                .lines()
+                .filter(line -> line.startsWith("\"Bolt-default-executor-"))
+                .limit(20)
+                .count();
+    }
+
+    private static String jcmd(long pid, String command) throws IOException, InterruptedException {
+        Process jcmd = new ProcessBuilder(System.getProperty("java.home") + "/bin/jcmd", Long.toString(pid), command)
                 .redirectErrorStream(true)
                 .start();
         String output = new String(jcmd.getInputStream().readAllBytes(), UTF_8);
-        Matcher total = LIVE_BYTES.matcher(output);
-        assertThat(jcmd.waitFor() == 0 && total.find()).as("%s", output).isTrue();
-        return Long.parseLong(total.group(1));
+        assertThat(jcmd.waitFor()).as("%s", output).isZero();
+        return output;
     }
 
     private static long anonymousBytesOutsideHeap(Path proc) throws IOException {

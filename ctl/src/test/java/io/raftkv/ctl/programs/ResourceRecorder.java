@@ -33,13 +33,13 @@ final class ResourceRecorder {
         System.out.println(line);
     }
 
-    /** Compares the peak of the last third with the earlier peak, because snapshots make usage rise and fall. */
+    /** Compares the minimums of the last two thirds. A leak raises the minimum, but snapshots and uploads do not. */
     void assertLeveledOff(SoftAssertions softly) {
         samples.forEach((resource, values) -> {
-            int split = values.size() * 2 / 3;
-            softly.assertThat(Collections.max(values.subList(split, values.size())))
+            int third = values.size() / 3;
+            softly.assertThat(Collections.min(values.subList(2 * third, values.size())))
                     .as("%s of %s", resource, name)
-                    .isLessThanOrEqualTo(Collections.max(values.subList(0, split)) + resource.tolerance());
+                    .isLessThanOrEqualTo(Collections.min(values.subList(third, 2 * third)) + resource.tolerance());
         });
     }
 }
