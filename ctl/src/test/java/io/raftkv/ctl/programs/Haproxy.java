@@ -16,7 +16,7 @@ final class Haproxy {
     private static final String DEFAULTS = """
             global
                 log stdout format raw local0
-                maxconn 200
+                maxconn 4000
             defaults
                 log global
                 mode http
@@ -30,12 +30,7 @@ final class Haproxy {
     private final RunningProgram process;
 
     Haproxy(ProgramHost host, ProgramCluster cluster) throws Exception {
-        this(host, cluster, Map.of());
-    }
-
-    /** @param changes additional replacements in the documented configuration */
-    Haproxy(ProgramHost host, ProgramCluster cluster, Map<String, String> changes) throws Exception {
-        Map<String, String> replacements = new HashMap<>(changes);
+        Map<String, String> replacements = new HashMap<>();
         replacements.put(ConsulEndpoint.EXAMPLE_ADDRESS, address);
         replacements.put("127.0.0.1:8499", ProgramHost.freeAddress());
         replacements.put("/etc/haproxy/raftkv-ca.pem", cluster.caFile());

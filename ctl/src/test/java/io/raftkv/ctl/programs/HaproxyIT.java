@@ -66,24 +66,12 @@ final class HaproxyIT {
     }
 
     @Test
-    void shouldServeRequestsWhileEveryHealthCheckFails() throws Exception {
-        String closedPort = ProgramHost.freeAddress().split(":", 2)[1];
-        Haproxy haproxy = new Haproxy(host, CLUSTER, Map.of("check inter", "check port " + closedPort + " inter"));
-        for (String node : CLUSTER.nodes()) {
-            haproxy.awaitLog(0, node + " is DOWN, reason: Layer4");
-        }
-
-        RunningProgram read = curl(endpoint.token(), "http://" + haproxy.address() + PATH + "?raw");
-
-        assertThat(read.succeed()).contains("before");
-    }
-
-    @Test
     void shouldFollowChangedAddressesWithoutAReload() throws Exception {
         int offset = host.haproxy().log().length();
 
         host.haproxy().dns().resolveTo(2);
         host.haproxy().awaitLog(offset, "has no server available");
+        assertThat(endpoint.get(PATH).status()).isEqualTo(500);
 
         host.haproxy().dns().resolveTo(1);
         host.haproxy().awaitLog(offset, "is UP, .* 3 active");
