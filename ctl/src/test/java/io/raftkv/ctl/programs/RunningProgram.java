@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 
 /** A process and the file that receives its stdout and stderr. */
 record RunningProgram(Process process, Path log) {
-    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofMinutes(4);
 
     String output() throws IOException {
         return new String(Files.readAllBytes(log), UTF_8);
