@@ -59,7 +59,8 @@ final class ForkedHistoryIT {
         follower.await("the restored epoch is backed up", () -> states().size() == 2);
         ctl.succeed("op", "abort", operation, "--yes");
         put("live");
-        awaitFollower();
+        awaitBackedUp();
+        follower.terminate();
 
         ctl.succeed("backup", "prune", "--keep-last", "1", "--yes");
         assertThat(states()).containsExactly("open", "running");
@@ -115,13 +116,9 @@ final class ForkedHistoryIT {
         startNode();
         IntStream.range(0, 15).forEach(number -> put("lost " + number));
         String lost = putAndBackUp("lost");
+        put("lost, and only in a continuous backup");
         follower = new FollowProcess(home, "main", Duration.ofSeconds(1));
-        follower.await(
-                "the chain is selected",
-                () -> json("backup", "release")
-                                .at("/positions/0/position/interval_ms")
-                                .asLong()
-                        > 0);
+        awaitBackedUp();
         follower.signal("STOP");
 
         ctl.succeed("playground", "kill", "node1");
@@ -131,15 +128,17 @@ final class ForkedHistoryIT {
         IntStream.range(0, writes).forEach(number -> put("again " + number));
         put("live");
         follower.signal("CONT");
-        awaitFollower();
+        awaitBackedUp();
+        follower.terminate();
 
         assertThat(follower.output()).contains("Creating a full backup: the cluster's history has diverged");
         ctl.succeed("backup", "prune", "--keep-daily", "7", "--yes");
         assertThat(ctl.succeed("backup", "list").out()).contains(lost);
-        // Before the revert, the follower may have added a backup with the event log's records of the restart.
-        assertThat(newestOf("open")).isGreaterThanOrEqualTo(lost);
+        assertThat(newestOf("open")).isGreaterThan(lost);
         ctl.succeed("backup", "branch", "retire", newestOf("open"), "--yes");
-        ctl.succeed("backup", "prune", "--keep-daily", "1", "--yes");
+        ctl.succeed("backup", "prune", "--keep-daily", "7", "--yes");
+        assertThat(states()).as("a daily rule keeps every moment of its days").containsExactly("running", "retired");
+        ctl.succeed("backup", "prune", "--keep-last", "1", "--yes");
         assertThat(states()).containsExactly("running");
         assertThat(restoreLatest()).isEqualTo("live");
     }
@@ -181,11 +180,10 @@ final class ForkedHistoryIT {
         return ctl.succeed("kv", "get", "key").out().strip();
     }
 
-    private void awaitFollower() throws InterruptedException {
+    private void awaitBackedUp() throws InterruptedException {
         follower.await(
                 "every change is backed up",
                 () -> ctl.ctl("backup", "status").out().contains("every change is backed up"));
-        follower.terminate();
     }
 
     private void startNode() {
