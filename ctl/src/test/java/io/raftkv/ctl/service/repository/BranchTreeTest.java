@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkv.api.Json;
 import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.backup.RestoreTarget;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +35,22 @@ final class BranchTreeTest {
 
         retire(before, after);
         assertThat(pruned()).containsExactly(after);
+    }
+
+    @Test
+    void shouldCountARetiredBranchAndItsSuccessorTogetherInADailyRule() {
+        BackupRetentionPolicy keepSevenDays = new BackupRetentionPolicy(0, 0, 7, 0, 0);
+        CatalogEntry previousDay = backUp(1, 10);
+        now = now.plus(Duration.ofDays(1));
+        CatalogEntry before = backUp(1, 50);
+        CatalogEntry after = backUp(2, 20);
+
+        catalog.prune(keepSevenDays, Optional.empty());
+        assertThat(catalog.entries()).containsExactly(previousDay, before, after);
+
+        retire(before, after);
+        catalog.prune(keepSevenDays, Optional.empty());
+        assertThat(catalog.entries()).containsExactly(previousDay, after);
     }
 
     @Test
