@@ -252,8 +252,9 @@ final class BackupStatusCommand extends CtlCommand {
                             TextStyle.BAD),
                     ": " + failed.problem());
         }
-        // A full repository cannot record a failure, so its last successful run would be misleading.
-        if (run != null && (run.exitCode() != 0 || !recovery.hasFailingUploads())) {
+        // A recorded success says nothing about continuous backup: the process has not exited, and a full repository
+        // cannot record a later failure.
+        if (run != null && (run.exitCode() != 0 || recovery.continuous() == null)) {
             report.line(
                     "last run        ",
                     CatalogEntryFormatter.age(run.endedMillis(), now) + " ago, exit " + run.exitCode()

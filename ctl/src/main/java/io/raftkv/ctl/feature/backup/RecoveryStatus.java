@@ -114,7 +114,7 @@ record RecoveryStatus(
         }
     }
 
-    boolean hasFailingUploads() {
+    private boolean hasFailingUploads() {
         return continuous != null && continuous.position().lastError() != null;
     }
 

@@ -61,7 +61,10 @@ final class ContinuousBackupRecoveryIT {
 
     private void uploadOnSigterm() throws Exception {
         follower = new FollowProcess(home, "main", Duration.ofHours(1));
-        follower.await("the first step ends", () -> backupStatus().contains("last run"));
+        follower.await(
+                "the first step ends",
+                () -> ctl.succeed("backup", "status", "-o", "json").out().contains("ended_millis"));
+        assertThat(backupStatus()).as("the status of a running backup").doesNotContain("exit 0");
         ctl.succeed("kv", "put", "last", "1");
 
         assertThat(follower.terminate()).isZero();
