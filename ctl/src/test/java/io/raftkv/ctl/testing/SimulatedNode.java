@@ -19,6 +19,7 @@ import io.raftkv.ctl.base.host.ServiceStatus;
 import io.raftkv.ctl.base.output.CtlException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -43,6 +44,8 @@ public final class SimulatedNode implements ManagedNode, HostService, AgentInsta
     private int boots;
 
     private String program;
+    private String version = "1.0.0";
+    private final List<String> logLines = new ArrayList<>();
     private boolean startsAtBoot;
 
     private ServiceState state = ServiceState.STOPPED;
@@ -175,7 +178,7 @@ public final class SimulatedNode implements ManagedNode, HostService, AgentInsta
                 id.equals(leader) ? "leader" : "follower",
                 voter ? "Voter" : "Nonvoter",
                 up ? draining ? "drained" : "up" : "down",
-                "1.0.0",
+                version,
                 up ? 1000L - lag : null,
                 up ? (long) lag : null,
                 1L,
@@ -319,8 +322,18 @@ public final class SimulatedNode implements ManagedNode, HostService, AgentInsta
         cluster.call(() -> startsAtBoot = starts);
     }
 
+    public void reportVersion(String version) {
+        this.version = version;
+    }
+
+    public void appendToLog(String line) {
+        logLines.add(line);
+    }
+
     @Override
-    public void log(LogQuery query, Consumer<String> lines) {}
+    public void log(LogQuery query, Consumer<String> lines) {
+        logLines.forEach(lines);
+    }
 
     @Override
     public Optional<String> installed() {

@@ -38,6 +38,12 @@ record RollingUpdateStep(
     /** Matches the ERROR level in both agent log formats. */
     private static final Pattern ERROR = Pattern.compile(" ERROR |\"level\":\"ERROR\"");
 
+    /**
+     * This version logs routine library events as errors, such as a connection that a peer has closed. Its text format
+     * does not distinguish them from the agent's own errors.
+     */
+    private static final String VERSION_WITH_SPURIOUS_ERRORS = "1.0.0";
+
     private static final int LINES_MAX = 2000;
 
     private String id() {
@@ -125,7 +131,10 @@ record RollingUpdateStep(
     }
 
     private void requireNoErrors() {
-        Optional<Long> uptime = cluster.status().node(id()).map(NodeStatus::uptimeSeconds);
+        Optional<Long> uptime = cluster.status()
+                .node(id())
+                .filter(node -> !VERSION_WITH_SPURIOUS_ERRORS.equals(node.version()))
+                .map(NodeStatus::uptimeSeconds);
         if (uptime.isEmpty()) {
             return;
         }

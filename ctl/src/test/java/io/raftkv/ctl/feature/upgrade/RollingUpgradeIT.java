@@ -36,9 +36,9 @@ import org.junit.jupiter.api.io.TempDir;
 final class RollingUpgradeIT {
     private static final ReleasedAgent OLDEST = ReleasedAgent.V1_0_0;
     private static final int STRIDE_MAX = 3;
-    /** Its beginning, and two records for each step of three nodes. */
+    /** One journal record for the start, and two for the step of each of three nodes. */
     private static final int RECORDS_OF_AN_UPGRADE = 7;
-    /** Some hand-overs and a few elections, on a machine that does much else. */
+    /** Allows for several leadership transfers and elections on a busy machine. */
     private static final long GAP_MILLIS_MAX = 15_000;
 
     @TempDir

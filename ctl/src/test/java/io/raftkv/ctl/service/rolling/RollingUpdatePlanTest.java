@@ -22,14 +22,14 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /**
- * Clusters whose leaders change as they like, changed node by node by a process that is killed, or loses its power, at any
- * call and any write of its journal, over and over. Never is a node stopped that leads, that was not drained, or that the
- * cluster needs, and never is a program exchanged under a running node.
+ * Simulates rolling updates with random leader changes, while raftkvctl is repeatedly killed or loses power at any call
+ * or journal write. An update must never stop the leader, an undrained node or a node that the quorum needs, and must
+ * never replace the binary of a running node.
  */
 final class RollingUpdatePlanTest {
     private static final NodeUpdate RESTART = new Restart(id -> "it");
 
-    /** Another program for each node. */
+    /** Installs another binary on each node. */
     private record Programs(SimulatedCluster cluster) implements NodeUpdate {
         @Override
         public String stepName(RollingUpdateTarget node) {
@@ -205,7 +205,33 @@ final class RollingUpdatePlanTest {
         assertThat(cluster.violations).isEmpty();
     }
 
-    /** Of two voters none leads once the other has stopped: to ask whether it may stop would be too late. */
+    @Test
+    void shouldRollBackNodeThatLogsAnError() {
+        SimulatedCluster cluster = new SimulatedCluster(1, 3, 0);
+        SimulatedNode node2 = cluster.node("node2");
+        node2.reportVersion("1.1.0");
+        node2.appendToLog("2026-01-01T00:00:00.000Z ERROR AgentAuditLog cannot write the audit log");
+        Step step = all(cluster).steps(cluster, new Programs(cluster)).get(0);
+
+        assertThatThrownBy(() -> step.execute(ProgressListener.NONE))
+                .hasMessageContainingAll("was rolled back", "cannot write the audit log");
+
+        assertThat(node2.program()).isEqualTo("1");
+    }
+
+    @Test
+    void shouldKeepTheFirstReleaseAlthoughItLogsAClosedConnectionAsAnError() throws IOException {
+        SimulatedCluster cluster = new SimulatedCluster(1, 3, 0);
+        SimulatedNode node2 = cluster.node("node2");
+        node2.reportVersion("1.0.0");
+        node2.appendToLog("2026-01-01T00:00:00.000Z ERROR log Rpc response send failed! id=1911.");
+
+        all(cluster).steps(cluster, new Programs(cluster)).get(0).execute(ProgressListener.NONE);
+
+        assertThat(node2.program()).isEqualTo("2");
+    }
+
+    /** With two voters, there is no leader once one has stopped, so a quorum check would come too late. */
     @Test
     void shouldWaitForStopInProgress() throws IOException {
         SimulatedCluster cluster = new SimulatedCluster(1, 2, 0);
@@ -219,7 +245,7 @@ final class RollingUpdatePlanTest {
         assertThat(cluster.node("node2").isUp()).isTrue();
     }
 
-    /** Otherwise the step of a node that serves well would be called failed. */
+    /** Otherwise, the step of a healthy node would be reported as failed. */
     @Test
     void shouldVerifyCompletedNodeWhenLaterHostIsUnreachable() throws IOException {
         SimulatedCluster cluster = new SimulatedCluster(1, 3, 0);
@@ -229,7 +255,7 @@ final class RollingUpdatePlanTest {
         assertThat(first.isComplete()).isTrue();
     }
 
-    /** It cannot be drained, and may vote all the same. */
+    /** A hung process cannot be drained, but may still vote. */
     @Test
     void shouldStopAHungProcessBeforeItStartsAnother() throws Exception {
         SimulatedCluster cluster = new SimulatedCluster(1, 3, 0);
