@@ -45,6 +45,19 @@ public interface OperationKind extends ProcedureKind {
         return false;
     }
 
+    /**
+     * Returns the commands that get past an unfinished operation after hosts have been lost permanently.
+     *
+     * @param operation may come from an untrusted record, so only its ID may become part of a command
+     * @param lost the IDs of the lost nodes
+     * @return empty if the operation can continue without these nodes
+     */
+    default Optional<String> remedyWithout(Operation operation, List<String> lost) {
+        return lost.isEmpty()
+                ? Optional.empty()
+                : Optional.of("raftkvctl op abort --as-it-stands " + operation.id() + ", then raftkvctl doctor");
+    }
+
     /** Returns whether nodes are down because of the operation. */
     default boolean hasStoppedNodes(Operation current) {
         return false;
