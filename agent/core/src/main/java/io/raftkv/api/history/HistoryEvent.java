@@ -1,5 +1,6 @@
 package io.raftkv.api.history;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -91,6 +92,9 @@ public record HistoryEvent(long timeMillis, String code, Map<String, String> det
     /** The leader's problem that a continuous backup has stalled. Details: {@code repository}, and whether uploads are {@code failing}. */
     public static final String BACKUP_BEHIND = "BACKUP_BEHIND";
 
+    /** The history file has 239 bytes for an event's text, and truncates it before a character of up to four bytes. */
+    private static final int TRUNCATED_BYTES_MIN = 236;
+
     public HistoryEvent {
         details = Map.copyOf(details);
     }
@@ -116,5 +120,19 @@ public record HistoryEvent(long timeMillis, String code, Map<String, String> det
     public List<String> nodeIds(String detail) {
         List<String> ids = List.of(details.getOrDefault(detail, "").split(",", -1));
         return ids.subList(0, ids.size() - 1);
+    }
+
+    /**
+     * Returns a detail for display, or an empty string. If the history file may have truncated the detail, an ellipsis
+     * replaces the last word, because part of a word or number would be misleading.
+     */
+    public String displayText(String detail) {
+        String text = details.getOrDefault(detail, "");
+        StringBuilder stored = new StringBuilder(code);
+        details.forEach(
+                (name, value) -> stored.append('\n').append(name).append('=').append(value));
+        boolean truncated = stored.toString().getBytes(StandardCharsets.UTF_8).length >= TRUNCATED_BYTES_MIN
+                && details.values().stream().allMatch(other -> other.length() <= text.length());
+        return truncated ? text.replaceFirst(" \\S*$", " ") + "..." : text;
     }
 }
