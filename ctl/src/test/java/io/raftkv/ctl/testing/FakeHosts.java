@@ -21,7 +21,7 @@ public final class FakeHosts {
                 echo "ssh: connect to host $host port 22: No route to host" >&2; exit 255
             fi
             HOST=$host PATH=%1$s/bin:$PATH; export HOST PATH
-            eval "$last"
+            eval "$(printf %%s "$last" | sed "s|/etc/systemd/system/|%1$s/$host/units/|g")"
             """;
 
     private static final String SYSTEMCTL = """

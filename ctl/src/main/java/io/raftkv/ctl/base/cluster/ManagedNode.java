@@ -6,6 +6,7 @@ import io.raftkv.ctl.base.host.HostService;
 import io.raftkv.ctl.base.host.NodeFileAccess;
 import io.raftkv.datadir.DataLocation;
 import io.raftkv.datadir.MovableDataDirectory;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -36,6 +37,24 @@ public interface ManagedNode {
 
     default MovableDataDirectory data(DataLocation location) {
         return files().data(location);
+    }
+
+    /** Returns whether the data directory has a member's Raft state, with which an agent never bootstraps. */
+    default boolean hasMemberData() throws IOException {
+        return files().view().exists(dataDirectory().resolve("raft"));
+    }
+
+    /**
+     * Lifts the start guard during a rollback, but only if the node has a member's data again.
+     *
+     * @return whether the node may be started
+     */
+    default boolean liftStartGuardIfDataIsBack() throws IOException {
+        if (!hasMemberData()) {
+            return service().startGuard().isEmpty();
+        }
+        service().liftStartGuard();
+        return true;
     }
 
     /** Returns whether the node reports that it is ready, or false if it does not respond. */

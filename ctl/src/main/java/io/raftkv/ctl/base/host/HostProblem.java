@@ -15,6 +15,8 @@ public enum HostProblem {
     HOST_TIMEOUT(ExitCode.TIMEOUT),
     HOST_DISK_FULL(ExitCode.REFUSED),
     SERVICE_FAILED(ExitCode.FAILURE),
+    /** A {@link StartGuard} prevents the service from starting. */
+    START_GUARDED(ExitCode.REFUSED),
     /** The agent binary would not run on the host or cannot be installed. */
     SOFTWARE_REFUSED(ExitCode.REFUSED),
     COPY_INCOMPLETE(ExitCode.FAILURE),

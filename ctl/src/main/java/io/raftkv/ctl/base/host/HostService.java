@@ -2,6 +2,7 @@ package io.raftkv.ctl.base.host;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -11,7 +12,11 @@ import java.util.function.Consumer;
 public interface HostService {
     Path DEFAULT_CONFIG_DIRECTORY = Path.of("/etc/raftkv");
 
-    /** Starts the service and waits until the agent responds. */
+    /**
+     * Starts the service and waits until the agent responds.
+     *
+     * @throws HostException {@link HostProblem#START_GUARDED} if a start guard is set
+     */
     void start(Duration timeout);
 
     /** Stops the service gracefully and waits until all of its processes have exited. */
@@ -26,6 +31,17 @@ public interface HostService {
 
     /** Enables or disables starting at boot, without affecting the running process. */
     default void setStartsAtBoot(boolean enabled) {}
+
+    /** Returns the guard that prevents the service from starting, even if the agent is not installed. */
+    default Optional<StartGuard> startGuard() {
+        return Optional.empty();
+    }
+
+    /** Durably prevents every start, and replaces any earlier guard. A running process is not affected. */
+    default void setStartGuard(StartGuard guard) {}
+
+    /** Allows the service to start, whichever operation set the guard. */
+    default void liftStartGuard() {}
 
     /** Returns the directory that contains {@code config.yaml}, {@code raftkv.env} and {@code tls/}. */
     default Path configDirectory() {

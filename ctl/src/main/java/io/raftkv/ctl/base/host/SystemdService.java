@@ -56,6 +56,11 @@ public final class SystemdService implements HostService {
                 || UNKNOWN.matcher(outcome.errors()).find()) {
             throw unknownUnit();
         }
+        if (outcome.errors().contains("Assertion failed")) {
+            startGuard().ifPresent(guard -> {
+                throw guard.refusal(host.node());
+            });
+        }
         throw new HostException(
                 HostProblem.SERVICE_FAILED,
                 host.node() + ": systemctl " + verb + " " + unit + " failed: "
@@ -113,6 +118,21 @@ public final class SystemdService implements HostService {
     @Override
     public void setStartsAtBoot(boolean enabled) {
         host.require(host.privileged("systemctl", enabled ? "enable" : "disable", "--quiet", "--", unit));
+    }
+
+    @Override
+    public Optional<StartGuard> startGuard() {
+        return new StartGuardDropIn(host, unit).read();
+    }
+
+    @Override
+    public void setStartGuard(StartGuard guard) {
+        new StartGuardDropIn(host, unit).write(guard);
+    }
+
+    @Override
+    public void liftStartGuard() {
+        new StartGuardDropIn(host, unit).delete();
     }
 
     @Override

@@ -43,6 +43,9 @@ final class NodeStartCommand extends CtlCommand {
     protected ExitCode run(Invocation invocation) throws IOException {
         NodeEntry entry = node.entry(invocation);
         HostService service = invocation.hosts().service(entry);
+        service.startGuard().ifPresent(guard -> {
+            throw guard.refusal(entry.id());
+        });
         ServiceStatus before = service.status();
         if (before.state() == ServiceState.RUNNING) {
             invocation.info("the service of " + node.id() + " is already running" + unresponsiveHint(invocation));

@@ -4,12 +4,14 @@ import io.raftkv.config.ConfigFile;
 import io.raftkv.ctl.base.context.ClientTlsFiles;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.host.ProcessIdentity;
+import io.raftkv.ctl.base.host.StartGuard;
 import io.raftkv.ctl.service.config.EtcdSettings;
 import io.raftkv.disk.TextFileReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -169,6 +171,22 @@ record NodeDirectory(Path path) {
             Files.writeString(path.resolve("program.before"), current.toString());
         }
         Files.writeString(path.resolve("program"), next.toString());
+    }
+
+    Optional<StartGuard> startGuard() throws IOException {
+        Path file = path.resolve(StartGuard.FILE_NAME);
+        return Files.exists(file)
+                ? Optional.of(StartGuard.parse(path.getFileName().toString(), file.toString(), Files.readString(file)))
+                : Optional.empty();
+    }
+
+    void setStartGuard(StartGuard guard) throws IOException {
+        Path part = Files.writeString(path.resolve(StartGuard.FILE_NAME + ".part"), guard.description() + "\n");
+        Files.move(part, path.resolve(StartGuard.FILE_NAME), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    void liftStartGuard() throws IOException {
+        Files.deleteIfExists(path.resolve(StartGuard.FILE_NAME));
     }
 
     void record(ProcessIdentity identity) throws IOException {

@@ -120,6 +120,9 @@ final class Playground {
             throw new PlaygroundException("interrupted: " + node.id() + " was not started");
         }
         if (stateOf(node) == PlaygroundNodeState.DOWN) {
+            filesOf(node).startGuard().ifPresent(guard -> {
+                throw guard.refusal(node.id());
+            });
             processOf(node).start(binaryOf(node));
         }
     }

@@ -10,6 +10,7 @@ import io.raftkv.ctl.base.host.LogQuery;
 import io.raftkv.ctl.base.host.NodeFileAccess;
 import io.raftkv.ctl.base.host.ServiceState;
 import io.raftkv.ctl.base.host.ServiceStatus;
+import io.raftkv.ctl.base.host.StartGuard;
 import io.raftkv.ctl.base.output.CtlException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -82,6 +83,33 @@ public final class PlaygroundHostService implements HostService {
                 case PAUSED -> new ServiceStatus(ServiceState.PAUSED, pid, "stopped by a signal");
                 case DOWN -> new ServiceStatus(ServiceState.STOPPED, Optional.empty(), "no process");
             };
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public Optional<StartGuard> startGuard() {
+        try {
+            return playground.filesOf(node).startGuard();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void setStartGuard(StartGuard guard) {
+        try {
+            playground.filesOf(node).setStartGuard(guard);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void liftStartGuard() {
+        try {
+            playground.filesOf(node).liftStartGuard();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
