@@ -13,6 +13,7 @@ import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.cluster.Cluster;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ContextDrift;
+import io.raftkv.ctl.base.cluster.JoinWatcher;
 import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.cluster.NodeProgress;
 import io.raftkv.ctl.base.cluster.NodeStatus;
@@ -22,6 +23,7 @@ import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.HostService;
 import io.raftkv.ctl.base.host.SshAdvice;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.service.config.JoinAddressEditor;
 import io.raftkv.util.DaemonThreads;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -83,6 +85,20 @@ final class LiveCluster implements Cluster {
     @Override
     public void admit(JoinRequest node) {
         membershipClient().join(node);
+    }
+
+    @Override
+    public void startAndJoin(ManagedNode node, List<String> members, Consumer<String> listener) {
+        LiveNode live = (LiveNode) node;
+        HostService service = live.service();
+        boolean edited = new JoinAddressEditor(invocation.hosts(), live.entry()).pointAt(members);
+        if (edited && !service.status().isDown() && live.progress().isEmpty()) {
+            service.stop(timeouts().stop()); // the agent is still trying the old addresses
+        }
+        try (AgentClient agent = live.freshClient()) {
+            new JoinWatcher(live.id(), timeouts(), agent.withTimeout(PROBE_TIMEOUT)::health)
+                    .await(() -> service.start(timeouts().start()), listener);
+        }
     }
 
     @Override

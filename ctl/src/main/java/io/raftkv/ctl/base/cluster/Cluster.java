@@ -4,6 +4,7 @@ import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.ctl.base.context.NodeEntry;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** The interface through which procedures inspect and change a running cluster. Every change is idempotent. */
 public interface Cluster {
@@ -23,6 +24,17 @@ public interface Cluster {
 
     /** Adds a node to the cluster, whether or not it is running yet. */
     void admit(JoinRequest node);
+
+    /**
+     * Starts a node whose data directory is empty, so that it joins through the given members instead of the addresses
+     * that it was installed with. Fails with the agent's reason if no member admits the node.
+     *
+     * @param members the members' URLs, with the running members first
+     * @param listener receives the reason that the node has not joined yet
+     */
+    default void startAndJoin(ManagedNode node, List<String> members, Consumer<String> listener) {
+        node.service().start(timeouts().start());
+    }
 
     /** Removes a node, whether or not it is running. If it is the leader, leadership is transferred first. */
     void remove(String id);

@@ -85,7 +85,7 @@ public record NodeStartupConfig(NodeEntry node, String file, NextStartSettings n
     }
 
     /** Parses a list of join addresses, each in one of the three forms that the configuration accepts. */
-    private static List<String> urls(String value) {
+    static List<String> urls(String value) {
         return Stream.of(value.split("[\\s,]+"))
                 .filter(url -> !url.isBlank())
                 .map(NodeStartupConfig::baseUrl)
@@ -109,6 +109,7 @@ public record NodeStartupConfig(NodeEntry node, String file, NextStartSettings n
         private static final Set<String> OVERRIDING_SOURCES = Set.of("environment", "flag");
 
         private final Map<String, Optional<String>> values = new HashMap<>();
+        private final Map<String, String> sources = new HashMap<>();
 
         /**
          * Merges the settings.
@@ -120,6 +121,8 @@ public record NodeStartupConfig(NodeEntry node, String file, NextStartSettings n
             running.ifPresent(config -> config.settings().stream()
                     .filter(setting -> hostConfig.isEmpty() || OVERRIDING_SOURCES.contains(setting.source()))
                     .forEach(setting -> values.put(setting.key(), Optional.ofNullable(setting.value()))));
+            running.ifPresent(
+                    config -> config.settings().forEach(setting -> sources.put(setting.key(), setting.source())));
             hostConfig.ifPresent(file -> file.settings().stream()
                     .filter(setting -> !file.notKnown().contains(setting.key()))
                     .forEach(this::addFileSetting));
@@ -127,6 +130,11 @@ public record NodeStartupConfig(NodeEntry node, String file, NextStartSettings n
 
         private void addFileSetting(EffectiveSetting setting) {
             values.putIfAbsent(setting.key(), setting.value());
+        }
+
+        /** Returns {@code environment} or {@code flag} if that source is known to override the file. */
+        Optional<String> override(String key) {
+            return Optional.ofNullable(sources.get(key)).filter(OVERRIDING_SOURCES::contains);
         }
 
         /** Returns a setting's value, or empty if it is unknown. A key without a value yields an empty string. */

@@ -195,7 +195,7 @@ final class DegradedMembershipTest {
         cluster.node(4).restartWithoutCommittedMembers();
 
         assertThat(run(ExitCode.OK, "status"))
-                .contains("node4: is waiting for a quorum", "raftkvctl node start node1")
+                .contains("node4: is waiting for a quorum", "raftkvctl recover quorum --dry-run")
                 .doesNotContain("voters 0", "no member");
     }
 
