@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.raftkv</groupId>
   <artifactId>raftkv</artifactId>
-  <version>1.3.0</version>
+  <version>1.4.0</version>
   <packaging>pom</packaging>
   <name>RaftKV</name>
   <licenses>
@@ -31,7 +31,6 @@
     <assertj.version>3.27.7</assertj.version>
     <awssdk.version>2.59.7</awssdk.version>
     <caffeine.version>3.2.4</caffeine.version>
-    <commons-compress.version>1.28.0</commons-compress.version>
     <disruptor.version>3.4.4</disruptor.version>
     <dropwizard-metrics.version>4.2.30</dropwizard-metrics.version>
     <errorprone.version>2.42.0</errorprone.version>
@@ -64,7 +63,6 @@
     <skipTests>false</skipTests>
     <raftkv.unit.skip>${skipTests}</raftkv.unit.skip>
     <raftkv.it.tags>smoke</raftkv.it.tags>
-    <raftkv.it.retries>0</raftkv.it.retries>
     <skipITs>false</skipITs>
     <raftkv.lab.skip>${skipITs}</raftkv.lab.skip>
     <!-- Tests mock agents with the JDK's HTTP server, which delays responses by 40 ms unless nodelay is set. -->
@@ -194,13 +192,6 @@
         <groupId>org.yaml</groupId>
         <artifactId>snakeyaml</artifactId>
         <version>${snakeyaml.version}</version>
-      </dependency>
-      <!-- Required by RaftKV 1.0.0, which the upgrade tests build. -->
-      <dependency>
-        <groupId>org.apache.commons</groupId>
-        <artifactId>commons-compress</artifactId>
-        <version>${commons-compress.version}</version>
-        <scope>test</scope>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>
@@ -404,7 +395,6 @@
               <exclude>**/Lab*IT.java</exclude>
             </excludes>
             <groups>${raftkv.it.tags}</groups>
-            <rerunFailingTestsCount>${raftkv.it.retries}</rerunFailingTestsCount>
             <argLine>${raftkv.test.jvm} ${raftkv.test.limit} ${raftkv.test.brief} ${raftkv.test.ports}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <!-- Tests run in parallel, because clusters mostly wait for disks and timeouts. Each fork has its own

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.raftkv</groupId>
     <artifactId>raftkv</artifactId>
-    <version>1.3.0</version>
+    <version>1.4.0</version>
   </parent>
   <artifactId>raftkv-agent</artifactId>
   <name>RaftKV agent</name>
@@ -116,11 +116,6 @@
       <artifactId>raftkv-core</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.commons</groupId>
-      <artifactId>commons-compress</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -8,7 +8,7 @@
   <parent>
     <groupId>io.raftkv</groupId>
     <artifactId>raftkv</artifactId>
-    <version>1.3.0</version>
+    <version>1.4.0</version>
   </parent>
   <artifactId>raftkv-packages</artifactId>
   <packaging>pom</packaging>
@@ -50,11 +50,6 @@ restore, join, remove, restart, health and recovery.</ctl.description>
       <artifactId>raftkv-core</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.commons</groupId>
-      <artifactId>commons-compress</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

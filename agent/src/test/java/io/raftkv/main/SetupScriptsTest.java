@@ -59,13 +59,10 @@ final class SetupScriptsTest {
     }
 
     @Test
-    void shouldReportTimesRetriedTestsAndMissingHistoryAfterFailedSystemRun() throws Exception {
+    void shouldReportTimesFailedTestsAndMissingHistoryAfterFailedSystemRun() throws Exception {
         fakeProject("""
                 <testsuite name="SomeIT" time="61.2">
                   <testcase name="steady" classname="SomeIT" time="1"/>
-                  <testcase name="flaky" classname="SomeIT" time="1">
-                    <flakyFailure message="once"/>
-                  </testcase>
                   <testcase name="broken" classname="SomeIT" time="1">
                     <failure message="always"/>
                   </testcase>
@@ -79,11 +76,7 @@ final class SetupScriptsTest {
         assertThat(result.status()).isEqualTo(3);
         assertThat(result.output())
                 .containsSubsequence(
-                        "61 s  SomeIT",
-                        "RETRIED, and passed: SomeIT.flaky",
-                        "FAILED: SomeIT.broken",
-                        "SKIPPED: SomeIT.old",
-                        "history is missing")
+                        "61 s  SomeIT", "FAILED: SomeIT.broken", "SKIPPED: SomeIT.old", "history is missing")
                 .doesNotContain("steady");
     }
 
@@ -115,14 +108,29 @@ final class SetupScriptsTest {
         Result release = verify("--release");
 
         assertThat(release.status()).isOne();
-        assertThat(releaseTags(release)).isNotEmpty().isEqualTo(releaseTags(verify("--system")));
+        assertThat(releaseTags(verify("--system")))
+                .isNotEmpty()
+                .allSatisfy(tag -> assertThat(release.output()).contains("-Draftkv.it.tags=" + tag + " "));
         assertThat(release.output())
                 .contains("-Draftkv.rounds=members", "-Draftkv.rounds=recovery", "-Draftkv.rounds=random")
                 .contains("FAILED: packaging/verify --release agent");
     }
 
     @Test
-    void shouldRunCampaignRoundsWithoutRetries() throws Exception {
+    void shouldDrawAndPrintFreshSeedOnlyInReleaseTier() throws Exception {
+        fakeProject(ONE_TEST, 0);
+
+        String first = verify("--release agent").output();
+        String seed = first.replaceFirst("(?s)^seed: (\\d+).*", "$1");
+
+        assertThat(first).contains("-Draftkv.seed=" + seed + " verify");
+        assertThat(verify("--release agent").output()).doesNotContain("seed: " + seed + " ");
+        assertThat(verify("--release agent -Draftkv.seed=7").output()).contains("seed: 7 ", "-Draftkv.seed=7 verify");
+        assertThat(verify("--system").output()).doesNotContain("raftkv.seed");
+    }
+
+    @Test
+    void shouldRunSelectedCampaignRounds() throws Exception {
         fakeProject(ONE_TEST, 0);
 
         Result result = verify("--campaign -7 replace:stalled:none,join:down:resume -Draftkv.extra=1");
@@ -130,8 +138,7 @@ final class SetupScriptsTest {
         assertThat(result.status()).isZero();
         assertThat(result.output())
                 .contains("-Dit.test=LabCampaignIT", "-Draftkv.seed=-7", "-Draftkv.extra=1")
-                .contains("-Draftkv.rounds=replace:stalled:none,join:down:resume")
-                .doesNotContain("retries");
+                .contains("-Draftkv.rounds=replace:stalled:none,join:down:resume");
     }
 
     @Test

@@ -17,53 +17,36 @@ public enum ReleasedAgent {
     V1_0_0("1.0.0", "3b9aaa9c5ae436e38297baec620d86031de0c7f3"),
     /** Reports 1.1.0, although it has tokens, sessions and history. */
     V1_1_0_WITH_SESSIONS("1.1.0", "a8b5a7c43e004ea1e40d359e9305c3d48fbda710"),
-    V1_2_0("1.2.0", "90eefd4e4b848f65360054788fbcce9ff597751a");
+    V1_2_0("1.2.0", "90eefd4e4b848f65360054788fbcce9ff597751a"),
+    V1_3_0("1.3.0", "8fd44953b78b43a53fd549239b7db71546cadb2f");
 
-    /** Of the script below: nothing is wrong with the product, and nothing is shown of it either. */
+    /** The build script's exit code if the release's commit is missing. */
     private static final int NO_HISTORY = 77;
 
     /**
-     * Compiles one module against today's libraries and commons-compress, which 1.0.0 needs. Like an installed agent, a
-     * released agent has RocksDB unpacked and a class archive, which is built from today's class list.
+     * Runs the release's own Maven build without its tests, so the release gets its own libraries. The agent's class
+     * archive is built from today's class list, which saves a training run.
      */
     private static final String BUILD = """
             set -euo pipefail
-            commit=$1 home=$2 java=$3 compress=$4 dist=$5 version=$6 module=$7
+            commit=$1 home=$2 java=$3 dist=$4 version=$5 module=$6
             git cat-file -e "$commit^{commit}" 2>/dev/null || {
                 echo "the git history lacks release $version (${commit:0:8}): run git fetch --unshallow, or use a full clone"
                 exit 77
             }
             rm -rf "$home.part"
-            mkdir -p "$home.part"/{source/resources,lib}
-            cd "$home.part"
-            project=$(git -C "$dist" rev-parse --show-toplevel)
-            for tree in $(git -C "$project" ls-tree --name-only "$commit" agent/core/src/main "$module/src/main"); do
-                git -C "$project" archive --format=tar "$commit:$tree" | tar -x -C source
-            done
-            ln -s "$compress" lib/
-            for jar in "$dist"/lib/*.jar; do
-                [[ $jar == "$dist"/lib/raftkv-* ]] || ln -s "$jar" lib/
-            done
-            cp -r source/dist/* source/packaging/class-archive -t .
-            chmod 755 bin/*
-            mv source/resources classes
-            if [[ $module == agent ]]; then
-                ln -s "$dist/native" .
-                properties=classes/io/raftkv/main/build.properties
-            else
-                ln -s "$dist/lib/s3" lib/
-                properties=classes/io/raftkv/ctl/version.properties
-            fi
-            mkdir -p "${properties%/*}"
-            printf 'version=%s\\nrevision=%s\\n' "$version" "${commit:0:12}" >"$properties"
-            find source/java -name '*.java' >sources
-            "$java/bin/javac" -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC -nowarn -proc:none -parameters \\
-                -XDignore.symbol.file -encoding UTF-8 -d classes -cp 'lib/*:lib/s3/*' @sources
-            "$java/bin/jar" --create --file "lib/raftkv-$module-$version.jar" -C classes .
-            rm -rf source classes sources
-            mv -T "$home.part" "$home"
+            mkdir -p "$home.part"
+            git -C .. archive "$commit" | tar -x -C "$home.part" --exclude='*/src/test/*'
+            archiver=$module/src/main/packaging/class-archive
+            : >"$home.part/$archiver" # Not every release has an option to skip this script.
+            JAVA_HOME=$java MAVEN_OPTS="${MAVEN_OPTS:-} -XX:TieredStopAtLevel=1" \\
+                env -C "$home.part" mvn --batch-mode --quiet --projects "$module" --also-make -Dfast -DskipTests \\
+                -Dbuild.revision="${commit:0:12}" package
+            mv -T "$home.part/$module/target/dist" "$home"
+            git show "$commit:$archiver" >"$home/class-archive"
+            rm -rf "$home.part"
             [[ $module == agent ]] || exit 0
-            # The archive is good only where it was made. Without it, the agent starts more slowly.
+            # The archive is valid only at the path where it was built. Without it, the agent starts more slowly.
             cp "$dist/lib/raftkv-agent.classes" "$home/lib/" && bash "$home/class-archive" "$home" || true
             """;
 
@@ -89,7 +72,7 @@ public enum ReleasedAgent {
         return home("agent").resolve("bin/raftkv-agent");
     }
 
-    /** Returns the launcher of the release's raftkvctl, without its runbooks. Supported from version 1.2.0. */
+    /** Returns the launcher of the release's raftkvctl. */
     public Path ctl() {
         return home("ctl").resolve("bin/raftkvctl");
     }
@@ -118,7 +101,6 @@ public enum ReleasedAgent {
                         commit,
                         home.toString(),
                         System.getProperty("java.home"),
-                        compressLibrary(),
                         home.resolveSibling("dist").toString(),
                         version,
                         module)
@@ -137,19 +119,6 @@ public enum ReleasedAgent {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new AssertionError("interrupted", e);
-        }
-    }
-
-    private static String compressLibrary() {
-        try {
-            return Path.of(Class.forName("org.apache.commons.compress.archivers.tar.TarArchiveEntry")
-                            .getProtectionDomain()
-                            .getCodeSource()
-                            .getLocation()
-                            .toURI())
-                    .toString();
-        } catch (ReflectiveOperationException | java.net.URISyntaxException e) {
-            throw new AssertionError("commons-compress is not on the class path of this test", e);
         }
     }
 }

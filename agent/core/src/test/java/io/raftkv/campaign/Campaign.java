@@ -1,21 +1,18 @@
 package io.raftkv.campaign;
 
 import java.util.Locale;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 
 /**
- * A test that is repeated over seeds: how often, from which seed on, and how to repeat the one that failed.
+ * Repeats a test over consecutive seeds, and reports how to reproduce a failure.
  *
- * <p>The number of runs is small in the default build and large under {@code -Ptorture}. System properties
- * override both, {@code raftkv.seed} for the first seed and {@code raftkv.runs} for the count, so that one failed seed
- * is repeated by {@code -Draftkv.seed=N -Draftkv.runs=1}. Without {@code raftkv.seed} a campaign starts at seed 1 in
- * the default build, which fails for the same reason everywhere, and at a seed taken from the clock under torture,
- * which looks where nobody has looked.
+ * <p>The property {@code raftkv.seed} selects the first seed, and {@code raftkv.runs} the number of runs. The first
+ * seed is 1 by default, so CI is reproducible. The release tier passes a fresh seed, and {@code -Ptorture} takes one
+ * from the clock.
  */
 public final class Campaign {
     private static final boolean TORTURE = Boolean.getBoolean("raftkv.torture");
-    private static final Set<String> FAILED = ConcurrentHashMap.newKeySet();
+    private static final int EXTRA_RUNS_MAX = 30;
 
     private final String name;
     private final int runs;
@@ -52,21 +49,21 @@ public final class Campaign {
         return firstSeed;
     }
 
-    /**
-     * Runs all seeds one after the other and stops at the first failure, which then names its seed. A campaign that
-     * failed is not tried again in the same process: what a build may take for a flake elsewhere is a finding here.
-     */
+    /** Runs the seeds in order and stops at the first failure, whose message names the seed. */
     public void forEachSeed(Run run) {
-        if (FAILED.contains(name)) {
-            throw new AssertionError(name + " failed before in this build, see there; a finding is not repeated away");
-        }
+        forEachSeed(() -> true, run);
+    }
+
+    /** Continues with further seeds until the runs have covered every outcome, which a few fresh seeds may not do. */
+    public void forEachSeed(BooleanSupplier covered, Run run) {
         announce();
         long started = System.nanoTime();
-        for (long seed = firstSeed; seed < firstSeed + runs; seed++) {
+        long end = firstSeed + runs;
+        long seed = firstSeed;
+        for (; seed < end || (seed < end + EXTRA_RUNS_MAX && !covered.getAsBoolean()); seed++) {
             try {
                 run.run(seed);
             } catch (Exception | AssertionError failure) {
-                FAILED.add(name);
                 throw new AssertionError(
                         name + " failed with seed " + seed + "; repeat with -Draftkv.seed=" + seed
                                 + " -Draftkv.runs=1: " + failure.getMessage(),
@@ -74,7 +71,7 @@ public final class Campaign {
             }
         }
         double seconds = (System.nanoTime() - started) / 1e9;
-        System.out.printf(Locale.ROOT, "%s: %d runs passed in %.1f s%n", name, runs, seconds);
+        System.out.printf(Locale.ROOT, "%s: %d runs passed in %.1f s%n", name, seed - firstSeed, seconds);
     }
 
     private void announce() {

@@ -45,7 +45,9 @@ class ClusterMemberDamageIT {
             assertThat(node.post("/admin/snapshot", "").status()).isEqualTo(200);
         }
         write(nodes.get(0), 40);
-        Campaign.of("one of three damaged", 6, 500).forEachSeed(seed -> damageOne(DiskDamage.random(seed), (int) seed));
+        Campaign.of("one of three damaged", 6, 500)
+                .forEachSeed(
+                        () -> returned > 0 && replaced > 0, seed -> damageOne(DiskDamage.random(seed), (int) seed));
         System.out.printf(
                 "one of three damaged: %d came back, %d refused and were replaced, %d refused and got their disk back%n",
                 returned, replaced, putBack);

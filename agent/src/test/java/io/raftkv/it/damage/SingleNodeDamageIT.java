@@ -42,7 +42,7 @@ class SingleNodeDamageIT {
         Path whole = node.data().resolveSibling("whole");
         cluster.shell("cp -a " + node.data() + " " + whole);
         int[] served = new int[2];
-        Campaign.of("a damaged lone node", 8, 300).forEachSeed(seed -> {
+        Campaign.of("a damaged lone node", 8, 300).forEachSeed(() -> served[0] > 0 && served[1] > 0, seed -> {
             DirectoryTree.delete(node.data());
             cluster.shell("cp -a " + whole + " " + node.data());
             DiskDamage damage = DiskDamage.of(node.data(), DiskDamage.random(seed));

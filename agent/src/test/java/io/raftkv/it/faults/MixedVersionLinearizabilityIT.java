@@ -33,6 +33,11 @@ class MixedVersionLinearizabilityIT {
         assertLinearizableWhicheverVersionLeads(ReleasedAgent.latest());
     }
 
+    @Test
+    void shouldStayLinearizableWithAReleaseWithoutTheEventLog() {
+        assertLinearizableWhicheverVersionLeads(ReleasedAgent.V1_2_0);
+    }
+
     /** Version 1.1.0 neither accepts forwarded batches nor sends commit notifications. */
     @Test
     void shouldStayLinearizableWithAReleaseWithoutBatchForwarding() {
