@@ -58,7 +58,7 @@ final class ProblemDetector {
             }
             TrackedProblem tracked = recent.computeIfAbsent(identity(problem), unseen -> new TrackedProblem());
             tracked.absentSince = null;
-            if (tracked.start == null) {
+            if (tracked.start == null || revealsCause(problem, tracked.start)) {
                 tracked.start = startOf(problem, now);
                 tracked.starts++;
                 events.add(tracked.start);
@@ -90,6 +90,13 @@ final class ProblemDetector {
             }
         }
         return events;
+    }
+
+    /** An upload that hangs is behind before it fails, so its error needs a second event. */
+    private static boolean revealsCause(HealthProblem problem, HistoryEvent start) {
+        return problem.code().equals(HistoryEvent.BACKUP_BEHIND)
+                && problem.details().containsKey("error")
+                && !start.details().containsKey("error");
     }
 
     private static String identity(HealthProblem problem) {

@@ -3,6 +3,8 @@ package io.raftkv.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.HealthProblem;
+import io.raftkv.api.cluster.BackupPosition;
+import io.raftkv.api.cluster.BackupPositionStatus;
 import io.raftkv.api.history.HistoryEvent;
 import io.raftkv.api.node.DiskStats;
 import io.raftkv.node.member.PeerStats;
@@ -12,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -161,6 +164,24 @@ final class EventDetectorTest {
 
         assertThat(minute(second -> detector.detect(at(second), sampler.sample(at(second), false))))
                 .containsExactly(HistoryEvent.of(at(31), HistoryEvent.PROBLEM_BEGAN, "problem", "CERTIFICATE_EXPIRED"));
+    }
+
+    @Test
+    void shouldRecordABackupsLagAndItsFirstErrorWithoutTheLocation() {
+        BackupPosition position = new BackupPosition(new UUID(0, 1), "main", new UUID(0, 2), 1, 7, 0, 7, 10_000);
+        ProblemDetector detector = new ProblemDetector();
+
+        List<HistoryEvent> events = minute(second -> {
+            String error = second < 30 ? null : "/srv/repo/" + second + ": No space left on device";
+            BackupPositionStatus status =
+                    new BackupPositionStatus(position.withLastError(error), 90_000 + second * 1000L, true, true);
+            return detector.detect(
+                    at(second),
+                    new ProblemSampler(List::of, Optional::empty, () -> List.of(status)).sample(at(second), true));
+        });
+
+        assertThat(events).extracting(event -> event.details().get("lag_ms")).containsExactly("90000", "120000");
+        assertThat(events.get(1).details()).containsEntry("error", "[location]: No space left on device");
     }
 
     private static List<HealthProblem> stalled(boolean isStalled) {

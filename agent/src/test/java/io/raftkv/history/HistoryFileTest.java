@@ -150,6 +150,18 @@ final class HistoryFileTest {
     }
 
     @Test
+    void shouldNeverDisplayPartOfATruncatedNumber() {
+        for (int padding = 150; padding < 250; padding++) {
+            String reason = "x".repeat(padding) + " offset 7501234";
+            String shown = historyFile
+                    .asStored(HistoryEvent.of(START, HistoryEvent.FAILED, "reason", reason, "exit_code", 70))
+                    .displayText("reason");
+
+            assertThat(shown).matches(padding < 190 ? "x+ offset 7501234" : "x+( offset 7501234|( | offset )?[.]{3})");
+        }
+    }
+
+    @Test
     void shouldRollUpMinutesIntoHourAcrossRewritesAndRestarts() throws IOException {
         SampleAggregator first = new SampleAggregator(historyFile, START, reading(0, 0, 0));
         first.write(START.plusSeconds(10), reading(10, 3, 100));

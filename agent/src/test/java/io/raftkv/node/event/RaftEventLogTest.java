@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -99,6 +100,10 @@ final class RaftEventLogTest {
     }
 
     private static AuditEntry request(long second, String action, int status) {
+        return request(second, action, status, null);
+    }
+
+    private static AuditEntry request(long second, String action, int status, Map<String, String> target) {
         return new AuditEntry(
                 1,
                 START.plusSeconds(second).toString(),
@@ -111,7 +116,7 @@ final class RaftEventLogTest {
                 null,
                 null,
                 action,
-                null,
+                target,
                 null,
                 null,
                 status,
@@ -172,6 +177,19 @@ final class RaftEventLogTest {
 
         assertThat(node.replicate()).isTrue();
         assertThat(logEntries).isZero();
+    }
+
+    @Test
+    void shouldReplicateChangesOfRecordsButNotAnOperationsProgress() {
+        RaftEventLog node = node("node1");
+        node.record(request(0, "PUT /admin/records", 204, Map.of("name", "operation/9f2c")));
+        node.record(request(1, "DELETE /admin/records", 204, Map.of("name", "operation/9f2c")));
+        assertThat(node.replicate()).isTrue();
+        assertThat(logEntries).isZero();
+
+        node.record(request(2, "PUT /admin/records", 204, Map.of("name", "host/node2")));
+        assertThat(node.replicate()).isTrue();
+        assertThat(logEntries).isOne();
     }
 
     @Test

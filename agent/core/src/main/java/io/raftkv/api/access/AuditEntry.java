@@ -49,4 +49,16 @@ public record AuditEntry(
     public String clientAddress() {
         return forwardedFor != null ? forwardedFor : address;
     }
+
+    /** Returns whether this request writes or deletes a cluster record whose name starts with the prefix. */
+    public boolean changesRecord(String prefix) {
+        return ("PUT /admin/records".equals(action) || "DELETE /admin/records".equals(action))
+                && target != null
+                && target.getOrDefault("name", "").startsWith(prefix);
+    }
+
+    /** Returns whether this request records an operation's progress, which {@code raftkvctl} does at every step. */
+    public boolean recordsProgress() {
+        return changesRecord("operation/");
+    }
 }

@@ -30,6 +30,7 @@ public enum EventSection {
         if (rejected
                 || entry.forwarded() != null
                 || entry.action().startsWith("GET ")
+                || entry.recordsProgress()
                 || ROUTINE_ACTIONS.contains(entry.action())) {
             return Optional.empty();
         }

@@ -89,7 +89,10 @@ public record HistoryEvent(long timeMillis, String code, Map<String, String> det
     /** The problem that a certificate in use has expired. */
     public static final String CERTIFICATE_EXPIRED = "CERTIFICATE_EXPIRED";
 
-    /** The leader's problem that a continuous backup has stalled. Details: {@code repository}, and whether uploads are {@code failing}. */
+    /**
+     * The leader's problem that a continuous backup has stalled. Details: {@code repository}, {@code lag_ms}, whether
+     * uploads are {@code failing}, and their {@code error}.
+     */
     public static final String BACKUP_BEHIND = "BACKUP_BEHIND";
 
     /** The history file has 239 bytes for an event's text, and truncates it before a character of up to four bytes. */
@@ -114,6 +117,12 @@ public record HistoryEvent(long timeMillis, String code, Map<String, String> det
 
     public Instant time() {
         return Instant.ofEpochMilli(timeMillis);
+    }
+
+    /** Compares two starts of one node, and returns false only if they are known to have different cluster IDs. */
+    public boolean sharesClusterWith(HistoryEvent otherStart) {
+        String key = details.get("member_key");
+        return key == null || key.equals(otherStart.details.getOrDefault("member_key", key));
     }
 
     /** Returns the node IDs in a detail, each of which is followed by a comma. A truncated ID is omitted. */
