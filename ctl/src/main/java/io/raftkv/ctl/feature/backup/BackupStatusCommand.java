@@ -21,6 +21,7 @@ import io.raftkv.ctl.service.repository.RecoveryWindow;
 import io.raftkv.ctl.service.repository.Repository;
 import io.raftkv.ctl.service.repository.RepositoryLockFile;
 import io.raftkv.ctl.service.repository.RepositoryLockHolder;
+import io.raftkv.ctl.service.repository.RepositoryLockTiming;
 import io.raftkv.ctl.service.schedule.ScheduleCoverage;
 import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
@@ -62,6 +63,10 @@ import picocli.CommandLine.Option;
             "raftkvctl backup status --repo main --max-age 26h --max-drill-age 35d"
         })
 final class BackupStatusCommand extends CtlCommand {
+    /** A lock's holder is not reported as running after it has missed two heartbeats. */
+    private static final Duration SILENCE_MAX =
+            RepositoryLockTiming.DEFAULT.heartbeat().multipliedBy(3);
+
     @Option(
             names = "--max-age",
             paramLabel = "TIME",
@@ -124,11 +129,20 @@ final class BackupStatusCommand extends CtlCommand {
      * A process that is using the repository.
      *
      * @param pid {@code null} while the lock file is still being written
+     * @param lastSeenMillis the time of the last heartbeat, by the storage's clock
      */
-    private record Running(String operation, String user, String host, Long pid, long sinceMillis) {
-        static Running of(RepositoryLockHolder holder) {
+    private record Running(
+            String operation, String user, String host, Long pid, long sinceMillis, long lastSeenMillis) {
+        static Running of(RepositoryLockFile lock) {
+            RepositoryLockHolder holder = lock.holder();
             Long pid = holder.process() == null ? null : holder.process().pid();
-            return new Running(holder.operation(), holder.user(), holder.host(), pid, holder.sinceMillis());
+            return new Running(
+                    holder.operation(),
+                    holder.user(),
+                    holder.host(),
+                    pid,
+                    holder.sinceMillis(),
+                    lock.lastSeen().toEpochMilli());
         }
     }
 
@@ -177,11 +191,9 @@ final class BackupStatusCommand extends CtlCommand {
         BackupAge drill = point(drills.good(), now);
         FailedDrill failed = failedSince(drill, drills.failed(), now);
         LastBackupRun run = opened.lastRun().orElse(null);
-        List<RepositoryLockHolder> holders = opened.holders().stream()
-                .filter(repositoryLockFile -> !repositoryLockFile.stale())
-                .map(RepositoryLockFile::holder)
-                .toList();
-        List<Running> running = holders.stream().map(Running::of).toList();
+        List<RepositoryLockFile> locks = opened.holders();
+        List<Running> running =
+                locks.stream().filter(lock -> !lock.stale()).map(Running::of).toList();
         Catalog catalog = opened.catalog();
         List<String> clusters = catalog.entries().stream()
                 .map(CatalogEntry::clusterId)
@@ -238,7 +250,13 @@ final class BackupStatusCommand extends CtlCommand {
                                 ? describe(drill)
                                 : Cell.of(describe(drill) + tooOldSuffix(List.of(), drill), TextStyle.BAD));
         recovery.addLinesTo(
-                report, catalog.entries().stream().anyMatch(entry -> entry.parent() != null), lagAcceptable);
+                report,
+                catalog.entries().stream().anyMatch(entry -> entry.parent() != null),
+                lagAcceptable,
+                Optional.ofNullable(last)
+                        .map(BackupAge::ageSeconds)
+                        .filter(age -> age >= 0)
+                        .map(Duration::ofSeconds));
         branches.addLinesTo(report);
         lost.forEach((id, reason) -> report.line(
                 "unrestorable    ",
@@ -260,7 +278,7 @@ final class BackupStatusCommand extends CtlCommand {
                     CatalogEntryFormatter.age(run.endedMillis(), now) + " ago, exit " + run.exitCode()
                             + (run.problem() == null ? "" : ": " + run.problem()));
         }
-        holders.forEach(holder -> report.line("running         ", holder.describe(now)));
+        locks.forEach(lock -> addHolder(report, lock, now));
         invocation.print(report);
         boolean checksUnknownBranch = branches.isUnknown() && (limit.isPresent() || lagLimit.isPresent());
         return fresh
@@ -271,6 +289,21 @@ final class BackupStatusCommand extends CtlCommand {
                         && copies.stream().allMatch(CopyTargetStatus::fresh)
                 ? ExitCode.OK
                 : ExitCode.UNHEALTHY;
+    }
+
+    private static void addHolder(CommandReport report, RepositoryLockFile lock, Instant now) {
+        RepositoryLockHolder holder = lock.holder();
+        Duration silence = Duration.between(lock.lastSeen(), now);
+        if (silence.compareTo(SILENCE_MAX) > 0) {
+            report.line(
+                    "no heartbeat    ",
+                    Cell.of(
+                            holder.operation() + " by " + holder.user() + " on " + holder.host() + ", last heard from "
+                                    + HumanDuration.format(silence) + " ago",
+                            TextStyle.WARNING));
+        } else if (!lock.stale()) {
+            report.line("running         ", holder.describe(now));
+        }
     }
 
     /**

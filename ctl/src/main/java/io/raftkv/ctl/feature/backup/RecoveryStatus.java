@@ -95,7 +95,8 @@ record RecoveryStatus(
     }
 
     /** @param hasIncrementals if false, the ranges are single moments and are summarized */
-    void addLinesTo(CommandReport report, boolean hasIncrementals, boolean lagAcceptable) {
+    void addLinesTo(
+            CommandReport report, boolean hasIncrementals, boolean lagAcceptable, Optional<Duration> uploadAge) {
         for (RecoveryWindow window : windows) {
             String cluster = windows.size() > 1 ? "  cluster " + window.clusterId() : "";
             if (hasIncrementals) {
@@ -108,8 +109,12 @@ record RecoveryStatus(
                 "would lose now  ",
                 lagAcceptable ? Cell.of(describeLoss()) : Cell.of(describeLoss() + "  TOO FAR BEHIND", TextStyle.BAD));
         if (hasFailingUploads() || (continuous != null && continuous.behind())) {
-            String cause =
-                    hasFailingUploads() ? "FAILING: " + continuous.position().lastError() : "STALLED";
+            String cause = hasFailingUploads()
+                    ? "FAILING: " + continuous.position().lastError()
+                    : "STALLED"
+                            + uploadAge
+                                    .map(age -> ": the last upload was " + HumanDuration.format(age) + " ago")
+                                    .orElse("");
             report.line("continuous      ", Cell.of(duration(continuous.lagMs()) + " behind  " + cause, TextStyle.BAD));
         }
     }

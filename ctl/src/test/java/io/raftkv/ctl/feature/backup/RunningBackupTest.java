@@ -108,4 +108,17 @@ final class RunningBackupTest {
         assertThat(run("backup", "create", "--no-overlap", "-q").err())
                 .contains("; try: wait for that operation to finish");
     }
+
+    @Test
+    void shouldSayWhenADeadBackupHostWasLastHeardFrom() throws Exception {
+        running.close();
+        Path dead = home.resolve("repo/locks/dead.json");
+        Files.writeString(dead, "{\"operation\":\"backup follow\",\"user\":\"eva\",\"host\":\"ops7\"}");
+        Files.setLastModifiedTime(dead, FileTime.fromMillis(System.currentTimeMillis() - 181_000));
+
+        assertThat(run("backup", "status").out())
+                .contains("backup follow by eva on ops7, last heard from 3m")
+                .doesNotContain("running");
+        assertThat(run("backup", "status", "-o", "json").out()).contains("last_seen_millis");
+    }
 }
