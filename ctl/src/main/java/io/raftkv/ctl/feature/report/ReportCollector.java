@@ -216,6 +216,7 @@ final class ReportCollector {
     private static PartialResult<ReportedAuditEntry> requests(PartialResult<AuditEntry> lines) {
         List<AuditEntry> individual = lines.found().stream()
                 .filter(entry -> AuditSummary.of(entry).isEmpty())
+                .filter(entry -> !entry.recordsProgress() || entry.code() != null)
                 .toList();
         return lines.withValues(AuditRow.ofAgents(individual).stream()
                 .map(ReportCollector::request)

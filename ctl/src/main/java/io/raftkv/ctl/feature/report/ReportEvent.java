@@ -5,6 +5,7 @@ import io.raftkv.ctl.service.history.ClusterRebuild;
 import io.raftkv.ctl.service.history.Departure;
 import io.raftkv.ctl.service.history.LeaderlessPeriod;
 import io.raftkv.ctl.service.history.NodeHistory;
+import io.raftkv.ctl.service.history.RecordedCorruption;
 import io.raftkv.ctl.service.history.RecordedProblem;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -115,7 +116,10 @@ record ReportEvent(Instant time, String node, ReportEventKind kind, String words
                     }
                 }
                 case HistoryEvent.LEADER_WON -> add.accept(ReportEventKind.LEADER, " became leader");
-                case HistoryEvent.FAILED -> add.accept(ReportEventKind.FAULT, " failed");
+                case HistoryEvent.FAILED ->
+                    add.accept(
+                            ReportEventKind.FAULT,
+                            RecordedCorruption.isShownBy(event) ? " " + RecordedCorruption.SUMMARY : " failed");
                 case HistoryEvent.VANISHED -> add.accept(ReportEventKind.FAULT, " terminated unexpectedly");
                 case HistoryEvent.NOT_STARTED -> add.accept(ReportEventKind.FAULT, " could not start");
                 case HistoryEvent.FILES_GONE -> add.accept(ReportEventKind.FAULT, " lost data files while running");

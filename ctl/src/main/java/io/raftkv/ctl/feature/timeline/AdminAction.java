@@ -3,8 +3,9 @@ package io.raftkv.ctl.feature.timeline;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.access.AuditEntry;
 import io.raftkv.api.access.AuditSummary;
-import io.raftkv.ctl.base.journal.OperationState;
-import io.raftkv.ctl.base.journal.StoredOperation;
+import io.raftkv.ctl.base.journal.JournalRecord;
+import io.raftkv.ctl.base.journal.KnownOperation;
+import io.raftkv.ctl.base.journal.OperatorIdentity;
 import io.raftkv.ctl.service.audit.AuditRow;
 import io.raftkv.ctl.service.audit.CommandAuditEntry;
 import java.time.Duration;
@@ -16,7 +17,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -25,6 +25,7 @@ final class AdminAction {
     static final String ACQUIRE_LEASE = "POST /admin/lease";
     static final String RELEASE_LEASE = "DELETE /admin/lease";
     static final String BACKUP = "GET /admin/backup";
+    static final String UNKNOWN_OUTCOME = "outcome unknown";
 
     private static final String TRANSFER = "POST /cluster/transfer";
     private static final String DRAIN = "POST /admin/drain";
@@ -35,8 +36,6 @@ final class AdminAction {
     private static final Duration TOLERANCE = Duration.ofSeconds(2);
 
     private static final int FIRST_ERROR_STATUS = 400;
-    /** The longest pause between two rounds of rolling restarts that belong to one command. */
-    private static final Duration ROUND_PAUSE_MAX = Duration.ofMinutes(1);
 
     /** Commands and requests that typically run on a schedule. */
     private static final Set<String> ROUTINE =
@@ -66,23 +65,30 @@ final class AdminAction {
             Map.entry(RELEASE_LEASE, "release the lease"));
 
     private final Instant since;
-    private final String actor;
+    private String actor;
     private final String name;
-    private String description;
+    private final String description;
     private final String operation;
     /** The IDs of all operations, because some commands run one operation per round of restarts. */
     private final Set<String> operations = new LinkedHashSet<>();
 
     private final boolean routine;
     private final List<Outage> restarts = new ArrayList<>();
-    private final List<LeadershipChange> transfers = new ArrayList<>();
+    private final Set<String> otherActors = new LinkedHashSet<>();
     private final Set<String> leasePurposes = new HashSet<>();
     private final Set<String> stoppedNodes = new LinkedHashSet<>();
     private final Set<String> joinedNodes = new LinkedHashSet<>();
     private Instant until;
     private boolean isDisruptive;
 
-    /** A description of the outcome, or {@code null} if the action completed successfully. */
+    /** The last node that this action made the leader, or {@code null}. */
+    private String newLeader;
+    /** The outcome of the operation that this action started, or {@code null} if there is no record. */
+    private RecordedOutcome outcome;
+    /** Whether this action is an operation that is known only from its requests, which do not show an outcome. */
+    private boolean lacksRecord;
+
+    /** How the command or the last request ended, or {@code null} if it succeeded. */
     private String caveat;
     /** Whether {@link #caveat} describes a normal state, such as a planned pause. */
     private boolean expected;
@@ -104,7 +110,7 @@ final class AdminAction {
      *
      * @param command the command's completion entry, or its start entry if it did not finish
      */
-    static AdminAction of(CommandAuditEntry command, Optional<StoredOperation> journal, boolean processAlive) {
+    static AdminAction of(CommandAuditEntry command, boolean processAlive) {
         Instant written = Instant.parse(command.time());
         List<String> args =
                 command.argv().stream().filter(word -> !word.equals("--yes")).toList();
@@ -112,29 +118,32 @@ final class AdminAction {
                 args.stream().limit(2).takeWhile(word -> !word.startsWith("-")).collect(Collectors.joining(" "));
         AdminAction action = new AdminAction(
                 written.minusMillis(Objects.requireNonNullElse(command.durationMillis(), 0L)),
-                Objects.requireNonNullElse(
-                                command.operator().sudoUser(),
-                                command.operator().user()) + "@"
-                        + command.operator().host(),
+                actor(command.operator()),
                 name,
                 String.join(" ", args),
-                journal.map(StoredOperation::id).orElse(command.operation()),
+                command.operation(),
                 ROUTINE.contains(name.split(" ", 2)[0]));
         action.until = written;
         if (command.exitCode() == null) {
-            boolean running = processAlive
-                    || journal.filter(stored -> stored.state() == OperationState.RUNNING)
-                            .isPresent();
-            action.expected = running;
-            action.caveat = running ? "still running" : "did not finish";
-            journal.flatMap(StoredOperation::operation)
-                    .ifPresent(known -> action.last(Instant.ofEpochMilli(known.lastMillis())));
+            action.expected = processAlive;
+            action.caveat = processAlive ? "still running" : "did not finish";
         } else if (command.exitCode() == ExitCode.PARTIAL.value()) {
             action.expected = name.startsWith("access ") || name.startsWith("auth ") || args.contains("--new-ca");
             action.caveat = action.expected ? "paused until clients are updated" : "partially completed (exit code 3)";
         } else if (command.exitCode() != 0) {
             action.caveat = "failed with exit code " + command.exitCode();
         }
+        return action;
+    }
+
+    /** Creates an action from the record of an operation that none of this user's finished commands started. */
+    static AdminAction of(KnownOperation known) {
+        JournalRecord.Begun begun = known.operation().begun();
+        String title = Objects.requireNonNullElse(begun.title(), "an operation");
+        AdminAction action = new AdminAction(
+                Instant.ofEpochMilli(begun.atMillis()), actor(begun.operator()), title, title, known.id(), false);
+        action.last(Instant.ofEpochMilli(known.operation().lastMillis()));
+        action.addRecord(known);
         return action;
     }
 
@@ -161,6 +170,7 @@ final class AdminAction {
                 description,
                 isKeyHistory(first) ? null : first.operation(),
                 ROUTINE.contains(first.action()));
+        action.lacksRecord = grouped && action.operation != null;
         action.continueWith(first, time);
         return action;
     }
@@ -190,17 +200,12 @@ final class AdminAction {
                 .withCount((int) totals.requests());
     }
 
-    /** Extends this action if the other is its next round. Rounds have titles of the form "command: round". */
-    boolean tryAddRound(AdminAction next) {
-        String command = name.split(": ", 2)[0];
-        boolean isRound = caveat == null
-                && next.name.startsWith(command + ": ")
-                && !next.name.equals(name)
-                && next.since.isBefore(until.plus(ROUND_PAUSE_MAX));
-        if (isRound) {
-            description = command;
+    /** Adds the record of this action's operation, or of an earlier round that completed. */
+    void addRecord(KnownOperation known) {
+        operations.add(known.id());
+        if (known.id().equals(operation)) {
+            outcome = new RecordedOutcome(known);
         }
-        return isRound;
     }
 
     private static String subject(AuditEntry request, Map<String, String> target) {
@@ -211,6 +216,12 @@ final class AdminAction {
                 .filter(target::containsKey)
                 .map(field -> " " + target.get(field))
                 .collect(Collectors.joining());
+    }
+
+    private static String actor(OperatorIdentity operator) {
+        return operator == null
+                ? "unknown"
+                : (operator.sudoUser() == null ? operator.user() : operator.sudoUser()) + "@" + operator.host();
     }
 
     /** Describes the caller. The principal is authenticated by a token, whereas the operator name is self-reported. */
@@ -238,16 +249,25 @@ final class AdminAction {
         isDisruptive |= Set.of(TRANSFER, DRAIN, REMOVE).contains(request.action()) || !leasePurposes.isEmpty();
     }
 
-    /**
-     * Extends an action that is known only from its requests. The last request other than a lease release determines
-     * the outcome.
-     */
+    /** Adds a request that none of this user's finished commands sent. */
     void continueWith(AuditEntry request, Instant time) {
         include(request);
         last(time);
-        if (!request.action().equals(RELEASE_LEASE) || name.equals(REQUESTS.get(RELEASE_LEASE))) {
+        if (outcome != null) {
+            addCaller(request);
+        } else if (!request.action().equals(RELEASE_LEASE) || name.equals(REQUESTS.get(RELEASE_LEASE))) {
             String code = Objects.requireNonNullElse(request.code(), "HTTP " + request.status());
             caveat = request.status() < FIRST_ERROR_STATUS ? null : "failed with " + code;
+        }
+    }
+
+    /** Prefers the authenticated caller to the name in the record, which is self-reported. */
+    private void addCaller(AuditEntry request) {
+        OperatorIdentity starter = outcome.known().operation().begun().operator();
+        if (starter != null && (starter.user() + "@" + starter.host()).equals(request.operator())) {
+            actor = actor(request);
+        } else if (request.status() < FIRST_ERROR_STATUS) {
+            otherActors.add(actor(request));
         }
     }
 
@@ -280,9 +300,20 @@ final class AdminAction {
         return time != null && !time.isBefore(since.minus(TOLERANCE)) && !time.isAfter(until.plus(TOLERANCE));
     }
 
+    /** Returns whether a time is within a margin of this action, or of its operation's last record. */
+    boolean isNear(Instant time, Duration margin) {
+        Instant earliest = time.minus(margin);
+        return time.isAfter(since.minus(margin))
+                && (earliest.isBefore(until)
+                        || (outcome != null
+                                && earliest.toEpochMilli()
+                                        < outcome.known().operation().lastMillis()));
+    }
+
     /** Returns whether this action acquired the lease for an operation, whose description may have been truncated. */
     boolean heldLeaseFor(String recorded) {
-        return leasePurposes.stream().anyMatch(purpose -> purpose.startsWith(recorded));
+        return operations.stream().anyMatch(id -> recorded.endsWith("(operation " + id + ")"))
+                || leasePurposes.stream().anyMatch(purpose -> purpose.startsWith(recorded));
     }
 
     void addEffect(Outage outage) {
@@ -294,7 +325,7 @@ final class AdminAction {
     }
 
     void addEffect(LeadershipChange transfer) {
-        transfers.add(transfer);
+        newLeader = transfer.won().node();
     }
 
     void addJoinedNode(String id) {
@@ -302,14 +333,17 @@ final class AdminAction {
     }
 
     TimelineEntry entry() {
-        TimelineSeverity timelineSeverity = caveat != null && !expected
+        TimelineSeverity timelineSeverity = (caveat != null && !expected) || (outcome != null && !outcome.isNormal())
                 ? TimelineSeverity.WARNING
                 : routine ? TimelineSeverity.ROUTINE : TimelineSeverity.NOTICE;
-        String outcome = caveat == null ? "" : ", " + caveat;
+        String result = describeResult();
         TimelineEntry entry = TimelineEntry.at(
-                        since, TimelineCategory.ACTION, timelineSeverity, null, actor + ": " + name + outcome)
-                .withText(actor + ": " + description + describeOperations() + outcome)
-                .withEnd(until);
+                        since, TimelineCategory.ACTION, timelineSeverity, null, actor + ": " + name + result)
+                .withText(actor + ": " + description + describeOperations() + result)
+                .withEnd(outcome != null && outcome.known().isUnfinished() ? null : until);
+        if (!otherActors.isEmpty()) {
+            entry = entry.append("; continued by " + String.join(", ", otherActors));
+        }
         Map<String, Set<String>> nodesByChange = new LinkedHashMap<>();
         String verb = restarts.stream().anyMatch(Outage::wasRunning) ? "restarted " : "started ";
         restarts.forEach(restart -> nodesByChange
@@ -324,12 +358,20 @@ final class AdminAction {
         if (!joinedNodes.isEmpty()) {
             entry = entry.append("; " + String.join(", ", joinedNodes) + " joined");
         }
-        if (!transfers.isEmpty()) {
-            LeadershipChange last = transfers.get(transfers.size() - 1);
-            entry = entry.append("; " + last.won().node() + " became leader"
-                    + (transfers.size() > 1 ? " after " + transfers.size() + " leadership transfers" : ""));
+        if (newLeader != null) {
+            entry = entry.append("; " + newLeader + " became leader");
         }
-        return entry;
+        return operation == null ? entry : entry.unmergeable();
+    }
+
+    private String describeResult() {
+        if (lacksRecord) {
+            return ", " + UNKNOWN_OUTCOME + (caveat == null ? "" : "; its last request " + caveat);
+        }
+        if (outcome == null || expected) {
+            return caveat == null ? "" : ", " + caveat;
+        }
+        return ", " + (caveat == null ? "" : caveat + "; the operation's outcome: ") + outcome.describe();
     }
 
     private String describeOperations() {

@@ -1,9 +1,9 @@
 package io.raftkv.ctl.feature.timeline;
 
+import io.raftkv.api.ErrorCode;
 import io.raftkv.api.access.AuditEntry;
 import io.raftkv.api.access.AuditSummary;
-import io.raftkv.ctl.base.journal.Operation;
-import io.raftkv.ctl.base.journal.StoredOperation;
+import io.raftkv.ctl.base.journal.KnownOperation;
 import io.raftkv.ctl.service.audit.AuditRow;
 import io.raftkv.ctl.service.audit.CommandAuditEntry;
 import java.time.Duration;
@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** Reconstructs administrative actions from this user's commands and the requests in the nodes' audit logs. */
+/** Combines this user's commands, the operations' records and the audited requests into administrative actions. */
 final class AdminActionIndex {
     /** The number of candidate actions to consider. This many rarely run concurrently. */
     private static final int OVERLAPPING_MAX = 16;
@@ -30,28 +30,25 @@ final class AdminActionIndex {
      */
     private static final Duration MAX_GAP = Duration.ofHours(1);
 
-    /**
-     * The longest expected delay between a command's audit entry and its first journal record, which is written after
-     * the plan is confirmed.
-     */
-    private static final Duration CONFIRMATION_MAX = Duration.ofMinutes(10);
-
     private final List<AdminAction> all = new ArrayList<>();
     private final List<TimelineEntry> requestEntries = new ArrayList<>();
     private final Map<String, NavigableMap<Instant, AdminAction>> commandsByOperator = new HashMap<>();
     private final NavigableMap<Instant, AdminAction> backups = new TreeMap<>();
-    private final NavigableMap<Instant, AdminAction> localOperations = new TreeMap<>();
+    private final NavigableMap<Instant, AdminAction> operations = new TreeMap<>();
     private final NavigableMap<Instant, AdminAction> disruptive = new TreeMap<>();
     private final Map<String, AdminAction> inProgress = new HashMap<>();
-    private final Map<String, AdminAction> lastOperationByActor = new HashMap<>();
+    private final Map<String, List<AdminAction>> recordsById = new HashMap<>();
 
     /** @param grouped whether to merge each request into the command or operation that it belongs to */
     AdminActionIndex(TimelineSources sources, boolean grouped) {
         sources.commands().forEach(command -> add(command, sources));
+        List<AdminAction> commands = List.copyOf(operations.values());
+        sources.operations().stream()
+                .sorted(Comparator.comparingLong(
+                        known -> known.operation().begun().atMillis()))
+                .forEach(known -> add(known, commands));
         for (TimelineAuditEntry request : sources.requests()) {
-            if (grouped
-                    && request.entry().action().equals(AuditRow.BACKUP_POSITION)
-                    && request.entry().code() == null) {
+            if (isInternal(request.entry(), grouped)) {
                 continue;
             }
             Optional<AuditSummary> summary = AuditSummary.of(request.entry());
@@ -62,6 +59,10 @@ final class AdminActionIndex {
                         .ifPresent(totals -> requestEntries.add(AdminAction.repeated(request.entry(), totals)));
             } else if (isDenied(request.entry())) {
                 requestEntries.add(denial(request));
+            } else if (grouped && isRefusedIncremental(request.entry())) {
+                if (sources.backupGaps().stream().noneMatch(gap -> gap.explainsRefusalAt(request.time()))) {
+                    requestEntries.add(refusedIncremental(request));
+                }
             } else if (grouped && !AdminAction.isKeyHistory(request.entry())) {
                 add(request.entry(), request.time());
             } else {
@@ -72,49 +73,46 @@ final class AdminActionIndex {
     }
 
     private void add(CommandAuditEntry command, TimelineSources sources) {
-        AdminAction action = AdminAction.of(
-                command,
-                command.exitCode() == null ? journal(command, sources.operations()) : Optional.empty(),
-                sources.running().contains(command.id()));
+        AdminAction action = AdminAction.of(command, sources.running().contains(command.id()));
         all.add(action);
         commandsByOperator
                 .computeIfAbsent(
                         command.operator().user() + "@" + command.operator().host(), name -> new TreeMap<>())
                 .put(action.since(), action);
         if (action.operation() != null) {
-            localOperations.put(action.since(), action);
+            operations.put(action.since(), action);
         }
         if (action.isBackup()) {
             backups.put(action.since(), action);
         }
     }
 
-    /**
-     * Finds the journal of an unfinished command. The command has not recorded its operation ID yet, so the user's next
-     * operation is assumed.
-     */
-    static Optional<StoredOperation> journal(CommandAuditEntry command, List<StoredOperation> journals) {
-        if (command.argv().indexOf("backup") == 0) {
-            // Backup commands run no operations, and a continuous backup never finishes.
-            return Optional.empty();
+    /** Adds a record to the command that started the operation, or as an action of its own. */
+    private void add(KnownOperation known, List<AdminAction> commands) {
+        AdminAction recorded = AdminAction.of(known);
+        List<AdminAction> concurrent = commands.stream()
+                .filter(command -> command.covers(recorded.since()))
+                .toList();
+        Optional<AdminAction> starter = concurrent.stream()
+                .filter(command -> known.id().equals(command.operation()))
+                .findFirst()
+                // A command that runs several operations records only the last ID.
+                .or(() -> concurrent.stream()
+                        .filter(command -> known.local()
+                                && new RecordedOutcome(known).isCompleted()
+                                && command.covers(recorded.until()))
+                        .findFirst());
+        if (starter.isEmpty()) {
+            all.add(recorded);
+            operations.put(recorded.since(), recorded);
         }
-        long begun = Instant.parse(command.time()).toEpochMilli();
-        return journals.stream()
-                .filter(stored ->
-                        begunMillis(stored) >= begun && begunMillis(stored) - begun < CONFIRMATION_MAX.toMillis())
-                .min(Comparator.comparing(AdminActionIndex::begunMillis));
-    }
-
-    private static long begunMillis(StoredOperation stored) {
-        return stored.operation()
-                .map(Operation::begun)
-                .map(begun -> begun.atMillis())
-                .orElse(0L);
+        starter.ifPresent(command -> command.addRecord(known));
+        recordsById.computeIfAbsent(known.id(), id -> new ArrayList<>()).add(starter.orElse(recorded));
     }
 
     private void add(AuditEntry request, Instant time) {
         if (AdminAction.isAutomaticJoin(request)) {
-            Optional<AdminAction> cause = latest(localOperations, time, action -> action.covers(time));
+            Optional<AdminAction> cause = latest(operations, time, action -> action.covers(time));
             if (cause.isPresent()) {
                 cause.get().addJoinedNode(request.target().get("node_id"));
                 return;
@@ -137,6 +135,13 @@ final class AdminActionIndex {
             command.get().include(request);
             return;
         }
+        Optional<AdminAction> recorded = recordsById.getOrDefault(request.operation(), List.of()).stream()
+                .filter(action -> action.isNear(time, MAX_GAP))
+                .findFirst();
+        if (recorded.isPresent()) {
+            recorded.get().continueWith(request, time);
+            return;
+        }
         boolean acquiresLease = request.action().equals(AdminAction.ACQUIRE_LEASE);
         String correlationKey =
                 request.operation() != null ? request.operation() : "lease of " + AdminAction.actor(request);
@@ -147,16 +152,7 @@ final class AdminActionIndex {
             return;
         }
         action = AdminAction.of(request, time, true);
-        AdminAction previous = lastOperationByActor.get(AdminAction.actor(request));
-        if (previous != null && previous.tryAddRound(action)) {
-            action = previous;
-            action.continueWith(request, time);
-        } else {
-            all.add(action);
-        }
-        if (request.operation() != null) {
-            lastOperationByActor.put(AdminAction.actor(request), action);
-        }
+        all.add(action);
         if (acquiresLease || belongs) {
             inProgress.put(correlationKey, action);
         }
@@ -180,6 +176,29 @@ final class AdminActionIndex {
         return candidates.stream().filter(filter).findFirst();
     }
 
+    /** Returns whether a request is bookkeeping. An operation's progress is omitted even without grouping. */
+    private static boolean isInternal(AuditEntry request, boolean grouped) {
+        if (request.action().equals(AuditRow.BACKUP_POSITION)) {
+            return grouped && request.code() == null;
+        }
+        return !isDenied(request) && (grouped ? request.changesRecord("") : request.recordsProgress());
+    }
+
+    private static boolean isRefusedIncremental(AuditEntry request) {
+        return ErrorCode.NO_CONTINUATION.name().equals(request.code()) && !AdminAction.isKeyHistory(request);
+    }
+
+    /** Another node may have supplied the log, so only the repository shows whether there is a gap. */
+    private static TimelineEntry refusedIncremental(TimelineAuditEntry request) {
+        return TimelineEntry.at(
+                request.time(),
+                TimelineCategory.ACTION,
+                TimelineSeverity.WARNING,
+                null,
+                AdminAction.actor(request.entry()) + ": a node lacked the log for an incremental backup"
+                        + " ('raftkvctl backup status' shows whether the recovery window has a gap)");
+    }
+
     private static boolean isDenied(AuditEntry request) {
         return request.status() == 401 || request.status() == 403;
     }
@@ -192,9 +211,16 @@ final class AdminActionIndex {
                 .withAmount(1L + Objects.requireNonNullElse(entry.suppressed(), 0), Duration.ZERO);
     }
 
-    /** Returns the action that restarted nodes or transferred leadership throughout the given period, if any. */
-    Optional<AdminAction> disruptive(Instant since, Instant until) {
-        return latest(disruptive, since, action -> action.covers(since) && action.covers(until));
+    /**
+     * Returns the action that caused a leader change or a period without a leader. If a node failed at that point of the
+     * action, the action is not considered the cause.
+     */
+    Optional<AdminAction> causeOf(Instant since, Instant until, List<Outage> outages) {
+        return latest(disruptive, since, action -> action.covers(since) && action.covers(until))
+                .filter(action -> outages.stream()
+                        .noneMatch(outage -> outage.isNewFailure()
+                                && outage.since().isAfter(action.since())
+                                && outage.beganAround(since, until)));
     }
 
     /** Returns the action that a planned outage was part of. The times decide only if the node recorded no operation. */

@@ -8,7 +8,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Merges repeated timeline entries. The longer the timeline, the further apart the merged entries may be. */
+/**
+ * Merges repeated timeline entries. The longer the timeline, the further apart the merged entries may be, except that
+ * node and leader events are merged only within one incident.
+ */
 final class Deduplicator {
     /** The number of entries that fits on one screen with the title and notes. */
     private static final int TARGET_LINES = 32;
@@ -56,6 +59,7 @@ final class Deduplicator {
         for (TimelineEntry entry : entries) {
             List<TimelineEntry> group = open.get(DedupKey.of(entry));
             if (group == null || !isRepeat(group.get(group.size() - 1), entry, maxGap)) {
+                open.values().removeIf(other -> endsIncident(entry, other.get(0)));
                 group = new ArrayList<>();
                 groups.add(group);
                 open.put(DedupKey.of(entry), group);
@@ -71,12 +75,26 @@ final class Deduplicator {
         return merged;
     }
 
+    /** An administrator's action separates incidents, and so does a new node event for the elections that it causes. */
+    private static boolean endsIncident(TimelineEntry next, TimelineEntry repeated) {
+        return switch (next.kind()) {
+            case ACTION -> next.weight() != TimelineSeverity.ROUTINE && isIncident(repeated);
+            case NODE -> repeated.kind() == TimelineCategory.LEADER;
+            default -> false;
+        };
+    }
+
+    private static boolean isIncident(TimelineEntry entry) {
+        return entry.kind() == TimelineCategory.NODE || entry.kind() == TimelineCategory.LEADER;
+    }
+
     /** Returns whether the entries can be merged. An ongoing entry is never merged. */
     private static boolean isRepeat(TimelineEntry earlier, TimelineEntry later, Duration maxGap) {
-        return earlier.until() != null
+        return later.gist() != null
+                && earlier.until() != null
                 && later.until() != null
                 && (later.weight() == TimelineSeverity.ROUTINE
-                        || !later.time().isAfter(earlier.until().plus(maxGap)));
+                        || !later.time().isAfter(earlier.until().plus(isIncident(later) ? MIN_GAP : maxGap)));
     }
 
     private static TimelineEntry merge(List<TimelineEntry> group) {

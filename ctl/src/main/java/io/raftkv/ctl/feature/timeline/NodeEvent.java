@@ -4,6 +4,7 @@ import io.raftkv.api.history.HistoryEvent;
 import io.raftkv.ctl.base.output.HumanSize;
 import io.raftkv.ctl.service.history.Departure;
 import io.raftkv.ctl.service.history.NodeHistory;
+import io.raftkv.ctl.service.history.RecordedCorruption;
 import io.raftkv.ctl.service.history.RecordedProblem;
 import java.time.Instant;
 import java.util.Comparator;
@@ -44,6 +45,10 @@ record NodeEvent(Instant time, String node, String code, Map<String, String> det
         return Optional.ofNullable(details.get(name));
     }
 
+    HistoryEvent toHistoryEvent() {
+        return new HistoryEvent(time.toEpochMilli(), code, details);
+    }
+
     RecordedProblem problem() {
         return new RecordedProblem(details);
     }
@@ -63,11 +68,12 @@ record NodeEvent(Instant time, String node, String code, Map<String, String> det
     TimelineEntry entry() {
         if (is(HistoryEvent.PROBLEM_BEGAN)) {
             return TimelineEntry.at(
-                    time,
-                    TimelineCategory.NODE,
-                    problem().disablesNode() ? TimelineSeverity.FAILURE : TimelineSeverity.WARNING,
-                    problem().isAboutBackup() ? null : node,
-                    problem().describe(node));
+                            time,
+                            TimelineCategory.NODE,
+                            problem().disablesNode() ? TimelineSeverity.FAILURE : TimelineSeverity.WARNING,
+                            problem().isAboutBackup() ? null : node,
+                            problem().describe(node))
+                    .append(formatDetail(": %s", "error"));
         }
         if (isRemoval()) {
             return TimelineEntry.at(
@@ -116,7 +122,8 @@ record NodeEvent(Instant time, String node, String code, Map<String, String> det
         return switch (code) {
             case HistoryEvent.STARTED -> "started";
             case HistoryEvent.STOPPED -> "was stopped";
-            case HistoryEvent.FAILED -> "failed";
+            case HistoryEvent.FAILED ->
+                RecordedCorruption.isShownBy(toHistoryEvent()) ? RecordedCorruption.SUMMARY : "failed";
             case HistoryEvent.VANISHED -> "true".equals(details.get("rebooted")) ? "went down with its host" : "died";
             case HistoryEvent.NOT_STARTED -> "could not start";
             case HistoryEvent.LEADER_WON -> "became leader";
@@ -170,7 +177,9 @@ record NodeEvent(Instant time, String node, String code, Map<String, String> det
     }
 
     private String formatDetail(String template, String name) {
-        return detail(name).map(value -> template.replace("%s", value)).orElse("");
+        return details.containsKey(name)
+                ? template.replace("%s", toHistoryEvent().displayText(name))
+                : "";
     }
 
     private String formatSize(String template, String name) {

@@ -49,6 +49,8 @@ final class Outage {
     private boolean neverReached;
     /** Whether the node was still unresponsive when its process exited. */
     private boolean endedByExit;
+    /** Whether this outage began with such an exit. */
+    private boolean followsSilence;
 
     private Outage(String node, Instant since) {
         this.node = node;
@@ -108,6 +110,16 @@ final class Outage {
         return until != null && failedStart == null && (end == null ? start != null : end.is(HistoryEvent.STOPPED));
     }
 
+    /** Returns whether a working node crashed or became unreachable, and was not stopped on request. */
+    boolean isNewFailure() {
+        return !followsSilence && (end != null ? !end.is(HistoryEvent.STOPPED) : silence != null && start == null);
+    }
+
+    /** Returns whether this outage began during a period, or so shortly before it that it can be the cause. */
+    boolean beganAround(Instant periodStart, Instant periodEnd) {
+        return isWithin(since, periodStart, MAX_DETECTION_DELAY) && isWithin(periodEnd, since, SHUTDOWN_TIME);
+    }
+
     /** Returns the operation that held the lease when the node was stopped. Agents before version 1.3 do not record it. */
     Optional<String> operation() {
         return Optional.ofNullable(end).flatMap(event -> event.detail("operation"));
@@ -145,6 +157,10 @@ final class Outage {
                 .map(each -> " with version " + each
                         + version.map(old -> " (was " + old + ")").orElse(""))
                 .orElse("");
+        if (previousStart != null && !start.toHistoryEvent().sharesClusterWith(previousStart.toHistoryEvent())) {
+            return now + " with a different cluster ID"
+                    + start.detail("epoch").map(epoch -> ", in epoch " + epoch).orElse("");
+        }
         boolean restored =
                 previousDetail("epoch").isPresent() && !previousDetail("epoch").equals(start.detail("epoch"));
         return now
@@ -279,6 +295,7 @@ final class Outage {
                 // The node was partitioned or fenced first and exited later.
                 earlier.endedByExit = true;
                 ongoing.remove(event.node()).until = event.time();
+                open(event.node(), event).followsSilence = true;
             }
             Outage outage = open(event.node(), event);
             outage.end = Objects.requireNonNullElse(outage.end, event);

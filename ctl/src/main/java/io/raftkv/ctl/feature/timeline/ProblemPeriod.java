@@ -4,6 +4,7 @@ import io.raftkv.api.history.HistoryEvent;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,9 +13,11 @@ import java.util.stream.Stream;
 /**
  * The period for which a node reported a problem, such as a full, slow or stalled disk.
  *
+ * @param since the start, which for a backup is the time of the first change that was not uploaded
+ * @param start the event that describes the problem
  * @param end the recovery, the process's exit or the node's departure, or {@code null} if the problem is ongoing
  */
-record ProblemPeriod(NodeEvent start, NodeEvent end) {
+record ProblemPeriod(Instant since, NodeEvent start, NodeEvent end) {
     /** The codes of the events that start a period, and of those that report the recovery. */
     private static final Map<String, String> RECOVERIES = Map.of(
             HistoryEvent.PROBLEM_BEGAN, HistoryEvent.PROBLEM_ENDED,
@@ -28,33 +31,31 @@ record ProblemPeriod(NodeEvent start, NodeEvent end) {
     static List<ProblemPeriod> of(List<NodeEvent> events) {
         List<ProblemPeriod> periods = new ArrayList<>();
         List<ProblemPeriod> open = new ArrayList<>();
+        Instant epochStart = Instant.MIN;
         for (NodeEvent event : events) {
+            if (event.is(NodeEvent.DEPARTED) && !event.isRemoval()) {
+                epochStart = event.time();
+            }
             for (ProblemPeriod period : List.copyOf(open)) {
                 if (period.isEndedBy(event)) {
                     open.remove(period);
-                    periods.add(new ProblemPeriod(period.start, event));
+                    periods.add(new ProblemPeriod(period.since, period.start, event));
                 }
             }
-            if (RECOVERIES.containsKey(event.code())
-                    && open.stream().noneMatch(period -> event.is(period.start.code()) && period.concerns(event))) {
-                Optional<ProblemPeriod> continued = periods.stream()
-                        .filter(period -> period.isContinuedBy(event))
+            if (RECOVERIES.containsKey(event.code())) {
+                // After a restore, the lag is the age of the last change in the previous epoch.
+                Instant since = Collections.max(List.of(
+                        epochStart, event.time().minus(event.problem().lag().orElse(Duration.ZERO))));
+                Optional<ProblemPeriod> continued = Stream.concat(open.stream(), periods.stream())
+                        .filter(period -> period.isContinuedBy(event, since))
                         .findFirst();
+                continued.ifPresent(open::remove);
                 continued.ifPresent(periods::remove);
-                open.add(new ProblemPeriod(
-                        continued
-                                .map(earlier -> new NodeEvent(
-                                        earlier.start.time(), event.node(), event.code(), event.details()))
-                                .orElse(event),
-                        null));
+                open.add(new ProblemPeriod(continued.map(ProblemPeriod::since).orElse(since), event, null));
             }
         }
         periods.addAll(open);
         return periods;
-    }
-
-    private boolean concerns(NodeEvent event) {
-        return event.node().equals(start.node()) && isSameProblem(event);
     }
 
     private boolean isSameProblem(NodeEvent event) {
@@ -72,27 +73,38 @@ record ProblemPeriod(NodeEvent start, NodeEvent end) {
                 || ((event.endsProcess() || event.is(HistoryEvent.STARTED)) && !start.is(HistoryEvent.DISK_SPACE_LOW));
     }
 
-    /** Returns whether a new leader reported the same stalled backup. */
-    private boolean isContinuedBy(NodeEvent event) {
-        return start.problem().isAboutBackup()
-                && !event.node().equals(start.node())
-                && isSameProblem(event)
-                && event.time().isBefore(end.time().plus(DETECTION_DELAY));
+    /** Returns whether the node reported this ongoing problem again, or a new leader reported the same stalled backup. */
+    private boolean isContinuedBy(NodeEvent event, Instant eventSince) {
+        if (!event.is(start.code()) || !isSameProblem(event)) {
+            return false;
+        }
+        boolean sameNode = event.node().equals(start.node());
+        return end == null
+                ? sameNode
+                : start.problem().isAboutBackup()
+                        && eventSince.isBefore(
+                                sameNode ? end.time() : end.time().plus(DETECTION_DELAY));
     }
 
     /** Returns whether this problem is the cause of all of a period in which a node was out of contact. */
-    boolean explains(String node, Instant since, Instant until) {
+    boolean explains(String node, Instant silentSince, Instant until) {
         return start.node().equals(node)
                 && start.problem().disablesNode()
-                && since.isAfter(start.time().minus(DETECTION_DELAY))
+                && silentSince.isAfter(since.minus(DETECTION_DELAY))
                 && (end == null
-                        || (since.isBefore(end.time())
+                        || (silentSince.isBefore(end.time())
                                 && until != null
                                 && until.isBefore(end.time().plus(DETECTION_DELAY))));
     }
 
     TimelineEntry entry() {
-        return start.entry().append(describeEnd()).withEnd(end == null ? null : end.time());
+        boolean beganEarlier =
+                start.problem().isAboutBackup() && start.problem().lag().isEmpty();
+        return new NodeEvent(since, start.node(), start.code(), start.details())
+                .entry()
+                .append(beganEarlier ? "; uploads had stopped before this time" : "")
+                .append(describeEnd())
+                .withEnd(end == null ? null : end.time());
     }
 
     private String describeEnd() {

@@ -82,7 +82,8 @@ final class TimelineBuilder {
                 .map(NodeEvent::entry)
                 .collect(Collectors.toCollection(ArrayList::new));
         Set<String> members = histories.stream().map(NodeHistory::id).collect(Collectors.toSet());
-        for (Outage outage : Outage.of(events, changes, members)) {
+        List<Outage> outages = Outage.of(events, changes, members);
+        for (Outage outage : outages) {
             if (outage.isSilenceOnly()
                     && problems.stream()
                             .anyMatch(problem -> problem.explains(outage.node(), outage.since(), outage.until()))) {
@@ -98,8 +99,7 @@ final class TimelineBuilder {
                 sources.hours().stream().allMatch(history -> history.missing().isEmpty());
         for (LeadershipChange change : changes) {
             adminActionIndex
-                    .disruptive(
-                            change.end() == null ? change.time() : change.end().time(), change.time())
+                    .causeOf(change.end() == null ? change.time() : change.end().time(), change.time(), outages)
                     .filter(action -> change.won() != null && change.isOrderly())
                     .ifPresentOrElse(
                             action -> action.addEffect(change),
@@ -110,7 +110,7 @@ final class TimelineBuilder {
         for (LeaderlessPeriod period : leaderless) {
             if (period.quorumLost()
                     || (adminActionIndex
-                                    .disruptive(period.since(), period.until())
+                                    .causeOf(period.since(), period.until(), outages)
                                     .isEmpty()
                             && !isExplained(period, entries))) {
                 entries.add(entry(period));
@@ -121,7 +121,7 @@ final class TimelineBuilder {
                 .forEach(rebuild -> entries.add(entry(rebuild)));
         entries.addAll(adminActionIndex.entries());
         return withFailuresAfterCauses(
-                Deduplicator.deduplicate(withTrafficAndAlerts(entries, sources, timeRange, true), timeRange.length()));
+                Deduplicator.deduplicate(complete(entries, sources, timeRange, true), timeRange.length()));
     }
 
     /** Returns the timeline with a separate entry for each event, command and request. */
@@ -130,10 +130,11 @@ final class TimelineBuilder {
         eventsWithInferredExits(sources)
                 .forEach(event -> entries.add(event.entry().append(event.timeCaveat())));
         ClusterRebuild.of(sources.allHistories()).forEach(rebuild -> entries.add(entry(rebuild)));
-        return withFailuresAfterCauses(withTrafficAndAlerts(entries, sources, timeRange, false));
+        return withFailuresAfterCauses(complete(entries, sources, timeRange, false));
     }
 
-    private static List<TimelineEntry> withTrafficAndAlerts(
+    /** Adds the traffic, backup gaps, total outages and alerts, and selects the entries in the time range. */
+    private static List<TimelineEntry> complete(
             List<TimelineEntry> baseEntries, TimelineSources sources, TimeRange timeRange, boolean grouped) {
         List<TimelineEntry> entries = new ArrayList<>(baseEntries);
         Map<Boolean, List<MassChange>> byIsDeletion =
@@ -145,6 +146,11 @@ final class TimelineBuilder {
             massChanges.addAll(traffic.overwrites(byIsDeletion.get(false), grouped));
         }
         entries.addAll(massChanges);
+        sources.backupGaps().forEach(gap -> entries.add(gap.entry()));
+        List<NodeHistory> histories = sources.allHistories();
+        ClusterRebuild.of(histories).stream()
+                .flatMap(rebuild -> TotalOutage.before(rebuild, histories).stream())
+                .forEach(outage -> entries.add(outage.entry()));
         sources.alerts().forEach(alert -> entries.add(entry(alert, timeRange, sources.now())));
         return entries.stream()
                 .filter(entry -> entry.overlaps(timeRange))
@@ -245,7 +251,7 @@ final class TimelineBuilder {
                 .append(age.isNegative() ? "" : ", in which the last change was " + HumanDuration.format(age) + " old")
                 .append(
                         rebuild.rolledBack()
-                                ? "; this was later rolled back"
+                                ? "; " + rebuild.node() + " later returned to its earlier data"
                                 : "; its members had been " + String.join(", ", rebuild.members()));
     }
 

@@ -7,12 +7,13 @@ import io.raftkv.ctl.base.client.PrometheusClient;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.cluster.Parallel;
+import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.context.PrometheusEndpoint;
-import io.raftkv.ctl.base.journal.StoredOperation;
+import io.raftkv.ctl.base.journal.KnownOperation;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.TimeRange;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.OperationRunner;
+import io.raftkv.ctl.cli.OperationCatalog;
 import io.raftkv.ctl.cli.PrometheusOptions;
 import io.raftkv.ctl.service.audit.AuditRow;
 import io.raftkv.ctl.service.audit.CommandAuditEntry;
@@ -34,15 +35,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Collects a timeline's data from the nodes, the local audit log and Prometheus. An unavailable source is recorded as a
- * gap and does not stop the collection.
+ * Collects a timeline's data from the nodes, the local audit log, the backup repositories and Prometheus. An unavailable
+ * source is recorded as a gap and does not stop the collection.
  */
 final class TimelineCollector {
     /**
@@ -63,7 +62,8 @@ final class TimelineCollector {
     private final TimeRange timeRange;
     private final Instant now;
     private final List<TimelineGap> gaps = new ArrayList<>();
-    private final List<TimelineGap> permanentGaps = new ArrayList<>();
+    /** The gaps that do not change the exit code. */
+    private final List<TimelineGap> toleratedGaps = new ArrayList<>();
 
     /**
      * One node's history and audit log.
@@ -82,7 +82,7 @@ final class TimelineCollector {
 
     /** Returns the gaps that {@link #collect} recorded. */
     List<TimelineGap> gaps() {
-        return Stream.concat(gaps.stream(), permanentGaps.stream()).toList();
+        return Stream.concat(gaps.stream(), toleratedGaps.stream()).toList();
     }
 
     /** Returns whether every source that still exists and supports the query has responded. */
@@ -109,11 +109,8 @@ final class TimelineCollector {
                 invocation::agentOf, status, timeRange.since().minus(HOURLY_LOOKBACK));
         eventLog.failure().ifPresent(reason -> gaps.add(new TimelineGap("cluster", "event log", reason)));
         recordPermanentGaps(nodeData, eventLog);
-        List<CommandAuditEntry> allCommands = commands();
-        List<StoredOperation> operations = operations(allCommands);
-        List<CommandAuditEntry> commands = allCommands.stream()
-                .filter(command -> isForThisCluster(command, operations))
-                .toList();
+        List<CommandAuditEntry> commands =
+                commands().stream().filter(this::isForThisCluster).toList();
         return new TimelineSources(
                 now,
                 nodeData.stream().map(NodeData::hours).toList(),
@@ -134,7 +131,8 @@ final class TimelineCollector {
                         .filter(TimelineCollector::isRunning)
                         .map(CommandAuditEntry::id)
                         .collect(Collectors.toSet()),
-                operations,
+                operations(),
+                backupGaps(),
                 prometheus.map(this::alerts).orElse(List.of()));
     }
 
@@ -197,11 +195,11 @@ final class TimelineCollector {
 
     private void recordPermanentGaps(List<NodeData> nodeData, ClusterEventLog eventLog) {
         eventLog.describeGaps(timeRange, ZoneId.systemDefault())
-                .forEach(gap -> permanentGaps.add(new TimelineGap("cluster", "event log", gap)));
+                .forEach(gap -> toleratedGaps.add(new TimelineGap("cluster", "event log", gap)));
         List<LostHistory> lostHistories = LostHistory.of(
                 eventLog.addEventsTo(nodeData.stream().map(NodeData::hours).toList()), timeRange.since());
         for (LostHistory lost : lostHistories) {
-            permanentGaps.add(
+            toleratedGaps.add(
                     lost.eventsKept()
                             ? new TimelineGap(
                                     lost.node(),
@@ -218,7 +216,7 @@ final class TimelineCollector {
                         .map(LostHistory::node)
                         .noneMatch(node.hours().id()::equals))
                 .filter(this::hasLostAuditLog)
-                .forEach(node -> permanentGaps.add(new TimelineGap(
+                .forEach(node -> toleratedGaps.add(new TimelineGap(
                         node.hours().id(),
                         "audit trail",
                         "no entries precede the restore or recovery, which may have"
@@ -271,43 +269,47 @@ final class TimelineCollector {
 
     /**
      * Returns whether the command targeted this cluster. A command records its cluster when it finishes, so an
-     * unfinished command counts if it has a matching journal or no other context exists.
+     * unfinished command counts only if no other context exists.
      */
-    private boolean isForThisCluster(CommandAuditEntry command, List<StoredOperation> operations) {
+    private boolean isForThisCluster(CommandAuditEntry command) {
         if (command.exitCode() == null) {
-            return AdminActionIndex.journal(command, operations).isPresent()
-                    || invocation.contextStore().contexts().stream()
-                            .allMatch(other ->
-                                    other.name().equals(invocation.context().name()));
+            return invocation.contextStore().contexts().stream()
+                    .allMatch(other -> other.name().equals(invocation.context().name()));
         }
         return command.cluster() != null && status.clusterId() != null
                 ? command.cluster().startsWith(status.clusterId())
                 : invocation.context().name().equals(command.context());
     }
 
-    private List<StoredOperation> operations(List<CommandAuditEntry> commands) {
-        if (commands.stream().allMatch(command -> command.exitCode() != null)) {
-            return List.of();
+    /** Omits the journals of an earlier cluster that had this context's name. */
+    private List<KnownOperation> operations() {
+        return new OperationCatalog(invocation)
+                .list().stream()
+                        .filter(known -> !known.local()
+                                || isThisCluster(known.operation().begun().clusterId()))
+                        .toList();
+    }
+
+    private boolean isThisCluster(String clusterId) {
+        return clusterId == null || status.clusterId() == null || clusterId.equals(status.clusterId());
+    }
+
+    /** An unreadable repository does not change the exit code, because it may belong to another cluster. */
+    private List<BackupGap> backupGaps() {
+        Optional<BackupGapReader> reader = Optional.ofNullable(status.clusterId())
+                .or(invocation::pinnedCluster)
+                .map(cluster -> new BackupGapReader(invocation, cluster));
+        List<BackupGap> found = new ArrayList<>();
+        for (NamedRepository repository : invocation.contextStore().repositories()) {
+            try {
+                found.addAll(reader.orElseThrow(() -> new IOException("no node reported the cluster ID"))
+                        .read(repository));
+            } catch (IOException e) {
+                toleratedGaps.add(
+                        new TimelineGap("repository " + repository.name(), "recovery window", e.getMessage()));
+            }
         }
-        Set<String> referencedIds = commands.stream()
-                .filter(command -> !command.argv().contains("op"))
-                .map(CommandAuditEntry::operation)
-                .filter(Objects::nonNull)
-                .collect(Collectors.toSet());
-        try {
-            return OperationRunner.store(invocation.environment()).list().stream()
-                    .filter(stored -> !referencedIds.contains(stored.id()))
-                    .filter(stored -> stored.operation()
-                            .filter(known -> invocation
-                                    .context()
-                                    .name()
-                                    .equals(known.begun().context()))
-                            .isPresent())
-                    .toList();
-        } catch (IOException e) {
-            gaps.add(new TimelineGap(AuditRow.LOCAL, "operations", ErrorMessages.of(e)));
-            return List.of();
-        }
+        return found;
     }
 
     private List<FiredAlert> alerts(PrometheusEndpoint server) {

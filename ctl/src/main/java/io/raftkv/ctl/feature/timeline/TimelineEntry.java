@@ -12,7 +12,7 @@ import java.util.Locale;
  * @param until the end time, which equals {@code time} for an instantaneous event, or {@code null} if no end is known
  * @param grain the time resolution: zero, or the minute or hour over which something was counted
  * @param node the node concerned, or {@code null} for the whole cluster
- * @param gist the text without details, which repeated entries share
+ * @param gist the text without details, which repeated entries share, or {@code null} if the entry is never merged
  * @param amount the number of requests or keys, or 0 if not applicable
  * @param count the number of entries that this entry represents
  */
@@ -57,6 +57,10 @@ record TimelineEntry(
 
     TimelineEntry withCount(int newCount) {
         return new TimelineEntry(time, until, grain, kind, weight, node, text, gist, amount, newCount);
+    }
+
+    TimelineEntry unmergeable() {
+        return new TimelineEntry(time, until, grain, kind, weight, node, text, null, amount, count);
     }
 
     boolean overlaps(TimeRange timeRange) {

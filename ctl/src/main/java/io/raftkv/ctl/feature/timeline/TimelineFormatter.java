@@ -75,6 +75,10 @@ record TimelineFormatter(
             notes.add(
                     "lines without seconds come from counters, so their order within that minute or hour is not known");
         }
+        if (entries.stream().anyMatch(entry -> entry.text().contains(AdminAction.UNKNOWN_OUTCOME))) {
+            notes.add("an outcome is unknown if the operation's record could not be read, is no longer kept, or was not"
+                    + " written, as in versions before 1.4");
+        }
         Map<String, Long> clocks = new TreeMap<>();
         sources.hours().stream()
                 .filter(history -> history.missing().isEmpty())
@@ -114,10 +118,16 @@ record TimelineFormatter(
                 Column.left("KIND").wide(),
                 Column.left("EVENT"));
         for (TimelineEntry entry : entries) {
-            String time = format(
-                    day + (entry.grain().isZero() ? "HH:mm:ss" : "HH:mm") + (offsetChanges ? " zzz" : ""),
-                    entry.time());
-            table.row(time, length(entry), entry.kind(), Cell.of(entry.text(), style(entry)));
+            String pattern = day + (entry.grain().isZero() ? "HH:mm:ss" : "HH:mm") + (offsetChanges ? " zzz" : "");
+            // The span of repeated events is not the duration of any of them.
+            boolean repeated = entry.count() > 1;
+            table.row(
+                    format(pattern, entry.time()),
+                    repeated ? "" : length(entry),
+                    entry.kind(),
+                    Cell.of(
+                            entry.text() + (repeated ? " (repeated until " + format(pattern, entry.until()) + ")" : ""),
+                            style(entry)));
         }
         return table;
     }

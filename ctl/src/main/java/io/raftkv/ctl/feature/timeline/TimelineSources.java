@@ -1,7 +1,7 @@
 package io.raftkv.ctl.feature.timeline;
 
 import io.raftkv.api.history.HistoryResolution;
-import io.raftkv.ctl.base.journal.StoredOperation;
+import io.raftkv.ctl.base.journal.KnownOperation;
 import io.raftkv.ctl.service.audit.CommandAuditEntry;
 import io.raftkv.ctl.service.audit.MassChange;
 import io.raftkv.ctl.service.history.ClusterEventLog;
@@ -22,7 +22,7 @@ import java.util.Set;
  * @param unreadAuditLogs the IDs of the nodes whose audit logs were not read completely
  * @param commands this user's deduplicated commands for this cluster
  * @param running the IDs of the commands whose processes are still running
- * @param operations this user's operations that no finished command refers to
+ * @param operations the recorded operations of all administrators
  */
 record TimelineSources(
         Instant now,
@@ -34,7 +34,8 @@ record TimelineSources(
         List<String> unreadAuditLogs,
         List<CommandAuditEntry> commands,
         Set<String> running,
-        List<StoredOperation> operations,
+        List<KnownOperation> operations,
+        List<BackupGap> backupGaps,
         List<FiredAlert> alerts) {
 
     /** Returns the start of the first full hour for which the nodes still retain all per-minute samples. */

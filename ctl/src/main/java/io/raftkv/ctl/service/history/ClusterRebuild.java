@@ -21,6 +21,7 @@ import java.util.Optional;
 public record ClusterRebuild(
         Instant time,
         String node,
+        String epoch,
         boolean isRestore,
         Instant stateTime,
         List<String> members,
@@ -40,6 +41,7 @@ public record ClusterRebuild(
                             new ClusterRebuild(
                                     history.localTime(event),
                                     history.id(),
+                                    event.details().getOrDefault("new_epoch", ""),
                                     isRestore,
                                     Instant.ofEpochMilli(Long.parseLong(stateMillis)),
                                     event.nodeIds("members"),
@@ -53,12 +55,17 @@ public record ClusterRebuild(
                 .toList();
     }
 
+    /** A start in an earlier epoch is not enough, because a host that starts with no data bootstraps epoch 1. */
     private static boolean isRolledBack(NodeHistory history, HistoryEvent opening) {
-        return history.events().stream()
+        return history.eventsOfLatestCluster().stream()
                 .filter(event -> event.code().equals(HistoryEvent.STARTED) && event.timeMillis() > opening.timeMillis())
-                .anyMatch(start -> isEarlierEpoch(
+                .filter(start -> isEarlierEpoch(
                         start.details().getOrDefault("epoch", ""),
-                        opening.details().getOrDefault("new_epoch", "")));
+                        opening.details().getOrDefault("new_epoch", "")))
+                .anyMatch(start -> history.events().stream()
+                        .filter(event ->
+                                event.code().equals(HistoryEvent.STARTED) && event.timeMillis() <= opening.timeMillis())
+                        .anyMatch(start::sharesClusterWith));
     }
 
     /** Compares the epochs in two events' details, and returns false if either is unknown. */

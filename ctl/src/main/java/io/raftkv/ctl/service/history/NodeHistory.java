@@ -4,6 +4,7 @@ import io.raftkv.api.history.HistoryEvent;
 import io.raftkv.api.history.HistorySample;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -59,6 +60,24 @@ public record NodeHistory(
                 oldest,
                 clockAhead,
                 missing);
+    }
+
+    /** Returns the events without those of processes whose cluster ID differed from that of the latest start. */
+    public List<HistoryEvent> eventsOfLatestCluster() {
+        Optional<HistoryEvent> latest = events.stream()
+                .filter(event -> event.code().equals(HistoryEvent.STARTED))
+                .reduce((earlier, later) -> later);
+        List<HistoryEvent> kept = new ArrayList<>();
+        boolean sameCluster = true;
+        for (HistoryEvent event : events) {
+            if (event.code().equals(HistoryEvent.STARTED)) {
+                sameCluster = event.sharesClusterWith(latest.orElseThrow());
+            }
+            if (sameCluster) {
+                kept.add(event);
+            }
+        }
+        return kept;
     }
 
     /** Returns an event's time on this machine's clock. */

@@ -2,7 +2,9 @@ package io.raftkv.ctl.service.history;
 
 import io.raftkv.api.HealthProblem;
 import io.raftkv.api.history.HistoryEvent;
+import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 
 /** Interprets the details of an event that marks the start or the end of a node's problem. */
 public record RecordedProblem(Map<String, String> details) {
@@ -18,6 +20,13 @@ public record RecordedProblem(Map<String, String> details) {
     /** Returns whether the problem concerns a backup, so that any leader may have recorded it. */
     public boolean isAboutBackup() {
         return code().equals(HistoryEvent.BACKUP_BEHIND);
+    }
+
+    /** Returns how long a backup had been behind when the leader recorded it. Agents before version 1.4 omit the lag. */
+    public Optional<Duration> lag() {
+        return Optional.ofNullable(details.get("lag_ms"))
+                .filter(millis -> millis.matches("\\d{1,15}"))
+                .map(millis -> Duration.ofMillis(Long.parseLong(millis)));
     }
 
     /** Returns whether the node reported only that it had been removed, which is planned work. */

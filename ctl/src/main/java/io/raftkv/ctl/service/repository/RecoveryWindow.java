@@ -17,6 +17,9 @@ import java.util.random.RandomGenerator;
  * @param ranges the restorable periods, oldest first
  */
 public record RecoveryWindow(String clusterId, List<RecoveryRange> ranges) {
+    /** The cause of the gaps that a schedule of full backups or a retention policy leaves by design. */
+    public static final String NO_INCREMENTALS = "no incremental backups were taken, or they were pruned or deleted";
+
     /**
      * Computes the window of one history of a cluster.
      *
@@ -64,9 +67,7 @@ public record RecoveryWindow(String clusterId, List<RecoveryRange> ranges) {
         if (before.epoch() != full.epoch()) {
             return "the cluster was restored or recovered, which started epoch " + full.epoch();
         }
-        return full.fullReason() != null
-                ? full.fullReason()
-                : "no incremental backups were taken, or they were pruned or deleted";
+        return full.fullReason() != null ? full.fullReason() : NO_INCREMENTALS;
     }
 
     private static String problem(CatalogEntry entry, BackupChainResolver chains) {

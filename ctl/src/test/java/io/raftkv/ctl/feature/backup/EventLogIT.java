@@ -47,8 +47,9 @@ final class EventLogIT {
 
         assertThat(cluster.run("kv", "list", "-o", "name").outLines()).hasSize(200);
         assertThat(timeline())
-                .containsSubsequence(DELETION, "the cluster was restored")
-                .doesNotContain("records may be missing");
+                .containsSubsequence(
+                        DELETION, "restore run latest (operation ", "), completed", "the cluster was restored")
+                .doesNotContain("records may be missing", "every node was down", "the record");
         assertThat(cluster.run("audit", "list", "--cluster").out()).containsOnlyOnce("deleted_keys=200");
     }
 
@@ -73,7 +74,9 @@ final class EventLogIT {
         cluster.destroy();
         cluster.run("restore", "run", "latest", "--yes");
 
-        assertThat(timeline()).containsSubsequence(DELETION, "the cluster was restored", "records may be missing");
+        assertThat(timeline())
+                .containsSubsequence(
+                        DELETION, "every node was down", "the cluster was restored", "records may be missing");
     }
 
     private void deleteKeys() {

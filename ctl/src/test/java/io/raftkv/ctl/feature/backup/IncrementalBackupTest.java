@@ -319,4 +319,20 @@ final class IncrementalBackupTest {
         succeed("backup", "prune", "--keep-last", "1", "--yes");
         assertThat(run("backup", "list", "-o", "name").outLines()).hasSize(1).doesNotContainAnyElementsOf(ids);
     }
+
+    @Test
+    void shouldShowAGapInTheTimelineAndNoteAnUnreadableRepository() throws Exception {
+        damage(chain().get(1));
+        DataDirectoryFixture.create(data, 200, 220);
+        cluster.node(1).applied(220);
+        cluster.node(1).backupOf(data, 200);
+        backUp();
+
+        assertThat(succeed("timeline", "--since", "1970-01-01T00:00:00Z", "--until", "1970-01-02T00:00:00Z")
+                        .out())
+                .contains("the recovery window of main has a gap");
+
+        Files.move(repository, home.resolve("unmounted"));
+        assertThat(succeed("timeline").out()).contains("repository main: recovery window missing");
+    }
 }

@@ -117,6 +117,9 @@ final class RetainedLogIT {
         ctl.succeed("compact", "--yes");
         ctl.succeed("backup", "create", "--incremental");
         assertThat(ctl.succeed("backup", "status").out()).contains("the nodes had deleted the log");
+        assertThat(ctl.succeed("timeline", "-o", "json").out())
+                .containsOnlyOnce("this period cannot be restored: the nodes had deleted the log")
+                .doesNotContain("NO_CONTINUATION", "lacked the log");
 
         ctl.succeed("backup", "release", "main", "--yes");
         assertThat(ctl.succeed("backup", "release").out()).contains("keep no log");

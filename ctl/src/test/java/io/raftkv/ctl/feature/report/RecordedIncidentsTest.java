@@ -53,6 +53,15 @@ final class RecordedIncidentsTest {
         assertThat(errorsAfterRemoval().toString()).contains("1 node or cluster failure", "node3 had a stalled disk");
     }
 
+    @Test
+    void shouldNameCorruptionAfterTheNodeHasRepairedItself() {
+        cluster.event("node3", ago(3), HistoryEvent.FAILED, "reason", "read failed: block checksum mismatch");
+        cluster.event("node3", ago(3).plusSeconds(5), HistoryEvent.STARTED);
+
+        assertThat(cluster.item(ChecklistItem.ERRORS).toString())
+                .contains("node3 exited because of a corrupt data file (its disk may be failing)");
+    }
+
     @ParameterizedTest
     @CsvSource({"false,DUE", "true,GOOD"})
     void shouldBeDueAfterATotalLossButNotAfterRestoringARunningCluster(boolean wasRunning, ChecklistVerdict verdict) {

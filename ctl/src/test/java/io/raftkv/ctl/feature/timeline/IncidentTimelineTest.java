@@ -119,7 +119,7 @@ final class IncidentTimelineTest {
     }
 
     @Test
-    void shouldShowOneLineForAllRoundsOfARotation() {
+    void shouldShowOneLineForAllRoundsOfThisUsersRotation() {
         cluster.command("01:00", "01:02", "a2", 3, "access rotate");
         for (int round = 1; round <= 2; round++) {
             cluster.request("01:00:" + round + "1", "eva@ops1", "a" + round, AdminAction.ACQUIRE_LEASE, 200)
@@ -136,7 +136,8 @@ final class IncidentTimelineTest {
         assertThat(cluster.reported())
                 .containsExactly(
                         "01:00-01:02 eva@ops1: access rotate (operations a1, a2), paused until clients are updated",
-                        "02:00:10-02:00:21 bob@ops2: Rotate the JWT secret of prod (operations b1, b2)");
+                        "02:00:10-02:00:11 bob@ops2: Rotate the JWT secret of prod: round 1 (operation b1), outcome unknown",
+                        "02:00:20-02:00:21 bob@ops2: Rotate the JWT secret of prod: round 2 (operation b2), outcome unknown");
     }
 
     @Test

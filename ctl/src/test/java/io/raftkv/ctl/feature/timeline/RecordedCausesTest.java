@@ -13,7 +13,17 @@ final class RecordedCausesTest {
 
     private void backup(String time, String leader, String code) {
         cluster.event(
-                time, leader, code, "problem", HistoryEvent.BACKUP_BEHIND, "repository", "main", "failing", "true");
+                time,
+                leader,
+                code,
+                "problem",
+                HistoryEvent.BACKUP_BEHIND,
+                "repository",
+                "main",
+                "failing",
+                "true",
+                "lag_ms",
+                "0");
     }
 
     @Test
@@ -138,7 +148,7 @@ final class RecordedCausesTest {
                 .event("01:05", "node1", HistoryEvent.STARTED, "epoch", "1");
 
         assertThat(String.join("\n", cluster.reported()))
-                .containsSubsequence("this was later rolled back", "in the earlier epoch 1");
+                .containsSubsequence("node1 later returned to its earlier data", "in the earlier epoch 1");
         assertThat(LostHistory.of(cluster.sources().allHistories(), TimelineFixture.at("00:00")))
                 .isEmpty();
     }

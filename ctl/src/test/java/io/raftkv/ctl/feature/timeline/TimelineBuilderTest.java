@@ -103,7 +103,7 @@ final class TimelineBuilderTest {
                         "02:16-02:41 alert ServiceDown for node1",
                         "03:10-03:55 node2 ran out of disk space: 1.0MiB free, below the reserve of 1.0GiB; disk space later recovered",
                         "03:10:05 node3 became leader, replacing node2 (term 6), after 2.0s without a leader",
-                        "04:59:59-05:04 bob@ops2: Upgrade to 1.2.1 (operation 9f2c); restarted node1, node2, node3 with version 1.2.1 (was 1.2.0); node1 became leader",
+                        "04:59:59-05:04 bob@ops2: Upgrade to 1.2.1 (operation 9f2c), outcome unknown; restarted node1, node2, node3 with version 1.2.1 (was 1.2.0); node1 became leader",
                         "06:30-06:32 208 keys deleted (usually 4 per minute); the audit logs do not identify the client; the key count went from 5,000 to 4,800");
         assertThat(TimelineBuilder.ungrouped(timelineFixture.sources(), TimelineFixture.TIME_RANGE))
                 .hasSizeGreaterThan(50);
@@ -257,6 +257,7 @@ final class TimelineBuilderTest {
                 List.of(),
                 List.of(),
                 Set.of(),
+                List.of(),
                 List.of(),
                 List.of());
 

@@ -3,9 +3,15 @@ package io.raftkv.ctl.feature.timeline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.Json;
+import io.raftkv.audit.RotatingAuditWriter;
+import io.raftkv.ctl.base.journal.OperatorIdentity;
+import io.raftkv.ctl.service.audit.CommandAuditEntry;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.FakeCluster;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +40,33 @@ final class TimelineCommandTest {
                             "- node1, node2, node3: node history requires version 1.2 or later");
             assertThat(unanswered.code()).isEqualTo(ExitCode.PARTIAL);
             assertThat(unanswered.out()).contains("kv delete", "prometheus: alerts missing");
+        }
+    }
+
+    @Test
+    void shouldNotShowTheSpanOfRepeatedEventsAsADuration() throws Exception {
+        try (FakeCluster cluster = FakeCluster.of(1)) {
+            RotatingAuditWriter auditLog =
+                    new RotatingAuditWriter(home.resolve(".local/state/raftkvctl/audit"), 1 << 20, 1);
+            for (int minutes = 8; minutes > 0; minutes -= 2) {
+                auditLog.append(Json.text(new CommandAuditEntry(
+                        1,
+                        Instant.now().minusSeconds(60L * minutes).toString(),
+                        CommandAuditEntry.Phase.ENDED,
+                        "id" + minutes,
+                        new OperatorIdentity("eva", null, "ops1", null),
+                        7,
+                        "1.3.0",
+                        "endpoints",
+                        null,
+                        List.of("compact"),
+                        null,
+                        0,
+                        0L)));
+            }
+
+            assertThat(run(cluster, "timeline").out())
+                    .containsPattern(":\\d\\d( [A-Z]+)? +eva@ops1: compact, 4 times \\(repeated until ");
         }
     }
 }

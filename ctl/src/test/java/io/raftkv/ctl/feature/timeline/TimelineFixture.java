@@ -6,6 +6,7 @@ import io.raftkv.api.history.HistoryEvent;
 import io.raftkv.api.history.HistoryMetric;
 import io.raftkv.api.history.HistoryResolution;
 import io.raftkv.api.history.HistorySample;
+import io.raftkv.ctl.base.journal.KnownOperation;
 import io.raftkv.ctl.base.journal.OperatorIdentity;
 import io.raftkv.ctl.base.output.TimeRange;
 import io.raftkv.ctl.service.audit.CommandAuditEntry;
@@ -34,6 +35,8 @@ final class TimelineFixture {
     static final TimeRange TIME_RANGE = new TimeRange(at("00:00"), at("12:00"));
 
     final List<FiredAlert> alerts = new ArrayList<>();
+    final List<BackupGap> backupGaps = new ArrayList<>();
+    final List<KnownOperation> operations = new ArrayList<>();
     final Set<String> down = new HashSet<>();
     final List<String> unreadAuditLogs = new ArrayList<>();
     final Map<String, Duration> clockAhead = new HashMap<>();
@@ -122,7 +125,7 @@ final class TimelineFixture {
                         null,
                         operation,
                         status,
-                        status < 400 ? null : "UNAUTHENTICATED",
+                        status < 400 ? null : status == 409 ? "NO_CONTINUATION" : "UNAUTHENTICATED",
                         5,
                         null)));
         return this;
@@ -206,7 +209,8 @@ final class TimelineFixture {
                 unreadAuditLogs,
                 commands,
                 Set.of(),
-                List.of(),
+                operations,
+                backupGaps,
                 alerts);
     }
 
