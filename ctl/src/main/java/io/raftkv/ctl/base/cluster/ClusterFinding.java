@@ -24,6 +24,11 @@ public record ClusterFinding(
         return new ClusterFinding(severity, node, problem, time.toEpochMilli());
     }
 
+    public ClusterFinding withRemedy(String remedy) {
+        return new ClusterFinding(
+                severity, node, new HealthProblem(code(), evidence(), remedy, problem.details()), sinceMillis);
+    }
+
     @JsonProperty("code")
     public String code() {
         return problem.code();

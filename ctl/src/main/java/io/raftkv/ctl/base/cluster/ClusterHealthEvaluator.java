@@ -4,7 +4,6 @@ import io.raftkv.api.HealthProblem;
 import io.raftkv.api.Quorum;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.client.RejoinAdvice;
-import io.raftkv.ctl.base.client.RequestSender;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -50,10 +49,7 @@ final class ClusterHealthEvaluator {
     }
 
     private void check(boolean anyResponded) {
-        if (anyResponded
-                && status.nodes().stream()
-                        .allMatch(node ->
-                                node.reports(HealthProblem.SUPERSEDED) || node.reports(HealthProblem.REMOVED))) {
+        if (anyResponded && status.hasOnlyFormerMembers()) {
             fail(
                     "NO_LEADER",
                     null,
@@ -63,7 +59,7 @@ final class ClusterHealthEvaluator {
             fail("NO_LEADER", null, "the cluster has no leader and cannot accept writes", leaderRemedy());
         }
         for (NodeStatus node : status.nodes()) {
-            check(node, anyResponded);
+            check(node);
         }
         if (status.nodes().stream().anyMatch(NodeStatus::isDraining)
                 && status.nodes().stream().noneMatch(node -> node.isUp() && !node.isDraining())) {
@@ -71,7 +67,12 @@ final class ClusterHealthEvaluator {
                     "ALL_DRAINED",
                     null,
                     "all running nodes are drained, so no node serves clients",
-                    "raftkvctl node undrain ID");
+                    "raftkvctl node undrain "
+                            + status.nodes().stream()
+                                    .filter(NodeStatus::isDraining)
+                                    .findFirst()
+                                    .orElseThrow()
+                                    .id());
         }
         Map<String, List<String>> clusters = nodesBy(node -> node.isOut() ? null : node.cluster());
         if (clusters.size() > 1) {
@@ -88,7 +89,7 @@ final class ClusterHealthEvaluator {
         new Quorum(status.voters())
                 .evenCountWarning()
                 .ifPresent(warning ->
-                        warn("EVEN_VOTERS", null, warning, "raftkvctl join ID HOST, or raftkvctl remove ID"));
+                        warn("EVEN_VOTERS", null, warning, "raftkvctl join ID HOST --install, or raftkvctl remove ID"));
         Map<String, List<String>> versions = nodesBy(NodeStatus::version);
         if (versions.size() > 1) {
             warn("MIXED_VERSIONS", null, "the nodes run " + formatGroups(versions), null);
@@ -118,21 +119,16 @@ final class ClusterHealthEvaluator {
             return "raftkvctl wait --for=leader";
         }
         if (status.voters() == 0) {
-            String starts = status.nodes().stream()
-                    .filter(node -> !node.isUp() && hasId(node))
-                    .map(node -> "raftkvctl node start " + node.id())
-                    .collect(Collectors.joining("; "));
-            return "start the nodes that are down" + (starts.isEmpty() ? "" : ": " + starts)
-                    + "; if they are permanently lost: raftkvctl recover quorum --dry-run";
+            return "bring back the nodes that are down; if they are permanently lost: raftkvctl recover quorum --dry-run";
         }
         int needed = new Quorum(status.voters()).majority();
-        return "start the nodes that are down, and repair those that do not vote: quorum requires " + needed
+        return "bring back the nodes that are down, and repair those that do not vote: quorum requires " + needed
                 + " of the " + status.voters() + " voters, and " + (needed + status.tolerates()) + " "
                 + (needed + status.tolerates() == 1 ? "is " : "are ")
                 + "available; if the others are permanently lost: raftkvctl recover quorum --dry-run";
     }
 
-    private void check(NodeStatus node, boolean anyResponded) {
+    private void check(NodeStatus node) {
         String reason =
                 node.problems().stream().map(RejoinAdvice::describeProblem).collect(Collectors.joining("; "));
         switch (node.state()) {
@@ -141,7 +137,7 @@ final class ClusterHealthEvaluator {
                         "NODE_DOWN",
                         node.id(),
                         reason.isEmpty() ? "is unreachable" : withoutName(node.id(), reason),
-                        remedy(node, anyResponded));
+                        null); // the remedy depends on the access to the host
             case "degraded" ->
                 fail(
                         "NODE_DEGRADED",
@@ -206,35 +202,12 @@ final class ClusterHealthEvaluator {
         }
     }
 
-    /** Returns false for an agent that is known only by its URL. */
-    private static boolean hasId(NodeStatus node) {
-        return !node.id().equals(node.http());
-    }
-
     private static String joinRemedy(NodeStatus node) {
         return (node.isOut()
                         ? RejoinAdvice.of(node.id())
                         : "raftkvctl join " + node.id() + " "
                                 + Endpoint.parse(node.http()).host())
                 + ", or remove the node from the context: raftkvctl context sync";
-    }
-
-    private static String remedy(NodeStatus node, boolean anyResponded) {
-        boolean running = node.refusal() != null && RequestSender.isCertificateRejected(node.refusal());
-        if (anyResponded && !running) {
-            boolean named = hasId(node);
-            if (node.hasTimedOut() && !node.isHung()) {
-                return node.answersLeader()
-                        ? "other members still reach the node; check its host's load and the network path from this machine"
-                        : "check the node's host and the network"
-                                + (named ? "; if the agent is not running: raftkvctl node start " + node.id() : "");
-            }
-            return (node.isHung() ? "restart the hung node" : "start the node")
-                    + (named ? ": raftkvctl node " + (node.isHung() ? "restart " : "start ") + node.id() : "");
-        }
-        return node.refusal() == null
-                ? "check that the agent is running, and check --endpoints and --context"
-                : node.refusal().remedy().orElse(null);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.raftkv.ctl.base.cluster;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.HealthProblem;
 import io.raftkv.api.Quorum;
 import io.raftkv.ctl.base.output.CtlException;
 import java.util.List;
@@ -125,6 +126,19 @@ public record ClusterStatus(
                             + ", so the node may have moved to another host",
                     ContextDrift.remedy(name));
         }
+    }
+
+    /** Returns a caught-up nonvoter that could replace a voter. */
+    public Optional<NodeStatus> standby() {
+        return members().stream()
+                .filter(node -> !node.isVoter() && node.state().equals("up") && node.replicates() && node.isCaughtUp())
+                .findFirst();
+    }
+
+    /** Returns whether the cluster continues without all queried nodes, so that its state is unknown. */
+    public boolean hasOnlyFormerMembers() {
+        return nodes.stream()
+                .allMatch(node -> node.reports(HealthProblem.SUPERSEDED) || node.reports(HealthProblem.REMOVED));
     }
 
     /** Counts the other nodes that match the predicate. */

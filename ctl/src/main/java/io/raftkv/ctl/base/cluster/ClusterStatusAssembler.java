@@ -10,6 +10,7 @@ import io.raftkv.api.node.StatsResponse;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.ClusterTag;
 import io.raftkv.ctl.base.client.LegacyHealthParser;
+import io.raftkv.ctl.base.client.RejoinAdvice;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
 import java.util.ArrayList;
@@ -20,6 +21,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Merges the responses of all nodes into a cluster status. */
 final class ClusterStatusAssembler {
@@ -48,10 +51,8 @@ final class ClusterStatusAssembler {
                 .flatMap(NodeProbeResult::stats)
                 .map(stats -> stats.raft().appliedIndex());
         List<NodeStatus> probed = nodes(leaderApplied);
-        ContextDrift drift = authoritativeProbe
-                .filter(ClusterStatusAssembler::isLeader)
-                .map(probe -> new ContextDriftDetector(context, probe, probed).detect(client))
-                .orElse(ContextDrift.NONE);
+        ContextDrift drift =
+                authoritativeProbe.map(probe -> drift(probe, probed, client)).orElse(ContextDrift.NONE);
         List<NodeStatus> nodes =
                 probed.stream().filter(node -> !drift.explains(node)).toList();
         Optional<ClusterTag> tag = authoritativeProbe.flatMap(NodeProbeResult::tag);
@@ -69,6 +70,41 @@ final class ClusterStatusAssembler {
                 List.of(),
                 drift);
         return ClusterHealthEvaluator.of(undiagnosed, authoritativeProbe.isPresent());
+    }
+
+    private ContextDrift drift(NodeProbeResult source, List<NodeStatus> nodes, AgentClient client) {
+        if (isLeader(source)) {
+            return new ContextDriftDetector(context, source, nodes).detect(client);
+        }
+        if (!knowsMembership(source)) {
+            return ContextDrift.NONE;
+        }
+        // A follower may have missed a node's return, so any sign of membership outweighs a recorded removal.
+        Set<String> listed = probes.stream()
+                .filter(probe -> probe.tag().equals(source.tag()) && knowsMembership(probe))
+                .flatMap(probe -> probe.nodes().orElseThrow().nodes().stream())
+                .map(NodeView::id)
+                .collect(Collectors.toSet());
+        List<NodeStatus> absent = nodes.stream()
+                .filter(node -> (!node.isUp() || node.isOut()) && !listed.contains(node.id()))
+                .toList();
+        return new ContextDrift(
+                new ContextDriftDetector(context, source, absent).formerMembers(client), List.of(), List.of());
+    }
+
+    /** Returns false for a fenced node, and for a restarted node that has not applied the log after its snapshot. */
+    private static boolean knowsMembership(NodeProbeResult probe) {
+        return probe.stats()
+                        .filter(stats -> stats.raft().appliedIndex()
+                                        > stats.snapshot().lastIndex()
+                                || stats.raft().appliedIndex() >= stats.raft().lastIndex())
+                        .isPresent()
+                && !isFenced(probe);
+    }
+
+    private static boolean isFenced(NodeProbeResult probe) {
+        return probe.health().map(LegacyHealthParser::problems).orElse(List.of()).stream()
+                .anyMatch(RejoinAdvice::isNeeded);
     }
 
     /**
@@ -97,6 +133,7 @@ final class ClusterStatusAssembler {
                                 .filter(other -> other.tag().equals(probe.tag()))
                                 .count())
                         .thenComparing(ClusterStatusAssembler::isLeader)
+                        .thenComparing(probe -> !isFenced(probe))
                         .thenComparingLong(probe ->
                                 probe.stats().map(stats -> stats.raft().term()).orElse(0L)));
     }

@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The differences between a context and its cluster's membership. They do not affect the cluster's health.
@@ -23,6 +24,12 @@ public record ContextDrift(List<FormerMember> removed, List<String> missing, Lis
 
     public boolean hasMoved(String id) {
         return moved.stream().anyMatch(entry -> entry.id().equals(id));
+    }
+
+    /** Returns the members whose hosts the inventory does not lead to. */
+    public List<String> outdatedMembers() {
+        return Stream.concat(missing.stream(), moved.stream().map(NodeEntry::id))
+                .toList();
     }
 
     /** Returns whether a node's status results only from an outdated entry or endpoint. */

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Compares a context with the leader's membership. A nonmember counts as removed only if the cluster has recorded its
+ * Compares a context with the membership that one node reports. A nonmember counts as removed only if the cluster has recorded its
  * removal, because a node that has yet to join is a real problem.
  */
 final class ContextDriftDetector {
@@ -22,12 +22,12 @@ final class ContextDriftDetector {
     private static final long CLOCK_SKEW_MAX_MILLIS = 5_000;
 
     private final Context context;
-    private final NodeProbeResult leader;
+    private final NodeProbeResult source;
     private final List<NodeStatus> nodes;
 
-    ContextDriftDetector(Context context, NodeProbeResult leader, List<NodeStatus> nodes) {
+    ContextDriftDetector(Context context, NodeProbeResult source, List<NodeStatus> nodes) {
         this.context = context;
-        this.leader = leader;
+        this.source = source;
         this.nodes = nodes;
     }
 
@@ -43,10 +43,10 @@ final class ContextDriftDetector {
                 context.nodes().stream().filter(this::hasMoved).toList());
     }
 
-    private List<FormerMember> formerMembers(AgentClient client) {
+    List<FormerMember> formerMembers(AgentClient client) {
         // A new epoch deletes the tombstones, so only the host records identify earlier removals. Without a
         // tombstone, a running node that is not fenced may be rejoining automatically.
-        boolean laterEpoch = leader.tag().filter(tag -> tag.epoch() > 1).isPresent();
+        boolean laterEpoch = source.tag().filter(tag -> tag.epoch() > 1).isPresent();
         List<NodeStatus> candidates = nodes.stream()
                 .filter(node -> !node.isMember() && !servesOtherCluster(node))
                 .filter(node -> (laterEpoch && (!node.isUp() || node.isOut()))
@@ -55,7 +55,7 @@ final class ContextDriftDetector {
         if (candidates.isEmpty()) {
             return List.of();
         }
-        Map<String, ClusterRecord<HostRecord>> removals = new HostRecordClient(client.at(leader.endpoint())).removals();
+        Map<String, ClusterRecord<HostRecord>> removals = new HostRecordClient(client.at(source.endpoint())).removals();
         return candidates.stream()
                 .flatMap(node -> formerMember(node, removals).stream())
                 .toList();
@@ -65,7 +65,7 @@ final class ContextDriftDetector {
     private boolean servesOtherCluster(NodeStatus node) {
         return node.cluster() != null
                 && !node.isOut()
-                && !leader.tag().map(ClusterTag::toString).equals(Optional.of(node.cluster()));
+                && !source.tag().map(ClusterTag::toString).equals(Optional.of(node.cluster()));
     }
 
     private Optional<FormerMember> formerMember(NodeStatus node, Map<String, ClusterRecord<HostRecord>> removals) {
@@ -87,7 +87,7 @@ final class ContextDriftDetector {
 
     private Optional<RemovedNode> tombstone(NodeStatus node) {
         String id = inventoryId(node);
-        return leader.nodes().orElseThrow().removed().stream()
+        return source.nodes().orElseThrow().removed().stream()
                 .filter(removed -> id.equals(removed.id()) || isSameAddress(id, removed.http()))
                 .findFirst();
     }

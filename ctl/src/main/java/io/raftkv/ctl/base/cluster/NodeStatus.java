@@ -8,7 +8,12 @@ import io.raftkv.api.Quorum;
 import io.raftkv.ctl.base.client.RejoinAdvice;
 import io.raftkv.ctl.base.client.RequestSender;
 import io.raftkv.ctl.base.output.CtlException;
+import java.io.IOException;
+import java.net.NoRouteToHostException;
+import java.net.UnknownHostException;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * The status of a member, or of an agent that is expected to be a member. Values that were not reported are
@@ -134,6 +139,28 @@ public record NodeStatus(
 
     public boolean hasTimedOut() {
         return describeOutage().startsWith(TIMED_OUT);
+    }
+
+    /** Returns false for an agent that is known only by its URL. */
+    public boolean hasId() {
+        return !id.equals(http);
+    }
+
+    /** Returns whether a server responded, but with an unusable certificate or with an error that has its own remedy. */
+    public boolean hasRejectedProbe() {
+        return refusal != null
+                && (RequestSender.isCertificateRejected(refusal)
+                        || (!(refusal.getCause() instanceof IOException)
+                                && refusal.remedy().isPresent()));
+    }
+
+    /** Returns whether the host neither completed nor refused the connection. */
+    @JsonIgnore
+    public boolean isHostSilent() {
+        return (hasTimedOut() && !isHung())
+                || Stream.<Throwable>iterate(refusal, Objects::nonNull, Throwable::getCause)
+                        .anyMatch(cause ->
+                                cause instanceof NoRouteToHostException || cause instanceof UnknownHostException);
     }
 
     /** Returns whether the node accepts connections but does not respond. */

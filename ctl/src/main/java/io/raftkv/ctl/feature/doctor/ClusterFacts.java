@@ -3,23 +3,22 @@ package io.raftkv.ctl.feature.doctor;
 import io.raftkv.api.cluster.LeaseResponse;
 import io.raftkv.api.node.ConfigResponse;
 import io.raftkv.ctl.base.client.AgentClient;
-import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.client.MetricsSample;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.cluster.Parallel;
-import io.raftkv.ctl.base.context.NodeEntry;
-import io.raftkv.ctl.base.host.ExitReason;
-import io.raftkv.ctl.base.host.HostService;
-import io.raftkv.ctl.base.host.ServiceState;
-import io.raftkv.ctl.base.host.ServiceStatus;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.service.diagnosis.HostAccess;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -27,8 +26,14 @@ import java.util.stream.Stream;
  *
  * @param work the lease of the operation that is changing the cluster
  * @param silences the reasons that checks were skipped
+ * @param hosts the inspected hosts, by node ID
  */
-record ClusterFacts(ClusterStatus status, List<NodeFacts> nodes, Optional<LeaseResponse> work, List<String> silences) {
+record ClusterFacts(
+        ClusterStatus status,
+        List<NodeFacts> nodes,
+        Optional<LeaseResponse> work,
+        List<String> silences,
+        Map<String, HostInspection> hosts) {
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
 
     Optional<NodeFacts> node(String id) {
@@ -41,7 +46,8 @@ record ClusterFacts(ClusterStatus status, List<NodeFacts> nodes, Optional<LeaseR
                 status,
                 nodes,
                 work,
-                Stream.concat(silences.stream(), more.stream()).toList());
+                Stream.concat(silences.stream(), more.stream()).toList(),
+                hosts);
     }
 
     /** Returns observations that are not problems but help to explain the findings. */
@@ -69,21 +75,37 @@ record ClusterFacts(ClusterStatus status, List<NodeFacts> nodes, Optional<LeaseR
         List<NodeStatus> nodes = clusterStatus.nodes().stream()
                 .filter(node -> only.isEmpty() || only.get().equals(node.id()))
                 .toList();
+        Map<String, HostInspection> inspected = new ConcurrentSkipListMap<>();
+        Function<NodeStatus, Optional<HostInspection>> inspectHost = node -> invocation
+                .context()
+                .node(node.id())
+                .filter(entry -> hosts && !clusterStatus.drift().hasMoved(entry.id()))
+                .map(entry -> inspected.computeIfAbsent(
+                        entry.id(), id -> HostInspection.of(invocation.hosts(), entry, node)));
+        List<NodeFacts> facts = Parallel.map(nodes, node -> inspect(invocation, node, interval, inspectHost));
         List<String> silences = new ArrayList<>();
-        List<NodeFacts> facts = Parallel.map(
-                nodes,
-                node -> inspect(
-                        invocation,
-                        node,
-                        interval,
-                        hosts && !clusterStatus.drift().hasMoved(node.id()),
-                        silences));
+        inspected.forEach((id, host) -> host.failure()
+                .ifPresent(e -> silences.add(
+                        id + ": host checks were skipped: " + e.getMessage().replace(id + ": ", ""))));
+        if (only.isEmpty() && clusterStatus.hasLeader() && clusterStatus.voters() % 2 == 0) {
+            // The missing voter may have been removed for a rebuild that never finished.
+            Parallel.map(clusterStatus.drift().removed(), former -> inspectHost.apply(former.node()));
+        }
         Optional<LeaseResponse> work = tryGet(invocation.client()::lease).filter(LeaseResponse::held);
-        return new ClusterFacts(clusterStatus, facts, work, List.copyOf(silences));
+        return new ClusterFacts(clusterStatus, facts, work, List.copyOf(silences), inspected);
+    }
+
+    Map<String, HostAccess> hostAccess() {
+        return hosts.entrySet().stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, host -> host.getValue().access()));
     }
 
     private static NodeFacts inspect(
-            Invocation invocation, NodeStatus node, Duration interval, boolean hosts, List<String> silences) {
+            Invocation invocation,
+            NodeStatus node,
+            Duration interval,
+            Function<NodeStatus, Optional<HostInspection>> inspectHost) {
         Optional<MetricsSample> first = Optional.empty();
         Optional<MetricsSample> second = Optional.empty();
         Optional<ConfigResponse> config = Optional.empty();
@@ -92,24 +114,7 @@ record ClusterFacts(ClusterStatus status, List<NodeFacts> nodes, Optional<LeaseR
             first = tryGet(() -> MetricsSample.parse(agent.metrics()));
             config = tryGet(agent::config);
         }
-        Optional<NodeEntry> entry = hosts ? invocation.context().node(node.id()) : Optional.empty();
-        Optional<ServiceStatus> service = Optional.empty();
-        Optional<ExitReason> lastWords = Optional.empty();
-        Optional<HostFacts> host = Optional.empty();
-        if (entry.isPresent()) {
-            try {
-                HostService nodeService = invocation.hosts().service(entry.get());
-                service = Optional.of(nodeService.status());
-                lastWords = service.filter(status -> status.isDown() || status.state() == ServiceState.STARTING)
-                        .flatMap(down -> ExitReason.of(nodeService));
-                host = Optional.of(HostFacts.collect(invocation.hosts(), entry.get(), ports(entry.get(), node)));
-            } catch (CtlException e) {
-                synchronized (silences) {
-                    String reason = e.getMessage().replace(node.id() + ": ", "");
-                    silences.add(node.id() + ": host checks were skipped: " + reason);
-                }
-            }
-        }
+        Optional<HostInspection> host = inspectHost.apply(node);
         if (first.isPresent()) {
             pause(interval);
             AgentClient agent = invocation.agentOf(node).withTimeout(RESPONSE_TIMEOUT);
@@ -121,19 +126,9 @@ record ClusterFacts(ClusterStatus status, List<NodeFacts> nodes, Optional<LeaseR
                 second.or(() -> Optional.ofNullable(earlier)),
                 second.map(now -> now.since(earlier)),
                 config,
-                service,
-                lastWords,
-                host);
-    }
-
-    /** Returns the client port, and the Raft port if a member reported it. */
-    private static List<Integer> ports(NodeEntry entry, NodeStatus node) {
-        List<Integer> ports = new ArrayList<>();
-        ports.add(Endpoint.parse(entry.http()).port());
-        if (node.address() != null && node.address().matches(".*:\\d{1,5}")) {
-            ports.add(Integer.valueOf(node.address().replaceFirst(".*:", "")));
-        }
-        return ports;
+                host.flatMap(HostInspection::service),
+                host.flatMap(HostInspection::exitReason),
+                host.flatMap(HostInspection::facts));
     }
 
     private static <T> Optional<T> tryGet(Supplier<T> request) {

@@ -1,32 +1,23 @@
 package io.raftkv.ctl.feature.doctor;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.HealthProblem;
-import io.raftkv.api.cluster.LeaseResponse;
-import io.raftkv.ctl.base.cluster.FindingSeverity;
-import io.raftkv.ctl.base.cluster.NodeStatus;
-import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.Cell;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.base.output.TextStyle;
 import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.service.diagnosis.ClusterNote;
-import io.raftkv.ctl.service.history.FindingStartTimeEstimator;
+import io.raftkv.ctl.service.diagnosis.FindingPrinter;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -47,8 +38,6 @@ import picocli.CommandLine.Option;
 public final class DoctorCommand extends CtlCommand {
     private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(3);
     private static final int INDENT = 5;
-    private static final Comparator<DoctorFinding> FAILURES_FIRST =
-            Comparator.comparing(finding -> finding.severity() != FindingSeverity.FAILURE);
 
     /**
      * Findings that an election or a busy machine can cause briefly. They are reported only if a second check confirms
@@ -76,7 +65,8 @@ public final class DoctorCommand extends CtlCommand {
             names = "--fix",
             description = {
                 "Apply safe repairs: start services, take snapshots, undrain nodes and correct the"
-                        + " ownership of data files. The plan is shown first."
+                        + " ownership of data files. The plan is shown first. Nodes that an unfinished"
+                        + " operation is responsible for are not started or undrained."
             })
     private boolean fix;
 
@@ -102,6 +92,7 @@ public final class DoctorCommand extends CtlCommand {
     protected ExitCode run(Invocation invocation) throws IOException {
         ClusterFacts facts;
         List<DoctorFinding> findings;
+        DoctorDiagnosis diagnosis;
         List<String> remarks;
         try (ProgressBar progress =
                 invocation.output().waiting("examining " + invocation.context().name())) {
@@ -117,27 +108,27 @@ public final class DoctorCommand extends CtlCommand {
             findings = new ArrayList<>(history.findings());
             if (node == null && facts.status().hasLeader()) {
                 List<String> skipped = new ArrayList<>();
-                // These come first, because adding a former member back may also resolve the warnings about voters.
-                findings.addAll(0, FormerMemberCheck.of(invocation, facts.status()));
+                findings.addAll(FormerMemberCheck.of(invocation, facts.status()));
                 findings.addAll(SessionCheck.of(invocation.client(), skipped::add));
                 findings.addAll(EtcdCheck.of(invocation.client(), facts.nodes(), skipped::add));
                 findings.addAll(FormerHostCheck.of(invocation, facts.status(), skipped::add));
-                findings.addAll(BackupLagCheck.of(invocation.client()));
                 findings.addAll(LogClockCheck.of(invocation, facts.status().clusterId()));
-                findings.sort(FAILURES_FIRST);
                 facts = facts.withSilences(skipped);
             }
+            diagnosis = DoctorDiagnosis.of(invocation, facts, findings);
+            findings = diagnosis.findings();
             remarks = Stream.concat(facts.remarks().stream(), history.remarks().stream())
                     .toList();
         }
         invocation.print(report(
                 facts,
-                findings,
+                diagnosis,
                 remarks,
                 ClusterNote.of(invocation.context(), invocation.hosts(), invocation::agentOf, facts.status())));
+        AutomaticRepair repair = new AutomaticRepair(invocation, findings);
         if (fix && !findings.isEmpty()) {
-            repair(invocation, findings);
-        } else if (!fixes(findings).isEmpty()) {
+            repair.run(change);
+        } else if (repair.isPossible()) {
             invocation.info("raftkvctl doctor --fix can repair some of these problems; it shows its plan first");
         }
         return findings.isEmpty() ? ExitCode.OK : ExitCode.UNHEALTHY;
@@ -156,83 +147,35 @@ public final class DoctorCommand extends CtlCommand {
         return facts;
     }
 
-    /** Runs the checks and returns one finding per problem, most severe first. */
+    /** Runs the checks and returns their findings in no particular order. */
     private static List<DoctorFinding> findings(Invocation invocation, ClusterFacts facts) {
         List<DoctorFinding> all = new ArrayList<>(ClusterChecks.of(invocation, facts));
         for (NodeFacts each : facts.nodes()) {
             all.addAll(AgentChecks.of(invocation, each));
             all.addAll(HostChecks.of(invocation, each));
         }
-        Set<String> findingKeys =
-                all.stream().map(finding -> finding.code() + finding.node()).collect(Collectors.toSet());
-        all.removeIf(finding -> isExplained(finding, facts, findingKeys));
-        all.sort(FAILURES_FIRST);
         return all;
     }
 
-    /**
-     * Returns whether another finding or a running operation explains this finding.
-     *
-     * @param findingKeys the code and node of each finding
-     */
-    private static boolean isExplained(DoctorFinding finding, ClusterFacts facts, Set<String> findingKeys) {
-        String node = finding.node();
-        return switch (finding.code()) {
-            case "NODE_DOWN" ->
-                Stream.of("SERVICE_DOWN", "PORT_TAKEN", "DATA_OWNER")
-                        .anyMatch(code -> findingKeys.contains(code + node));
-            case "NODE_DEGRADED" -> {
-                List<HealthProblem> problems =
-                        facts.status().node(node).map(NodeStatus::problems).orElse(List.of());
-                boolean awaitingLeader =
-                        problems.stream().allMatch(problem -> problem.code().equals(HealthProblem.NO_LEADER));
-                yield awaitingLeader
-                                && (findingKeys.contains("NO_LEADER" + null) || findingKeys.contains("NO_VOTE" + node))
-                        || problems.size() == 1 && findingKeys.contains("DISK_RESERVE" + node)
-                        || problems.stream().allMatch(DivergenceCheck::isDivergence)
-                                && findingKeys.stream().anyMatch(code -> code.startsWith("DATA_DIFFERS"));
-            }
-            case "NO_VOTE" -> findingKeys.contains("DATA_DIFFERS" + node);
-            case "EVEN_VOTERS", "HALF_CLOSED" -> facts.work().isPresent();
-            case "LAG" -> findingKeys.contains("MEMBERSHIP_CHANGE" + node);
-            case "WRITES_FAIL" -> findingKeys.contains("NODE_DRAINED" + node);
-            default -> false;
-        };
-    }
-
     private static CommandReport report(
-            ClusterFacts facts, List<DoctorFinding> findings, List<String> remarks, List<ClusterNote> notes) {
-        boolean healthy = findings.isEmpty();
+            ClusterFacts facts, DoctorDiagnosis diagnosis, List<String> remarks, List<ClusterNote> notes) {
+        boolean healthy = diagnosis.findings().isEmpty();
         CommandReport report = CommandReport.of(
                 "DoctorReport",
-                new DoctorReport(healthy, facts.nodes().size(), findings, remarks, facts.silences(), notes));
-        for (DoctorFinding finding : findings) {
-            boolean failure = finding.severity() == FindingSeverity.FAILURE;
-            report.wrappedLine(
-                    INDENT,
-                    failure ? Cell.of("FAIL ", TextStyle.BAD) : Cell.of("WARN ", TextStyle.WARNING),
-                    finding.code(),
-                    finding.node() == null ? "" : " " + finding.node(),
-                    ": ",
-                    finding.evidence());
-            FindingStartTimeEstimator.format(finding.finding())
-                    .filter(since -> !finding.evidence().contains(since))
-                    .ifPresent(since -> report.line(Cell.of("     since: ", TextStyle.FAINT), since));
-            if (finding.meaning() != null) {
-                report.wrappedLine(INDENT, "     " + finding.meaning());
-            }
-            if (finding.remedy() != null) {
-                report.line(Cell.of("     try: ", TextStyle.FAINT), finding.remedy());
-            }
-            report.line(Cell.of("     more: ", TextStyle.FAINT), "raftkvctl runbook show " + finding.page())
-                    .name(finding.code());
+                new DoctorReport(
+                        healthy, facts.nodes().size(), diagnosis.findings(), remarks, facts.silences(), notes));
+        diagnosis.findings().forEach(finding -> report.name(finding.code()));
+        FindingPrinter printer = new FindingPrinter(report);
+        for (DoctorFinding finding : diagnosis.problems()) {
+            printer.print(finding.finding(), finding.meaning());
+            report.line(Cell.of("     more: ", TextStyle.FAINT), "raftkvctl runbook show " + finding.page());
         }
         notes.forEach(note -> note.addTo(report));
         Stream.concat(remarks.stream(), facts.silences().stream())
                 .forEach(line -> report.wrappedLine(INDENT, Cell.of("     " + line, TextStyle.FAINT)));
         String nodes = facts.nodes().size() + (facts.nodes().size() == 1 ? " node" : " nodes");
         return report.line(
-                healthy ? health(facts) : findings.size() + " found",
+                healthy ? health(facts) : diagnosis.problems().size() + " found",
                 "  " + nodes + " of " + facts.status().name() + " examined");
     }
 
@@ -240,63 +183,5 @@ public final class DoctorCommand extends CtlCommand {
         return facts.silences().isEmpty()
                 ? Cell.of("no problems found", TextStyle.GOOD)
                 : Cell.of("no problems found, but some checks were skipped", TextStyle.WARNING);
-    }
-
-    /**
-     * Returns the applicable fixes. A drained node that also has a failure stays drained, because it was drained for a
-     * reason.
-     */
-    private static List<AutomaticFix> fixes(List<DoctorFinding> findings) {
-        return findings.stream()
-                .filter(finding -> !finding.code().equals("NODE_DRAINED")
-                        || findings.stream()
-                                .noneMatch(other -> other.severity() == FindingSeverity.FAILURE
-                                        && Objects.equals(other.node(), finding.node())))
-                .flatMap(finding -> finding.automaticFix().stream())
-                .toList();
-    }
-
-    private void repair(Invocation invocation, List<DoctorFinding> findings) throws IOException {
-        List<AutomaticFix> fixes = fixes(findings);
-        if (fixes.isEmpty()) {
-            invocation.info("none of these problems can be repaired automatically");
-            return;
-        }
-        requireLeaseFree(invocation);
-        List<String> steps =
-                fixes.stream().map(AutomaticFix::description).distinct().toList();
-        Plan plan = new Plan("Repair " + invocation.context().name(), steps, List.of());
-        if (!new ConfirmationPrompt(invocation, change).confirm(plan)) {
-            return;
-        }
-        for (String step : steps) {
-            AutomaticFix repair = fixes.stream()
-                    .filter(each -> each.description().equals(step))
-                    .findFirst()
-                    .orElseThrow();
-            try {
-                repair.action().run();
-                invocation.success(step);
-            } catch (CtlException e) {
-                invocation.output().failed(step + ": " + e.getMessage());
-            }
-        }
-        invocation.info("to check again: raftkvctl doctor");
-    }
-
-    /** Fails if an operation holds the lease, because a restore or restart may have stopped a service on purpose. */
-    private static void requireLeaseFree(Invocation invocation) {
-        LeaseResponse lease;
-        try {
-            lease = invocation.client().lease();
-        } catch (CtlException leaseUnknown) {
-            return;
-        }
-        if (lease.held()) {
-            throw new CtlException(
-                    ExitCode.LOCKED,
-                    lease.holder() + " is changing the cluster: " + lease.operation() + "; nothing was changed",
-                    "retry when that operation has finished: raftkvctl lease show");
-        }
     }
 }

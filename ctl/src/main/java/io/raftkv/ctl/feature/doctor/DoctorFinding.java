@@ -5,7 +5,10 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.raftkv.api.HealthProblem;
 import io.raftkv.ctl.base.cluster.ClusterFinding;
 import io.raftkv.ctl.base.cluster.FindingSeverity;
+import io.raftkv.ctl.service.diagnosis.DiagnosedFinding;
+import io.raftkv.ctl.service.diagnosis.FindingRole;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -56,6 +59,22 @@ record DoctorFinding(
         HealthProblem problem = new HealthProblem(code(), evidence() + "; " + moreEvidence, remedy());
         return new DoctorFinding(
                 new ClusterFinding(severity(), node(), problem, finding.sinceMillis()), meaning, page, automaticFix);
+    }
+
+    /** Adds a value that identifies the finding's subject to the {@link io.raftkv.ctl.service.diagnosis.Diagnosis}. */
+    DoctorFinding withDetail(String name, String value) {
+        HealthProblem problem = new HealthProblem(code(), evidence(), remedy(), Map.of(name, value));
+        return new DoctorFinding(
+                new ClusterFinding(severity(), node(), problem, finding.sinceMillis()), meaning, page, automaticFix);
+    }
+
+    /** Applies the diagnosis. The automatic fix is dropped unless the finding can be acted on now. */
+    DoctorFinding as(DiagnosedFinding diagnosed) {
+        return new DoctorFinding(
+                diagnosed.finding(),
+                meaning,
+                page,
+                automaticFix.filter(fix -> diagnosed.role() == FindingRole.ACTIONABLE));
     }
 
     FindingSeverity severity() {

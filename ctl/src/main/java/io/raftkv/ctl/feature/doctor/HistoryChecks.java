@@ -30,9 +30,6 @@ import java.util.stream.Collectors;
 final class HistoryChecks {
     /** Two anomalies that begin within this interval are treated as cause and effect. */
     private static final Duration CORRELATION_WINDOW = Duration.ofMinutes(5);
-    /** Findings that already explain failed requests. */
-    private static final List<String> REJECTION_CODES =
-            List.of("NO_LEADER", "DISK_RESERVE", "NODE_DRAINED", "ALL_DRAINED", "WRITES_FAIL");
 
     private final ClusterFacts facts;
     private final ClusterStatus status;
@@ -70,6 +67,7 @@ final class HistoryChecks {
         checks.findDegradations();
         checks.addStartTimes(existing);
         checks.degradations.forEach(checks::report);
+        facts.nodes().forEach(node -> CorruptionCheck.of(node, histories).ifPresent(checks.findings::add));
         checks.forecastDisks();
         checks.forecastHeaps();
         checks.noteMissingHistory();
@@ -123,14 +121,11 @@ final class HistoryChecks {
     }
 
     private void report(Degradation degradation) {
-        boolean alreadyReported = findings.stream()
-                        .anyMatch(finding -> isAbout(finding, degradation)
-                                || degradation.indicator() == Indicator.FAILURES
-                                        && REJECTION_CODES.contains(finding.code()))
+        boolean alreadyReported = findings.stream().anyMatch(finding -> isAbout(finding, degradation))
                 || degradations.stream()
                         .anyMatch(effect -> effect.classification() == degradation.classification()
                                 && causes(effect).contains(degradation)
-                                && !hasFinding("WRITE_LATENCY", null));
+                                && !hasFinding("WRITE_LATENCY"));
         if (alreadyReported || degradation.classification() == AnomalyClassification.USUAL) {
             return;
         }
@@ -243,8 +238,7 @@ final class HistoryChecks {
         List<NodeForecast> later = new ArrayList<>();
         for (NodeFacts node : facts.nodes()) {
             long reserve = Objects.requireNonNullElse(node.status().diskReserveBytes(), 0L);
-            if (hasFinding("DISK_RESERVE", node.id())
-                    || !(CapacityForecast.ofDisk(hours(node), reserve) instanceof Full full)) {
+            if (!(CapacityForecast.ofDisk(hours(node), reserve) instanceof Full full)) {
                 continue;
             }
             if (full.isSoon(now)) {
@@ -319,10 +313,8 @@ final class HistoryChecks {
         byReason.forEach((reason, ids) -> remarks.add(String.join(", ", ids) + ": " + reason));
     }
 
-    /** @param node {@code null} to match any node */
-    private boolean hasFinding(String code, String node) {
-        return findings.stream()
-                .anyMatch(finding -> finding.code().equals(code) && (node == null || node.equals(finding.node())));
+    private boolean hasFinding(String code) {
+        return findings.stream().anyMatch(finding -> finding.code().equals(code));
     }
 
     private List<HistorySample> hours(NodeFacts node) {

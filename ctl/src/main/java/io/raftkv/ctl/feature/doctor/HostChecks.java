@@ -38,6 +38,9 @@ final class HostChecks {
     /** Matches an agent's configuration error, which begins with the offending file or variable. */
     private static final Pattern CONFIG_ERROR = Pattern.compile("(\\S+\\.ya?ml|\\S+:\\d+|RAFTKV_\\w+): .*");
 
+    /** Begins the remedy of an agent whose ID or address was edited. The node's data is intact. */
+    private static final String REVERT = "revert the configuration";
+
     /** Matches physical disks, which can report their health, unlike the volumes built on them. */
     private static final Pattern DEVICE = Pattern.compile("\\bdev(?:ice)? ((?:sd|hd|nvme)[a-z0-9]+)");
 
@@ -60,7 +63,7 @@ final class HostChecks {
     }
 
     private void checkService(ServiceStatus status) {
-        if (node.status().isUp() || !(status.isDown() || node.isCrashLooping())) {
+        if (node.status().isUp() || !(status.isDown() || node.isRestarting())) {
             return;
         }
         Optional<Matcher> listener = node.host()
@@ -80,14 +83,14 @@ final class HostChecks {
                     "ServiceDown"));
             return;
         }
-        String evidence =
-                (node.isCrashLooping() ? "the service is in a crash loop" : "the service is down: " + status.detail())
-                        + node.exitMessage()
-                                .map(exitReason -> "; the agent's last error: " + exitReason.cause())
-                                .orElse("");
+        String evidence = describe(status)
+                + node.exitMessage()
+                        .map(exitReason -> "; the agent's last error: " + exitReason.cause())
+                        .orElse("");
         Optional<String> remedy = node.exitMessage().flatMap(ExitReason::remedy);
         String replacement = "raftkvctl replace " + id;
-        if (remedy.filter(text -> text.contains(replacement)).isPresent()
+        if (remedy.filter(text -> text.contains(replacement) && !text.startsWith(REVERT))
+                        .isPresent()
                 && !isSingleNode()
                 && !exitedForLackOfSpace()) {
             findings.add(DoctorFinding.failure(
@@ -123,11 +126,26 @@ final class HostChecks {
                         () -> invocation.hosts().service(entry).start(START_TIMEOUT)));
     }
 
+    private String describe(ServiceStatus status) {
+        if (!node.isRestarting()) {
+            return "the service is down: " + status.detail();
+        }
+        return node.host().flatMap(host -> host.number("NRestarts")).orElse(0L) > 1
+                ? "the service is in a crash loop"
+                : "the agent exited, and systemd is restarting it";
+    }
+
     /** Returns the manual action that is required before the service can start, if any. */
     private Optional<String> startPrerequisite(NodeEntry entry) {
         if (exitedForLackOfSpace()) {
             return Optional.of(
                     "free disk space on the node's host if it is still full, without deleting the node's own files");
+        }
+        if (node.exitMessage()
+                .flatMap(ExitReason::remedy)
+                .filter(text -> text.startsWith(REVERT))
+                .isPresent()) {
+            return Optional.of(REVERT + " on the node's host");
         }
         return node.host()
                 .filter(host -> host.fact("LoadState").filter("masked"::equals).isPresent())

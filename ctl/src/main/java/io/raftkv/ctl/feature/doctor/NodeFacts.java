@@ -45,11 +45,11 @@ record NodeFacts(
 
     /** Returns whether the service is starting and has not just failed to start. */
     boolean isStarting() {
-        return service.filter(status -> status.state() == ServiceState.STARTING).isPresent() && !isCrashLooping();
+        return service.filter(status -> status.state() == ServiceState.STARTING).isPresent() && !isRestarting();
     }
 
-    /** Returns whether systemd keeps restarting the service, which is either starting or waiting for its next start. */
-    boolean isCrashLooping() {
+    /** Returns whether the agent has failed, and systemd is restarting it or waiting to do so. */
+    boolean isRestarting() {
         boolean failedBefore = exitMessage.isPresent()
                 && host.flatMap(hostFacts -> hostFacts.number("NRestarts"))
                         .filter(restarts -> restarts > 0)

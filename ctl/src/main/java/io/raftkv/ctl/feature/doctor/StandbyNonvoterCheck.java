@@ -1,7 +1,6 @@
 package io.raftkv.ctl.feature.doctor;
 
 import io.raftkv.ctl.base.cluster.ClusterStatus;
-import io.raftkv.ctl.base.cluster.NodeStatus;
 import java.util.Optional;
 
 /** Reports a caught-up nonvoter that could replace a failed voter. */
@@ -13,13 +12,10 @@ final class StandbyNonvoterCheck {
         if (!status.hasLeader()) {
             return Optional.empty();
         }
-        Optional<NodeStatus> standby = status.members().stream()
-                .filter(node -> !node.isVoter() && node.state().equals("up") && node.replicates() && node.isCaughtUp())
-                .findFirst();
         return status.members().stream()
                 .filter(node -> node.isVoter() && !node.isAnsweringVoter())
                 .findFirst()
-                .flatMap(failed -> standby.map(nonvoter -> finding(failed.id(), nonvoter.id())));
+                .flatMap(failed -> status.standby().map(nonvoter -> finding(failed.id(), nonvoter.id())));
     }
 
     /** The removal comes first, because an additional voter would raise the quorum while the failed voter still counts. */

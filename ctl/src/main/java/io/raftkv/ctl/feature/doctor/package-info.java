@@ -4,7 +4,8 @@
  * <p>{@link io.raftkv.ctl.feature.doctor.ClusterFacts} queries agents and hosts, each with a timeout.
  * {@link io.raftkv.ctl.feature.doctor.AgentChecks}, {@link io.raftkv.ctl.feature.doctor.HostChecks} and
  * {@link io.raftkv.ctl.feature.doctor.ClusterChecks} evaluate the results. A check whose input is missing reports
- * nothing. {@link io.raftkv.ctl.feature.doctor.HistoryChecks} then adds findings from node history. Each
+ * nothing. {@link io.raftkv.ctl.feature.doctor.HistoryChecks} then adds findings from node history, and
+ * {@link io.raftkv.ctl.service.diagnosis.Diagnosis} orders all findings and chooses their remedies. Each
  * {@link io.raftkv.ctl.feature.doctor.DoctorFinding} refers to a runbook.
  */
 package io.raftkv.ctl.feature.doctor;

@@ -5,8 +5,10 @@ import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.cluster.ClusterProbe;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ClusterVerdict;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.SituationReader;
 import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -37,11 +39,13 @@ public final class HealthCommand extends CtlCommand {
         while (true) {
             ClusterStatus status = survey.collectWithRetry();
             boolean healthy = status.verdict() == ClusterVerdict.HEALTHY;
+            CommandReport report =
+                    StatusFormatter.health(status, new SituationReader(invocation, status).diagnoseStatus());
             if (!repeated) {
-                invocation.print(StatusFormatter.health(status));
+                invocation.print(report);
                 return healthy ? ExitCode.OK : ExitCode.UNHEALTHY;
             }
-            invocation.output().printRefreshed(StatusFormatter.health(status));
+            invocation.output().printRefreshed(report);
             if (healthy && exitWhenHealthy) {
                 return ExitCode.OK;
             }

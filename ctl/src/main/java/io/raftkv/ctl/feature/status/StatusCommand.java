@@ -9,7 +9,9 @@ import io.raftkv.ctl.base.cluster.ClusterVerdict;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.SituationReader;
 import io.raftkv.ctl.service.diagnosis.ClusterNote;
+import io.raftkv.ctl.service.diagnosis.DiagnosedFinding;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -42,11 +44,11 @@ public final class StatusCommand extends CtlCommand {
                     || !notices.since().matches(status)) {
                 notices = Notices.of(invocation, status);
             }
-            invocation.output().printRefreshed(notices.report(status));
+            invocation.output().printRefreshed(notices.report(invocation, status));
             watching.pause();
         }
         ClusterStatus status = survey.collectWithRetry();
-        invocation.print(Notices.of(invocation, status).report(status));
+        invocation.print(Notices.of(invocation, status).report(invocation, status));
         return status.verdict() == ClusterVerdict.UNREACHABLE ? ExitCode.UNHEALTHY : ExitCode.OK;
     }
 
@@ -63,8 +65,10 @@ public final class StatusCommand extends CtlCommand {
                     Deadline.in(CACHE_TTL));
         }
 
-        CommandReport report(ClusterStatus status) {
-            return StatusFormatter.status(since.withStartTimes(status), reminders, notes);
+        CommandReport report(Invocation invocation, ClusterStatus status) {
+            List<DiagnosedFinding> diagnosis =
+                    new SituationReader(invocation, since.withStartTimes(status)).diagnoseStatus();
+            return StatusFormatter.status(status, diagnosis, reminders, notes);
         }
     }
 }

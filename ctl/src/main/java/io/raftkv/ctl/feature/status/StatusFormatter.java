@@ -13,7 +13,9 @@ import io.raftkv.ctl.base.output.HumanSize;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.base.output.TextStyle;
 import io.raftkv.ctl.service.diagnosis.ClusterNote;
-import io.raftkv.ctl.service.history.FindingStartTimeEstimator;
+import io.raftkv.ctl.service.diagnosis.DiagnosedFinding;
+import io.raftkv.ctl.service.diagnosis.FindingPrinter;
+import io.raftkv.ctl.service.diagnosis.FindingRole;
 import java.time.Duration;
 import java.util.List;
 
@@ -27,8 +29,13 @@ final class StatusFormatter {
             @JsonUnwrapped ClusterStatus status, List<ClusterFinding> reminders, List<ClusterNote> notes) {}
 
     /** Returns the status screen: a headline, one row per node, and any problems. */
-    static CommandReport status(ClusterStatus status, List<ClusterFinding> reminders, List<ClusterNote> notes) {
-        CommandReport report = CommandReport.of("ClusterStatus", new StatusView(status, reminders, notes))
+    static CommandReport status(
+            ClusterStatus status,
+            List<DiagnosedFinding> diagnosis,
+            List<ClusterFinding> reminders,
+            List<ClusterNote> notes) {
+        CommandReport report = CommandReport.of(
+                        "ClusterStatus", new StatusView(diagnosed(status, diagnosis), reminders, notes))
                 .wrappedLine(
                         "CLUSTER ".length(),
                         Cell.of("CLUSTER ", TextStyle.STRONG),
@@ -40,16 +47,15 @@ final class StatusFormatter {
                         "  " + tolerance(status),
                         status.term() == null ? "" : "  term " + status.term())
                 .table(nodes(status));
-        addFindings(report, status.findings());
-        addFindings(report, reminders);
+        addFindings(report, diagnosis, reminders);
         notes.forEach(note -> note.addTo(report));
         status.nodes().forEach(node -> report.name(node.id()));
         return report;
     }
 
     /** Returns the health verdict and the findings behind it. */
-    static CommandReport health(ClusterStatus status) {
-        CommandReport report = CommandReport.of("ClusterHealth", status)
+    static CommandReport health(ClusterStatus status, List<DiagnosedFinding> diagnosis) {
+        CommandReport report = CommandReport.of("ClusterHealth", diagnosed(status, diagnosis))
                 .wrappedLine(
                         INDENT,
                         Cell.of(status.verdict(), style(status.verdict())),
@@ -59,26 +65,23 @@ final class StatusFormatter {
                         "  " + tolerance(status),
                         "  leader " + (status.leader().isEmpty() ? "none" : status.leader()))
                 .name(status.verdict().name());
-        addFindings(report, status.findings());
+        addFindings(report, diagnosis, List.of());
         ClusterNote.outdatedContext(status).ifPresent(note -> note.addTo(report));
         return report;
     }
 
-    private static void addFindings(CommandReport report, List<ClusterFinding> findings) {
-        for (ClusterFinding finding : findings) {
-            report.wrappedLine(
-                    INDENT,
-                    finding.isFailure() ? Cell.of("FAIL ", TextStyle.BAD) : Cell.of("WARN ", TextStyle.WARNING),
-                    finding.code(),
-                    finding.node() == null ? "" : " " + finding.node(),
-                    ": ",
-                    finding.evidence());
-            FindingStartTimeEstimator.format(finding)
-                    .ifPresent(since -> report.line(Cell.of("     since: ", TextStyle.FAINT), since));
-            if (finding.remedy() != null) {
-                report.line(Cell.of("     try: ", TextStyle.FAINT), finding.remedy());
-            }
-        }
+    private static ClusterStatus diagnosed(ClusterStatus status, List<DiagnosedFinding> diagnosis) {
+        return status.withFindings(
+                diagnosis.stream().map(DiagnosedFinding::finding).toList());
+    }
+
+    private static void addFindings(
+            CommandReport report, List<DiagnosedFinding> diagnosis, List<ClusterFinding> reminders) {
+        FindingPrinter printer = new FindingPrinter(report);
+        diagnosis.stream()
+                .filter(each -> each.role() != FindingRole.SYMPTOM)
+                .forEach(each -> printer.print(each.finding(), null));
+        reminders.forEach(reminder -> printer.print(reminder, null));
     }
 
     private static String tolerance(ClusterStatus status) {

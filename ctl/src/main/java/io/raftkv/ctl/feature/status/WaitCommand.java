@@ -10,6 +10,7 @@ import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.SituationReader;
 import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -64,7 +65,7 @@ public final class WaitCommand extends CtlCommand {
                                             + ": " + detail,
                                     "raftkvctl status"));
         }
-        invocation.print(StatusFormatter.health(last[0]));
+        invocation.print(StatusFormatter.health(last[0], new SituationReader(invocation, last[0]).diagnoseStatus()));
         return ExitCode.OK;
     }
 

@@ -2,11 +2,15 @@ package io.raftkv.ctl.feature.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.api.cluster.BackupPosition;
+import io.raftkv.api.cluster.BackupPositionStatus;
+import io.raftkv.api.history.HistoryEvent;
 import io.raftkv.api.node.ConfigResponse;
 import io.raftkv.api.node.HealthResponse;
 import io.raftkv.api.node.ReportedSetting;
 import io.raftkv.ctl.base.client.LegacyHealthParser;
 import io.raftkv.ctl.base.client.MetricsSample;
+import io.raftkv.ctl.base.cluster.ClusterFinding;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ClusterVerdict;
 import io.raftkv.ctl.base.cluster.FindingSeverity;
@@ -16,13 +20,19 @@ import io.raftkv.ctl.base.host.ServiceState;
 import io.raftkv.ctl.base.host.ServiceStatus;
 import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.service.diagnosis.Diagnosis;
+import io.raftkv.ctl.service.diagnosis.FindingRole;
+import io.raftkv.ctl.service.diagnosis.Situation;
+import io.raftkv.ctl.service.history.NodeHistory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -213,7 +223,7 @@ final class DoctorChecksTest {
         NodeFacts busy = node(true, slow, Map.of("load", "9"), ServiceState.RUNNING);
 
         assertThat(AgentChecks.of(null, busy)).isEmpty();
-        assertThat(new ClusterFacts(null, List.of(busy), Optional.empty(), List.of()).remarks())
+        assertThat(new ClusterFacts(null, List.of(busy), Optional.empty(), List.of(), Map.of()).remarks())
                 .hasSize(1);
     }
 
@@ -242,10 +252,10 @@ final class DoctorChecksTest {
 
     @Test
     void shouldReportPartlySecuredCluster() {
-        assertThat(ClusterChecks.checkPartlySecured(
+        assertThat(SettingsChecks.checkPartlySecured(
                         List.of(with("tls.plain", "refused"), with("auth.anonymous", "none"))))
                 .isEmpty();
-        assertThat(ClusterChecks.checkPartlySecured(List.of(with("raft.tls.plain", "accepted")))
+        assertThat(SettingsChecks.checkPartlySecured(List.of(with("raft.tls.plain", "accepted")))
                         .map(DoctorFinding::evidence))
                 .contains("the cluster is only partly secured: raft.tls.plain: accepted on node1");
     }
@@ -386,6 +396,67 @@ final class DoctorChecksTest {
 
         assertThat(finding.remedy()).startsWith("free disk space").endsWith("raftkvctl node start node1");
         assertThat(finding.automaticFix()).isEmpty();
+    }
+
+    @Test
+    void shouldKeepReportingCorruptionAfterTheNodeHasRepairedItself() {
+        Instant exit = Instant.parse("2026-03-01T10:00:00Z");
+        List<NodeHistory> history = List.of(NodeHistory.of(
+                "node1",
+                List.of(),
+                List.of(
+                        HistoryEvent.of(
+                                exit,
+                                HistoryEvent.FAILED,
+                                "exit_code",
+                                70,
+                                "reason",
+                                "read failed: block checksum mismatch"),
+                        HistoryEvent.of(exit.plusSeconds(9), HistoryEvent.STARTED))));
+        NodeFacts healthy = node(true, HEALTHY, Map.of(), ServiceState.RUNNING);
+
+        assertThat(CorruptionCheck.of(healthy, new NodeHistories(List.of(), history, exit.plus(Duration.ofDays(6)))))
+                .map(DoctorFinding::evidence)
+                .get()
+                .asString()
+                .contains("checksum mismatch");
+        assertThat(CorruptionCheck.of(healthy, new NodeHistories(List.of(), history, exit.plus(Duration.ofDays(8)))))
+                .isEmpty();
+    }
+
+    @Test
+    void shouldNotCallOneExitACrashLoop(@TempDir Path directory) throws IOException {
+        for (int restarts : new int[] {0, 1, 2}) {
+            NodeFacts facts = node(false, HEALTHY, Map.of("NRestarts", "" + restarts), ServiceState.STARTING);
+
+            assertThat(HostChecks.of(invocation(directory), facts)
+                            .get(0)
+                            .evidence()
+                            .contains("crash loop"))
+                    .isEqualTo(restarts > 1);
+        }
+    }
+
+    @Test
+    void shouldTreatLagAsSymptomOnlyForTheFailingRepository() {
+        List<ClusterFinding> findings = Stream.of(laggingBackup("offsite", null), laggingBackup("main", "disk full"))
+                .flatMap(backup -> ContinuousBackupCheck.of(backup).stream())
+                .map(DoctorFinding::finding)
+                .toList();
+
+        assertThat(Diagnosis.of(new Situation(cluster(List.of()), Map.of(), List.of()), findings))
+                .hasSize(3)
+                .filteredOn(each -> each.role() == FindingRole.SYMPTOM)
+                .singleElement()
+                .satisfies(symptom -> assertThat(symptom.finding().evidence()).startsWith("continuous backup to main"));
+    }
+
+    private static BackupPositionStatus laggingBackup(String name, String error) {
+        return new BackupPositionStatus(
+                new BackupPosition(UUID.randomUUID(), name, UUID.randomUUID(), 1, 1, 1, 0, 1000, error),
+                99_000,
+                true,
+                true);
     }
 
     @Test

@@ -7,11 +7,13 @@ import io.raftkv.ctl.base.client.BackupPositionClient;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
-/** Finds continuous backups that have stalled, from the positions that they record in the cluster. */
-final class BackupLagCheck {
-    private BackupLagCheck() {}
+/** Finds continuous backups that fail or have stalled, from the positions that they record in the cluster. */
+final class ContinuousBackupCheck {
+
+    private ContinuousBackupCheck() {}
 
     /** Returns no findings if the positions cannot be read, because other checks report the cause. */
     static List<DoctorFinding> of(AgentClient client) {
@@ -19,15 +21,41 @@ final class BackupLagCheck {
             return new BackupPositionClient(client)
                     .read().stream()
                             .flatMap(response -> response.positions().stream())
-                            .filter(BackupPositionStatus::behind)
-                            .map(BackupLagCheck::finding)
+                            .flatMap(status -> of(status).stream())
                             .toList();
         } catch (CtlException unavailable) {
             return List.of();
         }
     }
 
-    static DoctorFinding finding(BackupPositionStatus status) {
+    static List<DoctorFinding> of(BackupPositionStatus status) {
+        List<DoctorFinding> findings = new ArrayList<>();
+        if (status.position().lastError() != null) {
+            findings.add(failing(status));
+        }
+        if (status.behind()) {
+            findings.add(lagging(status));
+        }
+        return findings.stream()
+                .map(finding ->
+                        finding.withDetail("repository", status.position().name()))
+                .toList();
+    }
+
+    private static DoctorFinding failing(BackupPositionStatus status) {
+        return DoctorFinding.warning(
+                "BACKUP_FAILING",
+                null,
+                "the last upload to " + status.position().name() + " failed: "
+                        + status.position().lastError(),
+                status.behind()
+                        ? lagging(status).evidence() + "; " + lagging(status).meaning()
+                        : "new changes are not backed up until the cause is fixed",
+                "journalctl -u 'raftkv-follow-*' -n 20   # on the machine that runs the backup",
+                "BackupLagging");
+    }
+
+    private static DoctorFinding lagging(BackupPositionStatus status) {
         BackupPosition position = status.position();
         return DoctorFinding.warning(
                 "BACKUP_LAGGING",

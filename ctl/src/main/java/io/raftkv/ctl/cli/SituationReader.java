@@ -1,0 +1,72 @@
+package io.raftkv.ctl.cli;
+
+import io.raftkv.api.cluster.LeaseResponse;
+import io.raftkv.ctl.base.cluster.ClusterFinding;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.journal.KnownOperation;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.service.diagnosis.DiagnosedFinding;
+import io.raftkv.ctl.service.diagnosis.Diagnosis;
+import io.raftkv.ctl.service.diagnosis.HostAccess;
+import io.raftkv.ctl.service.diagnosis.Situation;
+import io.raftkv.ctl.service.diagnosis.UnfinishedOperation;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Collects the {@link Situation} for a diagnosis from the inventory and the {@link OperationCatalog}. */
+public record SituationReader(Invocation invocation, ClusterStatus status) {
+    /** Diagnoses the status's own findings. This needs neither SSH nor an admin token. */
+    public List<DiagnosedFinding> diagnoseStatus() {
+        return Diagnosis.of(read(Map.of(), status.findings(), Optional.empty()), status.findings());
+    }
+
+    /**
+     * @param checkedHosts the results of the command's SSH connections; if there are none, this method makes none either
+     * @param lease the operation lease, if it is held
+     */
+    public Situation read(
+            Map<String, HostAccess> checkedHosts, List<ClusterFinding> findings, Optional<LeaseResponse> lease) {
+        Map<String, HostAccess> hosts = new HashMap<>();
+        invocation.context().nodes().stream()
+                .filter(entry -> entry.ssh().isPresent() || entry.isLocal())
+                .forEach(entry -> hosts.put(entry.id(), checkedHosts.getOrDefault(entry.id(), HostAccess.NOT_CHECKED)));
+        Situation hostsOnly = new Situation(status, hosts, List.of());
+        OperationCatalog catalog = new OperationCatalog(invocation);
+        List<UnfinishedOperation> operations = catalog.list().stream()
+                .filter(KnownOperation::isUnfinished)
+                .map(known -> UnfinishedOperation.of(
+                        known, status, remedy(catalog, known, lostNodes(known, hostsOnly, findings))))
+                .toList();
+        return new Situation(
+                status,
+                hosts,
+                operations.isEmpty()
+                        ? lease.map(held -> UnfinishedOperation.of(held, status)).stream()
+                                .toList()
+                        : operations);
+    }
+
+    private static List<String> lostNodes(KnownOperation known, Situation situation, List<ClusterFinding> findings) {
+        // After a total loss, the context lists the lost hosts while the recovery works on other hosts.
+        if (situation.isEveryHostUnreachable()) {
+            return List.of();
+        }
+        return Stream.concat(
+                        situation.unreachableHosts().stream(),
+                        Diagnosis.nodesToRebuild(findings).stream()
+                                .filter(id -> !UnfinishedOperation.replacesDataOf(known, id)))
+                .toList();
+    }
+
+    private static String remedy(OperationCatalog catalog, KnownOperation known, List<String> lost) {
+        try {
+            return catalog.remedy(known, lost);
+        } catch (CtlException unsupportedKind) {
+            return "raftkvctl op show " + known.id()
+                    + "; continue with the version that started the operation";
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package io.raftkv.ctl.feature.doctor;
+
+import io.raftkv.ctl.base.cluster.ClusterFinding;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.SituationReader;
+import io.raftkv.ctl.service.diagnosis.DiagnosedFinding;
+import io.raftkv.ctl.service.diagnosis.Diagnosis;
+import io.raftkv.ctl.service.diagnosis.FindingRole;
+import io.raftkv.ctl.service.diagnosis.Situation;
+import io.raftkv.ctl.service.diagnosis.UnfinishedOperation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The checks' findings, with the order and remedies that {@link Diagnosis} has chosen.
+ *
+ * @param problems the findings that are not symptoms of another finding
+ */
+record DoctorDiagnosis(List<DoctorFinding> findings, List<DoctorFinding> problems) {
+    /** The normal intermediate states of a running operation, which alone do not make a cluster unhealthy. */
+    private static final Set<String> INTERMEDIATE_STATES =
+            Set.of("EVEN_VOTERS", "HALF_CLOSED", UnfinishedOperation.RUNNING);
+
+    static DoctorDiagnosis of(Invocation invocation, ClusterFacts facts, List<DoctorFinding> checked) {
+        List<ClusterFinding> reported =
+                checked.stream().map(DoctorFinding::finding).toList();
+        Situation situation =
+                new SituationReader(invocation, facts.status()).read(facts.hostAccess(), reported, facts.work());
+        List<DoctorFinding> findings = new ArrayList<>();
+        List<DoctorFinding> problems = new ArrayList<>();
+        for (DiagnosedFinding diagnosed : Diagnosis.of(situation, reported)) {
+            int index = reported.indexOf(diagnosed.original());
+            DoctorFinding finding = index < 0
+                    ? operation(diagnosed.finding())
+                    : checked.get(index).as(diagnosed);
+            findings.add(finding);
+            if (diagnosed.role() != FindingRole.SYMPTOM) {
+                problems.add(finding);
+            }
+        }
+        boolean progressing = facts.work().isPresent()
+                && findings.stream().map(DoctorFinding::code).allMatch(INTERMEDIATE_STATES::contains);
+        return progressing ? new DoctorDiagnosis(List.of(), List.of()) : new DoctorDiagnosis(findings, problems);
+    }
+
+    private static DoctorFinding operation(ClusterFinding finding) {
+        return new DoctorFinding(
+                finding,
+                "nodes may be stopped, drained or configured differently until the operation has ended",
+                "interrupted",
+                Optional.empty());
+    }
+}

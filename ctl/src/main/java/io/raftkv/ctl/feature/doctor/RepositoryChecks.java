@@ -1,0 +1,144 @@
+package io.raftkv.ctl.feature.doctor;
+
+import io.raftkv.api.cluster.HistoryPoint;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.context.NamedRepository;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.base.output.RemoteStorageException;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.LiveHistory;
+import io.raftkv.ctl.cli.RepositoryOption;
+import io.raftkv.ctl.service.repository.BranchTree;
+import io.raftkv.ctl.service.repository.Repository;
+import io.raftkv.ctl.service.schedule.ScheduleCoverage;
+import io.raftkv.util.ErrorMessages;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Checks that the backup repositories are readable and have recent backups and drills. */
+final class RepositoryChecks {
+    private static final Duration BACKUP_AGE_MAX = Duration.ofHours(26);
+    private static final Duration DRILL_AGE_MAX = Duration.ofDays(35);
+
+    private RepositoryChecks() {}
+
+    /**
+     * Checks the backups in the repositories that this machine has configured or copies to. Other backups may exist
+     * elsewhere.
+     */
+    static List<DoctorFinding> of(Invocation invocation, ClusterStatus status) {
+        List<DoctorFinding> findings = new ArrayList<>();
+        if (status.clusterId() == null) {
+            return findings;
+        }
+        Set<String> checked = new HashSet<>();
+        Map<String, NamedRepository> copies = new LinkedHashMap<>();
+        for (NamedRepository location : invocation.contextStore().repositories()) {
+            String remedy = "raftkvctl backup create --repo " + location.name();
+            if (checkRepository(invocation, location, status.clusterId(), false, remedy, findings)) {
+                checked.add(location.address().key());
+                ScheduleCoverage.copyTargets(invocation.environment(), RepositoryOption.owner(invocation, location))
+                        .forEach(copy -> copies.put(
+                                "raftkvctl backup copy --repo " + location.name() + " --to " + copy.name(), copy));
+            }
+        }
+        copies.forEach((remedy, copy) -> {
+            if (checked.add(copy.address().key())) {
+                checkRepository(invocation, copy, status.clusterId(), true, remedy, findings);
+            }
+        });
+        return findings;
+    }
+
+    /**
+     * @param expected whether the repository is expected to contain backups of this cluster
+     * @return whether the repository contains such backups or is expected to
+     */
+    private static boolean checkRepository(
+            Invocation invocation,
+            NamedRepository location,
+            String clusterId,
+            boolean expected,
+            String remedy,
+            List<DoctorFinding> findings) {
+        try {
+            Repository repository = RepositoryOption.open(invocation, location);
+            if (repository.ofCluster(clusterId).isEmpty() && !expected) {
+                return false;
+            }
+            checkRepository(location.name(), repository, LiveHistory.find(invocation), clusterId, remedy, findings);
+        } catch (IOException | CtlException e) {
+            findings.add(DoctorFinding.failure(
+                    "REPOSITORY",
+                    null,
+                    "the repository " + location.name() + " cannot be read: " + ErrorMessages.of(e),
+                    "the backups in this repository cannot be checked",
+                    // Prefer the exception's remedy, because a repository that cannot be opened cannot be checked.
+                    remedyOf(e).orElse("raftkvctl repo check --repo " + location.name()),
+                    "repository"));
+        }
+        return true;
+    }
+
+    private static Optional<String> remedyOf(Exception failure) {
+        if (failure instanceof RemoteStorageException storage) {
+            return storage.remedy();
+        }
+        return failure instanceof CtlException known ? known.remedy() : Optional.empty();
+    }
+
+    private static void checkRepository(
+            String name,
+            Repository repository,
+            Optional<HistoryPoint> live,
+            String clusterId,
+            String remedy,
+            List<DoctorFinding> findings)
+            throws IOException {
+        BranchTree tree = BranchTree.read(repository);
+        if (tree.hasFork(Set.of(clusterId))) {
+            findings.add(DoctorFinding.warning(
+                    "BACKUP_FORK",
+                    null,
+                    name + " has backups of several branches of this cluster",
+                    "old branches are never pruned completely, and a restore without a running cluster may need a backup ID",
+                    "raftkvctl backup branch list --repo " + name,
+                    "branches"));
+        }
+        Optional<Duration> age = tree.protecting(clusterId, live)
+                .newest(repository.verifiedEntries())
+                .map(entry -> Duration.between(Instant.ofEpochMilli(entry.createdMillis()), Instant.now()));
+        if (!tree.isUndetermined(clusterId, live) && (age.isEmpty() || age.get().compareTo(BACKUP_AGE_MAX) > 0)) {
+            findings.add(DoctorFinding.failure(
+                    "BACKUP_AGE",
+                    null,
+                    "the newest verified backup in " + name + " is "
+                            + age.map(time -> time.toHours() + " hours old").orElse("missing"),
+                    "if the cluster is lost, writes that are not in a backup cannot be restored",
+                    remedy,
+                    "BackupTooOld"));
+        }
+        Optional<Duration> drill = Optional.ofNullable(
+                        repository.lastDrills().of(Optional.of(clusterId)).good())
+                .map(good ->
+                        Duration.between(Instant.ofEpochMilli(good.outcome().atMillis()), Instant.now()));
+        if (drill.isPresent() && drill.get().compareTo(DRILL_AGE_MAX) > 0) {
+            findings.add(DoctorFinding.warning(
+                    "DRILL_AGE",
+                    null,
+                    "the last restore drill from " + name + " was " + HumanDuration.format(drill.get()) + " ago",
+                    "no recent drill has verified that the backups can be restored",
+                    "raftkvctl backup drill --repo " + name,
+                    "DrillTooOld"));
+        }
+    }
+}

@@ -1,0 +1,153 @@
+package io.raftkv.ctl.feature.doctor;
+
+import io.raftkv.ctl.service.config.ComparedSettingValue;
+import io.raftkv.ctl.service.config.ConfigComparison;
+import io.raftkv.ctl.service.config.EtcdSettings;
+import io.raftkv.ctl.service.config.SettingDifference;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Compares the members' active settings, and reports unsafe values. */
+final class SettingsChecks {
+    private static final String COMPACTION = "wal.compaction_enabled";
+
+    /** Settings that are machine-specific or are reported separately. */
+    private static final Set<String> MAY_DIFFER = Set.of("limits.memory", COMPACTION);
+
+    /** The settings that an access migration changes temporarily, with their values before and after the migration. */
+    private static final Map<String, String> SECURED_SETTINGS =
+            Map.of("tls.plain", "refused", "raft.tls.plain", "refused", "auth.anonymous", "none");
+
+    private SettingsChecks() {}
+
+    /** Returns whether all nodes have a CA file, and only its location differs. */
+    private static boolean isCaLocation(SettingDifference difference) {
+        return (difference.key().endsWith("tls.ca") || difference.key().equals(EtcdSettings.CLIENT_CA))
+                && difference.values().values().stream()
+                        .noneMatch(value -> text(value).isEmpty());
+    }
+
+    static List<DoctorFinding> of(List<NodeFacts> nodes) {
+        List<DoctorFinding> findings = new ArrayList<>();
+        ConfigComparison table = new ConfigComparison();
+        List<String> compactionDisabled = new ArrayList<>();
+        for (NodeFacts node : nodes) {
+            node.config().ifPresent(config -> {
+                table.addNode(node.id(), config);
+                if (config.settings().stream()
+                        .anyMatch(setting -> setting.key().equals(COMPACTION) && "false".equals(setting.value()))) {
+                    compactionDisabled.add(node.id());
+                }
+            });
+        }
+        if (!compactionDisabled.isEmpty()) {
+            findings.add(DoctorFinding.warning(
+                    "COMPACTION_OFF",
+                    null,
+                    COMPACTION + " is false on " + String.join(", ", compactionDisabled),
+                    "without compaction, the WAL will fill the disk",
+                    "raftkvctl config apply --set " + COMPACTION + "=true" + nodeOption(compactionDisabled),
+                    "HighWALSegmentCount"));
+        }
+        List<SettingDifference> differences = table.differences().stream()
+                .filter(difference -> !difference.perNode() && !MAY_DIFFER.contains(difference.key()))
+                .filter(difference -> !isCaLocation(difference))
+                .filter(difference -> !difference.values().containsValue(null)) // an older agent does not know the key
+                .toList();
+        if (!differences.isEmpty()) {
+            findings.add(DoctorFinding.warning(
+                    "SETTINGS_DIFFER",
+                    null,
+                    "the nodes differ in "
+                            + differences.stream().map(SettingDifference::key).collect(Collectors.joining(", ")),
+                    "the cluster behaves differently depending on which node is the leader",
+                    alignmentRemedy(differences),
+                    "config-apply"));
+        }
+        return findings;
+    }
+
+    private static String alignmentRemedy(List<SettingDifference> differences) {
+        // Secrets differ during a rotation, and must never appear on a command line.
+        if (differences.stream()
+                .anyMatch(difference -> difference.key().matches("auth\\.(jwt_secret|cluster_token)(_also)?"))) {
+            return "complete the secret rotation if one is in progress, or else rotate the secrets: raftkvctl runbook show secret";
+        }
+        return "raftkvctl config diff; then, for example: raftkvctl config apply"
+                + differences.stream().map(SettingsChecks::editOption).collect(Collectors.joining())
+                + nodeOption(differences.stream()
+                        .flatMap(difference -> outlierNodes(difference).stream())
+                        .distinct()
+                        .toList());
+    }
+
+    private static String editOption(SettingDifference difference) {
+        String value = mostCommonValue(difference);
+        return value.isEmpty()
+                ? " --unset " + difference.key()
+                : " --set " + difference.key() + "=" + (isShellSafe(value) ? value : "VALUE");
+    }
+
+    /** Returns a {@code --node} option if only one node needs the change, so that the others are not restarted. */
+    private static String nodeOption(List<String> nodes) {
+        return nodes.size() == 1 ? " --node " + nodes.get(0) : "";
+    }
+
+    /** Returns the most common value, where "" means unset. */
+    private static String mostCommonValue(SettingDifference difference) {
+        Map<String, Long> counts = new TreeMap<>();
+        difference.values().values().forEach(value -> counts.merge(text(value), 1L, Long::sum));
+        return Collections.max(counts.entrySet(), Map.Entry.comparingByValue()).getKey();
+    }
+
+    private static List<String> outlierNodes(SettingDifference difference) {
+        return difference.values().entrySet().stream()
+                .filter(each -> !text(each.getValue()).equals(mostCommonValue(difference)))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private static String text(ComparedSettingValue value) {
+        return value == null || value.value() == null ? "" : value.value();
+    }
+
+    /**
+     * Returns whether the value can be pasted into a command. Secrets are not available here, and other values may need
+     * quoting.
+     */
+    private static boolean isShellSafe(String value) {
+        return value.matches("[A-Za-z0-9_.:/-]+");
+    }
+
+    /** Reports an unfinished access migration, which blocks other cluster changes from this machine. */
+    static Optional<DoctorFinding> checkPartlySecured(List<NodeFacts> nodes) {
+        Set<String> ids = new TreeSet<>();
+        Set<String> settings = new TreeSet<>();
+        for (NodeFacts node : nodes) {
+            SECURED_SETTINGS.forEach((key, securedValue) -> node.config()
+                    .flatMap(config -> config.value(key))
+                    .filter(value -> !value.equalsIgnoreCase(securedValue))
+                    .ifPresent(value -> {
+                        ids.add(node.id());
+                        settings.add(key + ": " + value);
+                    }));
+        }
+        return ids.isEmpty()
+                ? Optional.empty()
+                : Optional.of(DoctorFinding.warning(
+                        "HALF_CLOSED",
+                        null,
+                        "the cluster is only partly secured: " + String.join(", ", settings) + " on "
+                                + String.join(", ", ids),
+                        "the cluster still accepts plaintext or unauthenticated requests",
+                        "raftkvctl access enable   # or, to revert: raftkvctl access disable",
+                        "access"));
+    }
+}

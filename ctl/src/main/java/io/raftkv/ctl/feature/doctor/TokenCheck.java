@@ -1,0 +1,53 @@
+package io.raftkv.ctl.feature.doctor;
+
+import io.raftkv.api.Json;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.cli.Invocation;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.Optional;
+
+/** Warns before the operator's own JWT expires. */
+final class TokenCheck {
+    private static final Duration TOKEN_EXPIRY_WARNING = Duration.ofDays(14);
+
+    private TokenCheck() {}
+
+    /** Checks the expiry of the token that this command authenticates with (RFC 7519, section 4.1.4). */
+    static Optional<DoctorFinding> of(Invocation invocation) {
+        return invocation
+                .globalOptions()
+                .token(invocation.context(), invocation.environment())
+                .flatMap(TokenCheck::expiry)
+                .map(expiry -> Duration.between(Instant.now(), expiry))
+                .filter(remaining -> remaining.compareTo(TOKEN_EXPIRY_WARNING) < 0)
+                .map(remaining -> DoctorFinding.warning(
+                        "TOKEN",
+                        null,
+                        "your token "
+                                + (remaining.isNegative()
+                                        ? "has expired"
+                                        : "expires in " + HumanDuration.format(remaining)),
+                        "scheduled jobs on this machine that use the token will fail",
+                        "put a new token in the context's token file or in RAFTKVCTL_TOKEN",
+                        "health"));
+    }
+
+    private static Optional<Instant> expiry(String token) {
+        String[] parts = token.split("\\.");
+        if (parts.length != 3) {
+            return Optional.empty();
+        }
+        try {
+            long seconds = Json.mapper()
+                    .readTree(Base64.getUrlDecoder().decode(parts[1]))
+                    .path("exp")
+                    .asLong();
+            return seconds == 0 ? Optional.empty() : Optional.of(Instant.ofEpochSecond(seconds));
+        } catch (IOException | IllegalArgumentException notAToken) {
+            return Optional.empty();
+        }
+    }
+}

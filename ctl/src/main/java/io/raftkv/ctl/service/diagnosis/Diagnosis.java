@@ -1,0 +1,102 @@
+package io.raftkv.ctl.service.diagnosis;
+
+import io.raftkv.ctl.base.cluster.ClusterFinding;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides the next step for {@code status}, {@code health} and {@code doctor}. Each check reports its finding in
+ * isolation. This class orders the findings so that the first remedy can be applied now and no later remedy contradicts it.
+ */
+public final class Diagnosis {
+    private final Situation situation;
+    private final List<ClusterFinding> findings;
+    private final RemedySelector remedies;
+
+    /** A finding's position relative to the unfinished operations. */
+    private enum Stage {
+        BEFORE_OPERATION,
+        OPERATION,
+        AFTER_OPERATION
+    }
+
+    private Diagnosis(Situation situation, List<ClusterFinding> findings) {
+        this.situation = situation;
+        this.findings = findings;
+        this.remedies = new RemedySelector(situation);
+    }
+
+    /** Returns all given findings and those for unfinished operations, with causes before their consequences. */
+    public static List<DiagnosedFinding> of(Situation situation, List<ClusterFinding> findings) {
+        return new Diagnosis(situation, findings).ordered();
+    }
+
+    /** Returns the nodes that cannot run with their current data. An operation has to treat them as lost. */
+    public static List<String> nodesToRebuild(List<ClusterFinding> findings) {
+        return findings.stream()
+                .filter(finding ->
+                        finding.code().equals("SERVICE_DOWN") || finding.code().equals("NODE_DEGRADED"))
+                .filter(finding -> RemedyKind.of(finding.remedy()).equals(Optional.of(RemedyKind.REBUILD)))
+                .map(ClusterFinding::node)
+                .toList();
+    }
+
+    private List<DiagnosedFinding> ordered() {
+        List<DiagnosedFinding> result =
+                new ArrayList<>(findings.stream().map(this::diagnose).toList());
+        for (UnfinishedOperation operation : situation.operations()) {
+            // A running operation is not a problem unless a finding has to wait for it.
+            if (!operation.isRunning()
+                    || result.stream().anyMatch(each -> operation.deferral().equals(each.remedy()))) {
+                result.add(new DiagnosedFinding(
+                        operation.finding(),
+                        FindingRole.ACTIONABLE,
+                        operation.finding().remedy()));
+            }
+        }
+        result.sort(Comparator.comparing((DiagnosedFinding each) -> each.role() == FindingRole.SYMPTOM)
+                .thenComparing(this::stage)
+                .thenComparing(each -> !each.original().isFailure())
+                .thenComparing(DiagnosedFinding::role)
+                .thenComparing(each -> each.remedy() == null)
+                .thenComparingInt(each -> CauseRules.rank(each.original()))
+                .thenComparing(each -> isAboutNonmember(each.original()))
+                .thenComparing(each -> remedies.isUnreachableHost(each.original())));
+        return List.copyOf(result);
+    }
+
+    private DiagnosedFinding diagnose(ClusterFinding finding) {
+        return findings.stream()
+                .filter(cause -> CauseRules.isSymptomOf(cause, finding, situation.status()))
+                .min(Comparator.comparingInt(CauseRules::rank))
+                .map(cause -> new DiagnosedFinding(
+                        finding, FindingRole.SYMPTOM, diagnose(cause).remedy()))
+                .orElseGet(() -> remedies.select(finding));
+    }
+
+    private Stage stage(DiagnosedFinding diagnosed) {
+        ClusterFinding finding = diagnosed.original();
+        List<UnfinishedOperation> operations = situation.operations();
+        if (operations.stream().anyMatch(operation -> operation.finding().equals(finding))) {
+            return Stage.OPERATION;
+        }
+        // The operation's own remedy covers unreachable hosts, and a faulty node may be the reason for a replacement.
+        boolean covered = remedies.isUnreachableHost(finding)
+                || isAboutNonmember(finding) && finding.code().equals("NODE_DOWN")
+                || operations.stream()
+                        .anyMatch(operation -> operation.changesMembers()
+                                && finding.node() != null
+                                && operation.nodes().contains(finding.node()));
+        boolean repairable = diagnosed.role() == FindingRole.ACTIONABLE && diagnosed.remedy() != null;
+        return !operations.isEmpty() && repairable && !covered && CauseRules.blocksOperations(finding)
+                ? Stage.BEFORE_OPERATION
+                : Stage.AFTER_OPERATION;
+    }
+
+    private boolean isAboutNonmember(ClusterFinding finding) {
+        return finding.node() != null
+                && situation.status().member(finding.node()).isEmpty();
+    }
+}

@@ -1,0 +1,41 @@
+package io.raftkv.ctl.service.diagnosis;
+
+import io.raftkv.ctl.base.cluster.ClusterFinding;
+import io.raftkv.ctl.base.output.Cell;
+import io.raftkv.ctl.base.output.CommandReport;
+import io.raftkv.ctl.base.output.TextStyle;
+import io.raftkv.ctl.service.history.FindingStartTimeEstimator;
+import java.util.HashSet;
+import java.util.Set;
+
+/** Adds findings to a report's text. Each remedy is printed once. */
+public final class FindingPrinter {
+    private static final int INDENT = 5;
+
+    private final CommandReport report;
+    private final Set<String> printedRemedies = new HashSet<>();
+
+    public FindingPrinter(CommandReport report) {
+        this.report = report;
+    }
+
+    /** @param meaning the finding's impact, or {@code null} */
+    public void print(ClusterFinding finding, String meaning) {
+        report.wrappedLine(
+                INDENT,
+                finding.isFailure() ? Cell.of("FAIL ", TextStyle.BAD) : Cell.of("WARN ", TextStyle.WARNING),
+                finding.code(),
+                finding.node() == null ? "" : " " + finding.node(),
+                ": ",
+                finding.evidence());
+        FindingStartTimeEstimator.format(finding)
+                .filter(since -> !finding.evidence().contains(since))
+                .ifPresent(since -> report.line(Cell.of("     since: ", TextStyle.FAINT), since));
+        if (meaning != null) {
+            report.wrappedLine(INDENT, "     " + meaning);
+        }
+        if (finding.remedy() != null && printedRemedies.add(finding.remedy())) {
+            report.line(Cell.of("     try: ", TextStyle.FAINT), finding.remedy());
+        }
+    }
+}

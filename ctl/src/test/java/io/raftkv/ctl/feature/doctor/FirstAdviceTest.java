@@ -1,0 +1,295 @@
+package io.raftkv.ctl.feature.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.HealthProblem;
+import io.raftkv.api.Json;
+import io.raftkv.api.Role;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.host.HostConnector;
+import io.raftkv.ctl.base.host.StartGuard;
+import io.raftkv.ctl.base.journal.JournalRecord;
+import io.raftkv.ctl.base.journal.LockedOperation;
+import io.raftkv.ctl.base.journal.OperatorIdentity;
+import io.raftkv.ctl.base.journal.Procedure;
+import io.raftkv.ctl.base.journal.Step;
+import io.raftkv.ctl.cli.OperationRunner;
+import io.raftkv.ctl.testing.CtlRun;
+import io.raftkv.ctl.testing.FakeCluster;
+import io.raftkv.ctl.testing.FakeHosts;
+import io.raftkv.ctl.testing.NoOpStep;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The first remedy of {@code status}, {@code health} and {@code doctor} fits all findings together. */
+final class FirstAdviceTest {
+    private static final String OPERATION = "9f2c";
+    private static final String RESUME = "raftkvctl op resume " + OPERATION;
+
+    @TempDir
+    private Path home;
+
+    private FakeCluster cluster;
+    private FakeHosts hosts;
+
+    private void createCluster(int size) throws IOException {
+        cluster = FakeCluster.of(size);
+        cluster.records().caller("alice", Role.ADMIN);
+        hosts = FakeHosts.in(home);
+        StringBuilder command = new StringBuilder("context add prod");
+        for (int n = 1; n <= size; n++) {
+            hosts.start(n, "active");
+            command.append(inventoryOption(n));
+        }
+        succeed(command.toString());
+    }
+
+    @AfterEach
+    void stopCluster() {
+        cluster.close();
+    }
+
+    @Test
+    void shouldAdviseOnlyResumingDuringRecovery() throws IOException {
+        createCluster(3);
+        stop(1, 2, 3);
+        interrupt("rebuild", "Rebuild prod", "install");
+
+        for (String command : List.of("status", "health", "doctor")) {
+            assertThat(remedies(command))
+                    .startsWith(RESUME)
+                    .containsOnly(RESUME, "finish or abort operation 9f2c first");
+        }
+        run("doctor --fix --yes");
+        assertThat(hosts.calls()).doesNotContain(" start ");
+    }
+
+    @Test
+    void shouldResumeRecoveryAlthoughTheContextListsOnlyLostHosts() throws IOException {
+        createCluster(3);
+        lose(1, 2, 3);
+        assertThat(remedies("doctor").get(0)).contains("permanently lost: raftkvctl recover cluster");
+
+        interrupt("rebuild", "Rebuild prod", "install");
+        assertThat(remedies("doctor")).startsWith(RESUME);
+    }
+
+    @Test
+    void shouldFirstStartOnlyTheNodeThatTheOperationDidNotStop() throws IOException {
+        createCluster(5);
+        succeed("node drain node2 --yes");
+        stop(3);
+        interrupt("restart", "Restart prod", "node2: restart", "node3: restart");
+
+        assertThat(run("doctor -o name").outLines()).startsWith("SERVICE_DOWN", "OPERATION_INTERRUPTED");
+        run("doctor --fix --yes");
+        assertThat(hosts.calls()).contains("host3 start");
+        assertThat(cluster.node(2).isDraining()).isTrue();
+    }
+
+    @Test
+    void shouldWaitForRunningOperation() throws IOException {
+        createCluster(4);
+        cluster.lease().heldBy("bob", "restart");
+        succeed("doctor");
+        stop(2);
+
+        assertThat(remedies("doctor")).allMatch(remedy -> remedy.startsWith("wait "));
+        assertThat(run("doctor --fix --yes").code()).isEqualTo(ExitCode.LOCKED);
+    }
+
+    @Test
+    void shouldAdviseNoValueWhileAMemberIsDownOrTheChangeIsUnfinished() throws IOException {
+        createCluster(3);
+        IntStream.rangeClosed(1, 3)
+                .forEach(n -> cluster.node(n).configure("cache.max_size", n == 1 ? "5" : "7", "file", false));
+        assertThat(remedies("doctor").get(0)).endsWith("--set cache.max_size=7 --node node1");
+
+        lose(3);
+        assertThat(remedies("doctor"))
+                .containsExactly(
+                        "check the node's host and the network; if node3 is permanently lost: raftkvctl replace node3 NEW_ID HOST",
+                        "resolve the outage of node3 first");
+
+        interrupt("config", "Change the configuration", "node3: change its configuration");
+        assertThat(remedies("doctor"))
+                .noneMatch(remedy -> remedy.contains("--set"))
+                .first()
+                .asString()
+                .startsWith("if node3 is permanently lost: raftkvctl op abort --as-it-stands 9f2c");
+    }
+
+    @Test
+    void shouldUpdateTheInventoryBeforeARemedyThatNeedsIt() throws IOException {
+        createCluster(3);
+        IntStream.rangeClosed(1, 3)
+                .forEach(n -> cluster.node(n).configure("cache.max_size", n == 1 ? "5" : "7", "file", false));
+        succeed("context set --remove-node node1");
+
+        assertThat(remedies("doctor").get(0)).startsWith("raftkvctl context sync prod; then: ");
+    }
+
+    @Test
+    void shouldRemoveLostVoterWhoseReplacementHasJoined() throws IOException {
+        createCluster(4);
+        lose(2);
+
+        assertThat(remedies("doctor"))
+                .noneMatch(remedy -> remedy.contains("join"))
+                .first()
+                .asString()
+                .endsWith("raftkvctl remove node2");
+    }
+
+    @Test
+    void shouldIgnoreRemovedNodeDuringAnOutage() throws IOException {
+        createCluster(4);
+        succeed("remove node4 --yes");
+        succeed("context set" + inventoryOption(4));
+        stop(3, 4);
+        lose(2);
+        cluster.leader("");
+
+        assertThat(run("status").out()).contains("node4 was removed").doesNotContain("NODE_DOWN node4");
+        assertThat(remedies("doctor"))
+                .noneMatch(remedy -> remedy.contains("node4"))
+                .first()
+                .asString()
+                .endsWith("raftkvctl node start node3");
+    }
+
+    @Test
+    void shouldPointToDoctorWithoutUsingSshOrAdminRoutes() throws IOException {
+        createCluster(3);
+        cluster.records().caller("monitor", Role.READ);
+        stop(2);
+
+        assertThat(remedies("status").get(0)).startsWith("raftkvctl doctor");
+        assertThat(remedies("health").get(0)).startsWith("raftkvctl doctor");
+        assertThat(hosts.calls()).isEmpty();
+        assertThat(cluster.node(1).requests()).noneMatch(request -> request.matches(".*/admin/(lease|records).*"));
+    }
+
+    @Test
+    void shouldAdviseManualStepsWithoutSsh() throws IOException {
+        createCluster(5);
+        succeed("context add pods --endpoints " + cluster.endpoints());
+        stop(2);
+        cluster.node(3).stopReplicating(HealthProblem.OLD_COPY);
+
+        assertThat(run("doctor --context pods").out())
+                .containsSubsequence("try: check the agent's log", "try: rebuild the node manually")
+                .doesNotContain("node start");
+    }
+
+    @Test
+    void shouldShowOneCauseForAStalledDiskAndKeepBothCodesInJson() throws IOException {
+        createCluster(3);
+        cluster.node(2).stopReplicating(HealthProblem.DISK_STALLED);
+
+        for (String command : List.of("status", "health", "doctor")) {
+            assertThat(run(command).out()).containsOnlyOnce("FAIL ").contains("FAIL DISK_STALLED node2");
+            assertThat(findings(command).findValuesAsText("code")).containsExactly("DISK_STALLED", "NODE_DEGRADED");
+        }
+    }
+
+    @Test
+    void shouldAdviseARestoreForGuardedHostsOnlyIfTooFewNodesHaveData() throws IOException {
+        createCluster(3);
+        guard(3);
+        assertThat(remedies("doctor")).containsOnly("raftkvctl replace node3");
+        run("doctor --fix --yes");
+        assertThat(hosts.calls()).doesNotContain(" start ");
+
+        stop(1, 2);
+        assertThat(remedies("doctor"))
+                .noneMatch(remedy -> remedy.matches(".*(restore|replace|start node3).*"))
+                .first()
+                .asString()
+                .endsWith("raftkvctl node start node1");
+
+        guard(1);
+        guard(2);
+        assertThat(remedies("doctor")).allMatch(remedy -> remedy.startsWith("raftkvctl restore run latest"));
+
+        lose(2);
+        assertThat(remedies("doctor").get(0)).contains("restore run latest --without node2");
+    }
+
+    private String inventoryOption(int n) {
+        return " --node id=node" + n + ",http=" + cluster.node(n).url() + ",ssh=host" + n + ",data_dir="
+                + hosts.data(n);
+    }
+
+    private void stop(int... nodes) throws IOException {
+        for (int n : nodes) {
+            cluster.node(n).stop();
+            hosts.start(n, "inactive");
+        }
+    }
+
+    private void lose(int... nodes) throws IOException {
+        for (int n : nodes) {
+            cluster.node(n).stop();
+            Files.move(home.resolve("host" + n), home.resolve("lost" + n));
+        }
+    }
+
+    private void guard(int n) throws IOException {
+        stop(n);
+        NodeEntry entry = new NodeEntry(
+                "node" + n, cluster.node(n).url(), Optional.of("host" + n), Optional.empty(), Optional.empty(), false);
+        try (HostConnector connector =
+                new HostConnector(Map.of(HostConnector.SSH_PROGRAM, hosts.ssh()), node -> Optional.empty())) {
+            connector.service(entry).setStartGuard(new StartGuard(StartGuard.Purpose.RESTORE, OPERATION));
+        }
+    }
+
+    /** Writes the journal of an operation that was interrupted during its first step. */
+    private void interrupt(String kind, String title, String... steps) throws IOException {
+        Procedure procedure = Procedure.ofContext(
+                kind,
+                title,
+                "prod",
+                null,
+                Map.of(),
+                Stream.of(steps).<Step>map(NoOpStep::new).toList(),
+                List.of());
+        try (LockedOperation operation = OperationRunner.store(
+                        Map.of("XDG_STATE_HOME", home.resolve("state").toString()))
+                .begin(procedure, OPERATION, "prod", OperatorIdentity.of(Map.of()), "test")) {
+            operation.append(new JournalRecord.Intended(1, System.currentTimeMillis()));
+        }
+    }
+
+    private List<String> remedies(String command) throws IOException {
+        return findings(command).findValuesAsText("remedy");
+    }
+
+    private JsonNode findings(String command) throws IOException {
+        return Json.mapper().readTree(run(command + " -o json").out()).required("findings");
+    }
+
+    private void succeed(String line) {
+        CtlRun run = run(line);
+        assertThat(run.code()).as("%s: %s%s", line, run.out(), run.err()).isEqualTo(ExitCode.OK);
+    }
+
+    private CtlRun run(String line) {
+        return CtlRun.with(home)
+                .environment(HostConnector.SSH_PROGRAM, hosts.ssh())
+                .environment("XDG_STATE_HOME", home.resolve("state").toString())
+                .run(line.split(" "));
+    }
+}
