@@ -65,8 +65,7 @@ public record SituationReader(Invocation invocation, ClusterStatus status) {
         try {
             return catalog.remedy(known, lost);
         } catch (CtlException unsupportedKind) {
-            return "raftkvctl op show " + known.id()
-                    + "; continue with the version that started the operation";
+            return "raftkvctl op show " + known.id() + "; continue with the version that started the operation";
         }
     }
 }

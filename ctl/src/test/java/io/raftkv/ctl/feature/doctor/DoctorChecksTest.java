@@ -425,6 +425,27 @@ final class DoctorChecksTest {
     }
 
     @Test
+    void shouldAdviseRevertingAnEditedAddress(@TempDir Path directory) throws IOException {
+        NodeFacts down = node(false, HEALTHY, Map.of(), ServiceState.FAILED);
+        ExitReason reason = new ExitReason(
+                "the address has changed",
+                Optional.of("revert the configuration. To move the node, run raftkvctl replace node1"));
+        NodeFacts edited = new NodeFacts(
+                down.status(),
+                down.metrics(),
+                down.recent(),
+                down.config(),
+                down.service(),
+                Optional.of(reason),
+                Optional.empty());
+
+        DoctorFinding finding = HostChecks.of(invocation(directory), edited).get(0);
+
+        assertThat(finding.remedy()).startsWith("revert the configuration").doesNotContain("replace");
+        assertThat(finding.automaticFix()).isEmpty();
+    }
+
+    @Test
     void shouldNotCallOneExitACrashLoop(@TempDir Path directory) throws IOException {
         for (int restarts : new int[] {0, 1, 2}) {
             NodeFacts facts = node(false, HEALTHY, Map.of("NRestarts", "" + restarts), ServiceState.STARTING);
