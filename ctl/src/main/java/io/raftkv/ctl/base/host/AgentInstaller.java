@@ -82,6 +82,11 @@ public interface AgentInstaller {
      */
     AgentPackage fetch(Path directory);
 
+    /** Like {@link #fetch}, but for the package that the host keeps for a rollback, if there is one. */
+    default Optional<AgentPackage> fetchPrevious(Path directory) {
+        return Optional.empty();
+    }
+
     /** Uninstalls the binary, keeping the configuration and data. The service must be stopped. */
     void remove();
 

@@ -115,10 +115,18 @@ final class HostAgentInstaller implements AgentInstaller {
     @Override
     public AgentPackage fetch(Path directory) {
         saveForRollback();
+        return download(installed().orElseThrow(), directory);
+    }
+
+    @Override
+    public Optional<AgentPackage> fetchPrevious(Path directory) {
+        return previous().map(checksum -> download(checksum, directory));
+    }
+
+    private AgentPackage download(String checksum, Path directory) {
         Path file = directory.resolve("raftkv-agent");
         try (OutputStream out = Files.newOutputStream(file)) {
-            HostCommand command = HostCommand.of(
-                            "cat", "--", HOME + "/" + installed().orElseThrow() + "/package")
+            HostCommand command = HostCommand.of("cat", "--", HOME + "/" + checksum + "/package")
                     .asRoot(host.usesSudo())
                     .withTimeout(TIMEOUT);
             if (!host.pipe(command, out).isSuccess()) {

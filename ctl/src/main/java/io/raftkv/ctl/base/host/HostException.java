@@ -26,4 +26,9 @@ public final class HostException extends CtlException {
     public String code() {
         return problem.name();
     }
+
+    /** Returns whether the host did not respond, as opposed to rejecting a login or a command. */
+    public boolean isUnreachable() {
+        return problem == HostProblem.HOST_UNREACHABLE || problem == HostProblem.HOST_TIMEOUT;
+    }
 }

@@ -4,7 +4,6 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 
 /**
  * Selects the restored cluster's bootstrap node from the nodes' configurations, so that missing settings are reported
@@ -18,10 +17,9 @@ final class BootstrapNodeSelector {
     /**
      * Returns the bootstrap node, followed by the other nodes in join order.
      *
-     * @param excluded the URLs of nodes that are not restored
      * @throws CtlException if a configuration lacks a setting, which the exception names
      */
-    public static List<String> order(List<BootstrapCandidate> nodes, Set<String> excluded) {
+    public static List<String> order(List<BootstrapCandidate> nodes) {
         BootstrapCandidate bootstrapNode = nodes.stream()
                 .filter(BootstrapCandidate::bootstraps)
                 .findFirst()
@@ -43,10 +41,7 @@ final class BootstrapNodeSelector {
             });
         }
         List<String> order = new ArrayList<>(List.of(bootstrapNode.joiner().node()));
-        order.addAll(JoinOrderPlanner.of(
-                bootstrapNode.joiner().url(),
-                others.stream().map(BootstrapCandidate::joiner).toList(),
-                excluded));
+        others.forEach(node -> order.add(node.joiner().node()));
         return order;
     }
 

@@ -6,6 +6,7 @@ import io.raftkv.ctl.base.cluster.NodeProgress;
 import io.raftkv.ctl.base.cluster.RunningNodeUnreachableException;
 import io.raftkv.ctl.base.cluster.Timeouts;
 import io.raftkv.ctl.base.cluster.UnmetCondition;
+import io.raftkv.ctl.base.host.StartGuard;
 import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.datadir.DataLocation;
@@ -15,13 +16,17 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntConsumer;
 
 /**
  * Starts a cluster's nodes in a new epoch: one node bootstraps the cluster, and the others join as new members.
  *
  * @param destinations the data locations, in node order
+ * @param purpose the purpose of the start guard that a node has while its data is not in place
+ * @param beforeStart called with a node's index before its start guard is lifted
  */
-record NewEpochStarter(NodeGroup nodes, List<DataLocation> destinations) {
+record NewEpochStarter(
+        NodeGroup nodes, List<DataLocation> destinations, StartGuard.Purpose purpose, IntConsumer beforeStart) {
     /** The bootstrap node's index. The joining nodes follow it. */
     static final int BOOTSTRAP_INDEX = 0;
 
@@ -41,16 +46,58 @@ record NewEpochStarter(NodeGroup nodes, List<DataLocation> destinations) {
         return nodes.cluster().timeouts();
     }
 
+    StartGuard guard() {
+        return new StartGuard(purpose, destinations.get(BOOTSTRAP_INDEX).operation());
+    }
+
+    /** Stops a node and keeps it stopped, so that its data can be moved. */
+    void guardAndStop(int index) {
+        node(index).service().setStartGuard(guard());
+        node(index).service().stop(timeouts().stop());
+    }
+
     void start(int index, ProgressListener listener) throws IOException {
+        beforeStart.accept(index);
         if (index == BOOTSTRAP_INDEX) {
+            node(index).service().liftStartGuard();
             bootstrap(listener);
             return;
         }
         if (destinations.get(index).aside().isPresent()) { // an agent may not be allowed to create its own directory
             data(index).move(DataMove.PROVIDE);
         }
-        node(index).service().start(timeouts().start());
+        requireRunning(nodes.bootstrapNode());
+        node(index).service().liftStartGuard();
+        try {
+            nodes.cluster()
+                    .startAndJoin(
+                            node(index),
+                            nodes.all().stream().map(ManagedNode::http).toList(),
+                            listener::note);
+        } catch (CtlException e) {
+            guardUnlessAdmitted(index, e);
+            throw e;
+        }
         awaitServing(node(index), true, listener);
+    }
+
+    /** Makes a node that failed to join wait again, so that a later operation finds its host idle. */
+    private void guardUnlessAdmitted(int index, CtlException failure) {
+        try {
+            if (!node(index).hasMemberData()) {
+                guardAndStop(index);
+            }
+        } catch (IOException | CtlException e) {
+            failure.addSuppressed(e);
+        }
+    }
+
+    /** Ends a wait that cannot succeed, because the node has stopped or its host is unreachable. */
+    private static void requireRunning(ManagedNode node) {
+        if (node.service().status().isDown()) {
+            throw new CtlException(
+                    ExitCode.FAILURE, node.id() + " has stopped again", "raftkvctl node logs " + node.id());
+        }
     }
 
     /**
@@ -73,18 +120,7 @@ record NewEpochStarter(NodeGroup nodes, List<DataLocation> destinations) {
             }
             listener.note(e.getMessage());
         }
-        try {
-            awaitServing(bootstrapNode, false, listener);
-        } catch (RunningNodeUnreachableException e) {
-            if (bootstrapNode.service().status().isDown()) {
-                throw new CtlException(
-                        ExitCode.FAILURE,
-                        bootstrapNode.id() + " has stopped again",
-                        "raftkvctl node logs " + bootstrapNode.id(),
-                        e);
-            }
-            throw e;
-        }
+        awaitServing(bootstrapNode, false, listener);
     }
 
     /**
@@ -118,6 +154,14 @@ record NewEpochStarter(NodeGroup nodes, List<DataLocation> destinations) {
                             }
                             Optional<NodeProgress> now = node.progress();
                             responses[0] += now.isPresent() ? 1 : 0;
+                            if (now.isEmpty()) {
+                                requireRunning(node);
+                            }
+                            if (joins && !nodes.bootstrapNode().isReady()) {
+                                requireRunning(nodes.bootstrapNode());
+                                return Optional.of(new UnmetCondition(
+                                        "waiting for " + nodes.bootstrapNode().id() + ", which is not ready", 0));
+                            }
                             long applied = now.map(NodeProgress::applied).orElse(0L);
                             String status = now.filter(reported -> reported.applied() < reported.last())
                                     .map(reported ->
@@ -130,7 +174,7 @@ record NewEpochStarter(NodeGroup nodes, List<DataLocation> destinations) {
                                 ? new RunningNodeUnreachableException(node.id(), node.http())
                                 : new CtlException(
                                         ExitCode.TIMEOUT,
-                                        node.id() + " is running, but is not serving clients yet",
+                                        node.id() + " is running, but is not serving clients yet: " + status,
                                         "raftkvctl node logs " + node.id() + "; to wait longer: --timeout 1h"));
     }
 }

@@ -4,10 +4,13 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.Cluster;
 import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.cluster.Parallel;
+import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.HostService;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
+import io.raftkv.ctl.service.config.JoinAddressEditor;
+import io.raftkv.ctl.service.config.NodeStartupConfig;
 import io.raftkv.util.Check;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -57,6 +60,15 @@ record NodeGroup(Cluster cluster, List<ManagedNode> all) {
                             "raftkvctl context show; to add the node again: raftkvctl context set --node")));
         }
         return new NodeGroup(cluster, nodes);
+    }
+
+    /** Checks that each joining node will find the bootstrap node or a node that has joined earlier. */
+    static void requireCanJoin(Invocation invocation, NodeEntry bootstrapNode, List<NodeStartupConfig> joiners) {
+        List<String> running = new ArrayList<>(List.of(bootstrapNode.http()));
+        for (NodeStartupConfig joiner : joiners) {
+            new JoinAddressEditor(invocation.hosts(), joiner.node()).requireCanJoin(joiner, running);
+            running.add(joiner.node().http());
+        }
     }
 
     ManagedNode bootstrapNode() {

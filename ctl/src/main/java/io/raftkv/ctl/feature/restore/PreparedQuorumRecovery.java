@@ -230,6 +230,7 @@ final class PreparedQuorumRecovery {
     }
 
     private CommandReport execute(RecoveryParameters known) throws IOException {
+        new HostStateCheck(invocation, id, known.places()).requireRecoverable(); // the confirmation may have taken long
         return kind.report(operationRunner.execute(kind, kind.procedure(known, id), id));
     }
 }

@@ -12,8 +12,10 @@ import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.HostException;
 import io.raftkv.ctl.base.host.HostProblem;
+import io.raftkv.ctl.base.host.HostService;
 import io.raftkv.ctl.base.host.NodeFileAccess;
 import io.raftkv.ctl.base.host.SshAdvice;
+import io.raftkv.ctl.base.host.StartGuard;
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.journal.Procedure;
@@ -35,10 +37,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * A validated restore of one data directory or a whole cluster, ready to run.
@@ -103,7 +106,7 @@ record PreparedRestore(
                 nodes == null ? null : invocation.context().name(),
                 nodes == null
                         ? List.of(destination(null, NodeFileAccess.LOCAL, options.dataDirectory(), false))
-                        : destinations(nodes),
+                        : destinations(invocation, nodes),
                 overwritten.filter(
                         point -> point.clusterId().equals(subject.point().clusterId())),
                 selector.bootstrapConfig);
@@ -185,11 +188,12 @@ record PreparedRestore(
         lock.close();
     }
 
-    private static List<RestoreDestination> destinations(NodeGroup nodes) throws IOException {
+    private static List<RestoreDestination> destinations(Invocation invocation, NodeGroup nodes) throws IOException {
         List<RestoreDestination> destinations = new ArrayList<>();
         for (ManagedNode node : nodes.all()) {
             boolean running = !node.service().status().isDown();
-            destinations.add(destination(node.id(), node.files(), node.dataDirectory(), running));
+            destinations.add(destination(node.id(), node.files(), node.dataDirectory(), running)
+                    .withHostState(invocation));
         }
         return destinations;
     }
@@ -282,7 +286,9 @@ record PreparedRestore(
             List<NodeEntry> chosen = selection.node() != null
                     ? List.of(NodeArgument.entry(context, selection.node()))
                     : context.nodes().stream()
-                            .filter(node -> !selection.without().contains(node.id()) && !drift.isRemoved(node.id()))
+                            .filter(node -> !selection.without().contains(node.id())
+                                    && !drift.isRemoved(node.id())
+                                    && !isRetired(node))
                             .toList();
             if (chosen.isEmpty()) {
                 throw new CtlException(ExitCode.USAGE, "there would be no node left to restore");
@@ -299,12 +305,52 @@ record PreparedRestore(
             context.nodes().stream()
                     .filter(node -> !chosen.contains(node) && !drift.isRemoved(node.id()))
                     .forEach(other -> requireNotLiveMember(other, chosen));
-            Set<String> excluded = context.nodes().stream()
-                    .filter(node -> !chosen.contains(node))
-                    .map(NodeStartupConfig::url)
-                    .collect(Collectors.toSet());
-            List<String> order = BootstrapNodeSelector.order(candidates(chosen), excluded);
+            Map<String, NodeStartupConfig> settings = new LinkedHashMap<>();
+            chosen.forEach(node -> settings.put(
+                    node.id(),
+                    NodeStartupConfig.of(invocation.client(), invocation.hosts(), invocation.output(), node)));
+            List<String> order = BootstrapNodeSelector.order(candidates(List.copyOf(settings.values())));
+            NodeGroup.requireCanJoin(
+                    invocation,
+                    settings.get(order.get(0)).node(),
+                    order.stream().skip(1).map(settings::get).toList());
             return NodeGroup.of(invocation, order);
+        }
+
+        /**
+         * Recognizes a removed node without the cluster's removal records, which an outage hides and a restore can revert. No
+         * agent lists such a node as a member, and its service is stopped and disabled while other nodes' services are enabled.
+         */
+        private boolean isRetired(NodeEntry node) {
+            if (status.member(node.id()).isPresent()) {
+                return false;
+            }
+            HostService service = invocation.hosts().service(node);
+            boolean retired;
+            try {
+                retired = !service.startsAtBoot()
+                        && service.status().isDown()
+                        && service.startGuard()
+                                .filter(guard -> guard.purpose() == StartGuard.Purpose.RECOVERY)
+                                .isEmpty()
+                        && context.nodes().stream().anyMatch(this::isKnownToStartAtBoot);
+            } catch (HostException unknown) {
+                return false; // requireReachable reports the problem
+            }
+            if (retired) {
+                invocation.warn(node.id()
+                        + " is treated as removed and is not restored, because its service is disabled; to include it: "
+                        + invocation.hosts().manualCommand(node, "systemctl enable " + node.serviceName()));
+            }
+            return retired;
+        }
+
+        private boolean isKnownToStartAtBoot(NodeEntry node) {
+            try {
+                return invocation.hosts().service(node).startsAtBoot();
+            } catch (HostException unknown) {
+                return false;
+            }
         }
 
         private void requireReachable(List<NodeEntry> chosen) {
@@ -321,12 +367,13 @@ record PreparedRestore(
                         throw new HostException(
                                 e.problem(),
                                 e.getMessage(),
-                                BootstrapNodeSelector.NEW_HOSTS
+                                BootstrapNodeSelector.NEW_HOSTS + "; if the node was removed, add --without "
+                                        + node.id()
                                         + e.remedy()
                                                 .map(other -> "; otherwise " + other)
                                                 .orElse(""));
                     }
-                    if (e.problem() != HostProblem.HOST_UNREACHABLE && e.problem() != HostProblem.HOST_TIMEOUT) {
+                    if (!e.isUnreachable()) {
                         throw e;
                     }
                     lost.add(node.id());
@@ -380,13 +427,13 @@ record PreparedRestore(
         }
 
         /** Returns the nodes' settings. If no node would bootstrap, the restore reconfigures the first node. */
-        private List<BootstrapCandidate> candidates(List<NodeEntry> chosen) {
+        private List<BootstrapCandidate> candidates(List<NodeStartupConfig> chosen) {
             List<BootstrapCandidate> candidates =
                     new ArrayList<>(chosen.stream().map(this::candidate).toList());
             if (candidates.stream()
                             .noneMatch(node ->
                                     node.bootstraps() || node.bootstrap().isEmpty())
-                    && readsBootstrapFromFile(chosen.get(0))) {
+                    && readsBootstrapFromFile(chosen.get(0).node())) {
                 BootstrapCandidate first = candidates.get(0);
                 bootstrapConfig = Optional.of(first.joiner().file());
                 candidates.set(0, new BootstrapCandidate(first.joiner(), first.raftEnabled(), Optional.of(true)));
@@ -411,9 +458,8 @@ record PreparedRestore(
             }
         }
 
-        private BootstrapCandidate candidate(NodeEntry node) {
-            NodeStartupConfig described =
-                    NodeStartupConfig.of(invocation.client(), invocation.hosts(), invocation.output(), node);
+        private BootstrapCandidate candidate(NodeStartupConfig described) {
+            NodeEntry node = described.node();
             described
                     .next()
                     .value("storage.data_dir")

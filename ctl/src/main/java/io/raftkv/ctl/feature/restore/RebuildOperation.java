@@ -5,12 +5,14 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.backup.RestorePoint;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.HostService;
+import io.raftkv.ctl.base.host.StartGuard;
 import io.raftkv.ctl.base.journal.LeasePolicy;
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.OperationKind;
 import io.raftkv.ctl.base.journal.Procedure;
 import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.base.journal.Step;
+import io.raftkv.ctl.base.journal.StepPhase;
 import io.raftkv.ctl.base.journal.UndoResult;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
@@ -72,8 +74,35 @@ public final class RebuildOperation implements OperationKind {
     }
 
     @Override
-    public Procedure rebuild(Operation operation) {
-        return procedure(operation.parameters(RebuildParameters.class), operation.id(), Optional.empty(), List.of());
+    public Procedure rebuild(Operation operation) throws IOException {
+        RebuildParameters parameters = operation.parameters(RebuildParameters.class);
+        Procedure procedure = procedure(parameters, operation.id(), Optional.empty(), List.of());
+        if (operation.ended().isEmpty()) {
+            new HostStateCheck(invocation, operation.id(), parameters.restore().places()).requireRestorable();
+        }
+        return procedure;
+    }
+
+    @Override
+    public Optional<String> remedyWithout(Operation operation, List<String> lost) {
+        RestoreParameters restore =
+                operation.parameters(RebuildParameters.class).restore();
+        List<String> remaining = invocation.context().nodes().stream()
+                .filter(node -> !lost.contains(node.id()))
+                .flatMap(node -> node.ssh().stream())
+                .toList();
+        boolean adminsRemain = !lost.contains(restore.nodes().get(0))
+                && !rollbackLosses(operation).isEmpty()
+                && operation.steps().stream()
+                        .anyMatch(step ->
+                                step.name().startsWith(RevokeAdminsStep.NAME) && step.progress() != StepPhase.DONE);
+        return new LostNodeRemedy(operation, restore.nodes(), lost)
+                .advise("repeat the recovery with its other options: raftkvctl recover cluster "
+                        + (remaining.isEmpty() ? "HOST" : String.join(" ", remaining)) + " --package FILE")
+                .map(remedy -> adminsRemain
+                        ? remedy
+                                + " (the backup's admin tokens are still valid: log in and revoke them, as the total-loss runbook describes)"
+                        : remedy);
     }
 
     /** @param verified the archives' contents, if they have already been verified */
@@ -82,7 +111,7 @@ public final class RebuildOperation implements OperationKind {
         ProvisioningSteps hosts = provisioner.steps(parameters.provisioning(), id);
         RestoreSteps data = new RestoreOperation(invocation).steps(restore, id, verified);
         NodeGroup nodes = NodeGroup.of(invocation, restore.places());
-        NewEpochStarter epoch = data.epochStarter(nodes);
+        NewEpochStarter epoch = new RestoreOperation(invocation).epochStarter(data, nodes, StartGuard.Purpose.RECOVERY);
 
         List<Step> steps = new ArrayList<>(hosts.install());
         steps.addAll(kitSteps(parameters, id));

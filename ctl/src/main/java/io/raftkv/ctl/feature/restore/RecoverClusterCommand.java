@@ -47,6 +47,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -328,7 +329,7 @@ final class RecoverClusterCommand extends CtlCommand {
                         target.nodes().stream().map(adapter::assignment).toList()));
     }
 
-    /** Returns the data directories. They are empty, but moving data into a mount point needs a set-aside path. */
+    /** Returns the data directories. A set-aside path is needed for a mount point, and for the files that an abandoned recovery left on the bootstrap node. */
     private static List<RestoreDestination> destinations(Invocation invocation, RebuildTarget target)
             throws IOException {
         List<RestoreDestination> destinations = new ArrayList<>();
@@ -336,7 +337,15 @@ final class RecoverClusterCommand extends CtlCommand {
             RestoreDestination place = PreparedRestore.destination(
                     node.id(), invocation.cluster().node(node).files(), node.dataDirectory(), false);
             boolean mounted = place.aside() != null && Path.of(place.aside()).startsWith(place.data());
-            destinations.add(mounted ? place : new RestoreDestination(place.node(), place.data(), null, false));
+            boolean leftovers = destinations.isEmpty()
+                    && place.aside() != null
+                    && invocation.cluster().node(node).files().view().hasContents(node.dataDirectory(), Set.of());
+            destinations.add(new RestoreDestination(
+                    place.node(),
+                    place.data(),
+                    mounted || leftovers ? place.aside() : null,
+                    false,
+                    HostState.read(invocation.hosts(), node)));
         }
         return destinations;
     }

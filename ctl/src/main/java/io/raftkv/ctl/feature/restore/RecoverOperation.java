@@ -9,13 +9,16 @@ import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.OperationKind;
 import io.raftkv.ctl.base.journal.Procedure;
 import io.raftkv.ctl.base.journal.Step;
+import io.raftkv.ctl.base.journal.StepState;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cli.UpdateInventoryStep;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Defines the {@code recover quorum} operation, which rebuilds a cluster from one member. */
@@ -44,8 +47,28 @@ public final class RecoverOperation implements OperationKind {
     }
 
     @Override
-    public Procedure rebuild(Operation operation) {
-        return procedure(operation.parameters(RecoveryParameters.class), operation.id());
+    public Procedure rebuild(Operation operation) throws IOException {
+        RecoveryParameters parameters = operation.parameters(RecoveryParameters.class);
+        Procedure procedure = procedure(parameters, operation.id());
+        if (operation.ended().isEmpty()) {
+            new HostStateCheck(invocation, operation.id(), parameters.places()).requireRecoverable();
+        }
+        return procedure;
+    }
+
+    @Override
+    public Optional<String> remedyWithout(Operation operation, List<String> lost) {
+        boolean setAside = operation.steps().stream()
+                .skip(RecoverySteps.START_SURVIVOR_STEP)
+                .anyMatch(StepState::isBegun);
+        return new LostNodeRemedy(
+                        operation,
+                        operation.parameters(RecoveryParameters.class).nodes(),
+                        lost)
+                .advise((setAside
+                                ? "move the data that was set aside back, as the quorum-loss runbook describes, and run "
+                                : "")
+                        + "raftkvctl recover quorum");
     }
 
     Procedure procedure(RecoveryParameters parameters, String id) {

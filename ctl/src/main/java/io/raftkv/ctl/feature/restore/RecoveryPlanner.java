@@ -1,12 +1,12 @@
 package io.raftkv.ctl.feature.restore;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.client.RejoinAdvice;
 import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.RepositoryOption;
-import io.raftkv.ctl.service.config.NodeJoinSettings;
 import io.raftkv.ctl.service.config.NodeStartupConfig;
 import io.raftkv.ctl.service.repository.BackupChainResolver;
 import io.raftkv.ctl.service.repository.BackupHistory;
@@ -21,8 +21,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Plans a quorum recovery from the observed state: selects the survivor, orders the joining nodes and reports better
@@ -41,6 +39,10 @@ record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOp
                 SurvivorSelection.select(observed.survivors(), use, restoreCommands(observed, Repository.LATEST));
         Survivor chosen = choice.chosen();
         List<String> remarks = new ArrayList<>(choice.remarks());
+        observed.survivors().stream()
+                .map(Survivor::node)
+                .filter(node -> !node.equals(chosen.node()) && !observed.isMember(node))
+                .forEach(node -> remarks.add(node + " is not a member, and stays stopped; " + RejoinAdvice.of(node)));
         newerBackupHint(observed, chosen).ifPresent(remarks::add);
         List<RestoreDestination> places = new ArrayList<>();
         places.add(destination(chosen.node(), false, observed, previouslyRunning));
@@ -93,25 +95,27 @@ record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOp
         ManagedNode member = invocation.cluster().node(entry(node));
         Optional<Path> aside = joins ? member.files().setAsidePath(member.dataDirectory()) : Optional.empty();
         return new RestoreDestination(
-                node,
-                member.dataDirectory().toString(),
-                aside.map(Path::toString).orElse(null),
-                previouslyRunning.contains(node) || observed.running().contains(node));
+                        node,
+                        member.dataDirectory().toString(),
+                        aside.map(Path::toString).orElse(null),
+                        previouslyRunning.contains(node) || observed.running().contains(node))
+                .withHostState(invocation);
     }
 
+    /** Returns the other surviving members. A removed node may still be in the inventory and have its data. */
     private List<String> joiners(SurvivorProbeResult observed, Survivor chosen) {
-        List<NodeJoinSettings> joiners = observed.survivors().stream()
+        List<String> joiners = observed.survivors().stream()
                 .map(Survivor::node)
-                .filter(node -> !node.equals(chosen.node()))
-                .map(node -> NodeStartupConfig.of(
-                                invocation.client(), invocation.hosts(), invocation.output(), entry(node))
-                        .joiner())
+                .filter(node -> !node.equals(chosen.node()) && observed.isMember(node))
                 .toList();
-        Set<String> lost = observed.loss().missing().stream()
-                .flatMap(node -> invocation.context().node(node).stream())
-                .map(NodeStartupConfig::url)
-                .collect(Collectors.toSet());
-        return JoinOrderPlanner.of(NodeStartupConfig.url(entry(chosen.node())), joiners, lost);
+        NodeGroup.requireCanJoin(
+                invocation,
+                entry(chosen.node()),
+                joiners.stream()
+                        .map(node -> NodeStartupConfig.of(
+                                invocation.client(), invocation.hosts(), invocation.output(), entry(node)))
+                        .toList());
+        return joiners;
     }
 
     /** Suggests a restore instead if a backup has newer data than the selected survivor. */

@@ -6,6 +6,7 @@ import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.cluster.NodeProgress;
 import io.raftkv.ctl.base.cluster.SetAsideStep;
 import io.raftkv.ctl.base.cluster.Timeouts;
+import io.raftkv.ctl.base.host.StartGuard;
 import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.journal.UndoResult;
@@ -51,7 +52,7 @@ final class RecoverySteps {
         List<DataLocation> places = parameters.places().stream()
                 .map(restoreDestination -> restoreDestination.forOperation(operation))
                 .toList();
-        NewEpochStarter epoch = new NewEpochStarter(nodes, places);
+        NewEpochStarter epoch = new NewEpochStarter(nodes, places, StartGuard.Purpose.RECOVERY, index -> {});
         List<Step> steps = new ArrayList<>();
         steps.add(new StopAllNodesStep(
                 "stop " + String.join(", ", parameters.nodes()),
@@ -59,6 +60,8 @@ final class RecoverySteps {
                 previouslyRunning,
                 true,
                 open::isComplete,
+                () -> {},
+                epoch.guard(),
                 () -> {}));
         steps.add(open.describedAs(first.id() + ": create a new epoch with this node as the only voter"));
         steps.add(startStep(
@@ -70,7 +73,8 @@ final class RecoverySteps {
             ManagedNode joiner = nodes.all().get(i);
             steps.add(new IrreversibleStep(
                     new SetAsideStep(
-                            joiner.id() + ": set its data aside", nodes.cluster(), joiner, places.get(i), false),
+                                    joiner.id() + ": set its data aside", nodes.cluster(), joiner, places.get(i), false)
+                            .guardedFor(epoch.purpose()),
                     "its old data is in "
                             + places.get(i).aside().map(Object::toString).orElse("no known directory")));
             steps.add(startStep("start " + joiner.id() + ": it joins as new and receives the data", epoch, i));

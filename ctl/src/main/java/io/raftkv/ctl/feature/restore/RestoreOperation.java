@@ -10,10 +10,12 @@ import io.raftkv.ctl.base.host.AgentBinaryLocator;
 import io.raftkv.ctl.base.host.NodeFileAccess;
 import io.raftkv.ctl.base.host.OfflineAgentRunner;
 import io.raftkv.ctl.base.host.RemoteFile;
+import io.raftkv.ctl.base.host.StartGuard;
 import io.raftkv.ctl.base.journal.LeasePolicy;
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.OperationKind;
 import io.raftkv.ctl.base.journal.Procedure;
+import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.journal.StepState;
 import io.raftkv.ctl.base.output.CommandReport;
@@ -59,7 +61,22 @@ public final class RestoreOperation implements OperationKind {
     public Procedure rebuild(Operation operation) throws IOException {
         invocation.allowAnyCluster();
         RestoreParameters parameters = operation.parameters(RestoreParameters.class);
-        return procedure(parameters, operation.id(), Optional.empty(), List.of());
+        Procedure procedure = procedure(parameters, operation.id(), Optional.empty(), List.of());
+        if (parameters.cluster() != null && operation.ended().isEmpty()) {
+            hostCheck(parameters, operation.id()).requireRestorable();
+        }
+        return procedure;
+    }
+
+    private HostStateCheck hostCheck(RestoreParameters parameters, String id) {
+        return new HostStateCheck(invocation, id, parameters.places());
+    }
+
+    @Override
+    public Optional<String> remedyWithout(Operation operation, List<String> lost) {
+        return new LostNodeRemedy(
+                        operation, operation.parameters(RestoreParameters.class).nodes(), lost)
+                .advise("repeat the restore: raftkvctl restore run BACKUP --without " + String.join(",", lost));
     }
 
     private static Optional<Path> keyFile(RestoreParameters parameters) {
@@ -96,8 +113,13 @@ public final class RestoreOperation implements OperationKind {
 
     RestoreSteps steps(RestoreParameters parameters, String id, Optional<RestorePoint> verified) {
         // Read the key lazily, so that rolling back, or resuming after unpacking, works without it.
-        Unpacker unpacker = (current, directory, listener) -> unpacker(parameters, verified, key(keyFile(parameters)))
-                .unpack(withLocalArchives(current), directory, listener);
+        Unpacker unpacker = (current, directory, listener) -> {
+            unpacker(parameters, verified, key(keyFile(parameters)))
+                    .unpack(withLocalArchives(current), directory, listener);
+            if (parameters.cluster() != null) {
+                hostCheck(parameters, id).mark(directory);
+            }
+        };
         return new RestoreSteps(parameters, id, unpacker, verifier(parameters));
     }
 
@@ -112,7 +134,49 @@ public final class RestoreOperation implements OperationKind {
                 Objects.toString(parameters.newClusterId(), parameters.point().clusterId());
         Consumer<Path> preserveEvents = new EventLogPreserver(invocation, nodes, clusterId)::writeTo;
         return restore.ofCluster(
-                nodes, preserveEvents.andThen(new TokenPreserver(invocation, nodes)::writeTo), configure);
+                epochStarter(restore, nodes, StartGuard.Purpose.RESTORE),
+                hostCheck(parameters, restore.operation())::requireRestorable,
+                preserveEvents.andThen(new TokenPreserver(invocation, nodes)::writeTo),
+                configure);
+    }
+
+    NewEpochStarter epochStarter(RestoreSteps restore, NodeGroup nodes, StartGuard.Purpose purpose) {
+        List<RestoreDestination> places = restore.parameters().places();
+        return new NewEpochStarter(
+                nodes,
+                places.stream()
+                        .map(place -> place.forOperation(restore.operation()))
+                        .toList(),
+                purpose,
+                index -> {
+                    if (index == NewEpochStarter.BOOTSTRAP_INDEX) {
+                        hostCheck(restore.parameters(), restore.operation()).requireRestoredData();
+                    } else {
+                        preventEmptyBootstrap(places.get(index));
+                    }
+                });
+    }
+
+    /**
+     * Disables {@code raft.bootstrap} on a joining node that had no data. An agent refuses to bootstrap next to data that was
+     * set aside, but this node would bootstrap if it found no member.
+     */
+    private void preventEmptyBootstrap(RestoreDestination place) {
+        if (place.found() == null || place.found().epoch() != 0) {
+            return;
+        }
+        NodeEntry node = NodeArgument.entry(invocation.context(), place.node());
+        RemoteFile config = new RemoteFile(
+                invocation.hosts().host(node),
+                invocation
+                        .hosts()
+                        .service(node)
+                        .configDirectory()
+                        .resolve("config.yaml")
+                        .toString());
+        if (config.bytesIfExists().isPresent()) {
+            new EnableBootstrapStep(config).undo(ProgressListener.NONE);
+        }
     }
 
     /** Downloads remote archives again on resume, because local copies are deleted when their process exits. */
@@ -211,8 +275,7 @@ public final class RestoreOperation implements OperationKind {
     }
 
     /**
-     * Returns the step that moves the restored data into place. After it, a host reboot would bootstrap the cluster
-     * automatically.
+     * Returns the step that moves the restored data into place. After it, the node may have been started.
      */
     private static StepState installStep(RestoreParameters restoreParameters, Operation operation) {
         return operation.steps().get(restoreParameters.bootstrapStep() - 2);
@@ -304,6 +367,7 @@ public final class RestoreOperation implements OperationKind {
                 : NodeGroup.of(invocation, parameters.places()).bootstrapNode().files();
         files.data(parameters.places().get(0).forOperation(done.id())).move(DataMove.TIDY);
         if (parameters.cluster() != null) {
+            hostCheck(parameters, done.id()).deleteMarker();
             invocation
                     .hostRecords()
                     .record(parameters.nodes().stream()

@@ -53,7 +53,7 @@ record RestoreSteps(
                 new UnpackStep("unpack the archive beside " + destination(0).data(), this, data, unused)
                         .describedAs("unpack and verify the backup next to "
                                 + destination(0).data()),
-                new SwapDataStep(swap, data, unused, () -> {})
+                new SwapDataStep(swap, data, unused, Optional.empty())
                         .describedAs(destination(0)
                                         .aside()
                                         .map(aside -> "move the current data to " + aside + ", and ")
@@ -65,10 +65,13 @@ record RestoreSteps(
     /**
      * Returns the steps for a whole cluster.
      *
+     * @param unchanged checked before the nodes are stopped
      * @param beforeStop called with the unpacked directory while the cluster is still running
      * @param configure the step that enables bootstrapping, if one is needed
      */
-    public List<Step> ofCluster(NodeGroup nodes, Consumer<Path> beforeStop, Optional<Step> configure) {
+    public List<Step> ofCluster(
+            NewEpochStarter epoch, Precondition unchanged, Consumer<Path> beforeStop, Optional<Step> configure) {
+        NodeGroup nodes = epoch.nodes();
         Cluster cluster = nodes.cluster();
         List<RestoreDestination> places = parameters.places();
         List<String> all = parameters.nodes();
@@ -77,7 +80,7 @@ record RestoreSteps(
                 .filter(RestoreDestination::ran)
                 .map(RestoreDestination::node)
                 .toList();
-        NewEpochStarter epoch = epochStarter(nodes);
+
         List<Step> steps = new ArrayList<>();
         steps.add(unpackStep(epoch));
         steps.add(new StopAllNodesStep(
@@ -86,16 +89,19 @@ record RestoreSteps(
                 ran,
                 false,
                 () -> isSwapped(epoch),
-                () -> beforeStop.accept(destination(0).unpacked())));
+                () -> beforeStop.accept(destination(0).unpacked()),
+                epoch.guard(),
+                unchanged));
         // Do this before the bootstrap node has its data: old nodes that learn of the new epoch are fenced permanently.
         for (int i = 1; i < places.size(); i++) {
             if (destination(i).aside().isPresent()) {
                 steps.add(new SetAsideStep(
-                        all.get(i) + ": set its data aside",
-                        cluster,
-                        nodes.all().get(i),
-                        destination(i),
-                        false));
+                                all.get(i) + ": set its data aside",
+                                cluster,
+                                nodes.all().get(i),
+                                destination(i),
+                                false)
+                        .guardedFor(epoch.purpose()));
             }
         }
         configure.ifPresent(steps::add);
@@ -115,14 +121,6 @@ record RestoreSteps(
         return steps;
     }
 
-    NewEpochStarter epochStarter(NodeGroup nodes) {
-        return new NewEpochStarter(
-                nodes,
-                parameters.places().stream()
-                        .map(place -> place.forOperation(operation))
-                        .toList());
-    }
-
     Step unpackStep(NewEpochStarter epoch) {
         return new UnpackStep(
                         parameters.nodes().get(0) + ": unpack the archive beside its data",
@@ -133,14 +131,7 @@ record RestoreSteps(
     }
 
     static Step swapStep(String name, NewEpochStarter epoch) {
-        return new SwapDataStep(
-                name,
-                epoch.data(NewEpochStarter.BOOTSTRAP_INDEX),
-                () -> {},
-                () -> epoch.nodes()
-                        .bootstrapNode()
-                        .service()
-                        .stop(epoch.timeouts().stop()));
+        return new SwapDataStep(name, epoch.data(NewEpochStarter.BOOTSTRAP_INDEX), () -> {}, Optional.of(epoch));
     }
 
     static StartInNewEpochStep joinStep(NewEpochStarter epoch, int node) {
@@ -232,9 +223,10 @@ record RestoreSteps(
     /**
      * Sets the old data aside and moves the new data into place, using two renames.
      *
-     * @param stop stops the agent, in case it has been started again
+     * @param epoch controls the bootstrap node's service; empty for a directory restore
      */
-    record SwapDataStep(String name, MovableDataDirectory data, Precondition requirement, Runnable stop)
+    record SwapDataStep(
+            String name, MovableDataDirectory data, Precondition requirement, Optional<NewEpochStarter> epoch)
             implements Step {
         @Override
         public boolean isComplete() throws IOException {
@@ -248,14 +240,18 @@ record RestoreSteps(
 
         @Override
         public void execute(ProgressListener listener) throws IOException {
-            stop.run();
+            epoch.ifPresent(starter -> starter.guardAndStop(NewEpochStarter.BOOTSTRAP_INDEX));
             data.move(DataMove.PUT_IN_PLACE);
         }
 
         @Override
         public UndoResult undo(ProgressListener listener) throws IOException {
-            stop.run();
-            return NodeSteps.undone(data.move(DataMove.TAKE_OUT));
+            epoch.ifPresent(starter -> starter.guardAndStop(NewEpochStarter.BOOTSTRAP_INDEX));
+            Optional<Path> kept = data.move(DataMove.TAKE_OUT);
+            if (epoch.isPresent()) {
+                epoch.get().nodes().bootstrapNode().liftStartGuardIfDataIsBack();
+            }
+            return NodeSteps.undone(kept);
         }
     }
 

@@ -28,6 +28,8 @@ import java.util.Map;
  */
 record RevokeAdminsStep(Invocation invocation, String operation, String bootstrapUrl, List<String> kept)
         implements Step {
+    static final String NAME = "revoke the restored admin tokens";
+
     private static final int ROUNDS_MAX = 5;
 
     /** @param finished whether no admin token was left to revoke */
@@ -35,7 +37,7 @@ record RevokeAdminsStep(Invocation invocation, String operation, String bootstra
 
     @Override
     public String name() {
-        return "revoke the restored admin tokens" + (kept.isEmpty() ? "" : ", except " + String.join(", ", kept));
+        return NAME + (kept.isEmpty() ? "" : ", except " + String.join(", ", kept));
     }
 
     @Override

@@ -35,7 +35,7 @@ record StartInNewEpochStep(String name, NewEpochStarter epoch, int node) impleme
 
     @Override
     public UndoResult undo(ProgressListener listener) throws IOException {
-        epoch.node(node).service().stop(epoch.timeouts().stop());
+        epoch.guardAndStop(node);
         return NodeSteps.undone(epoch.data(node).move(DataMove.KEEP));
     }
 }

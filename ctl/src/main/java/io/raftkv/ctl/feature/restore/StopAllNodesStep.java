@@ -1,10 +1,16 @@
 package io.raftkv.ctl.feature.restore;
 
+import io.raftkv.ctl.base.cluster.ManagedNode;
+import io.raftkv.ctl.base.cluster.Parallel;
+import io.raftkv.ctl.base.host.StartGuard;
 import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.journal.UndoResult;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Stops all nodes, so that two epochs never run at the same time.
@@ -13,6 +19,7 @@ import java.util.List;
  * @param early whether they were stopped before the operation began, so that a rollback must always start them
  * @param over tests whether a later step is complete, which implies that this step is, even if nodes are running
  * @param before the last action to perform while the nodes are running
+ * @param guard the start guard for nodes that have no data; the other nodes get it when their data is moved
  */
 record StopAllNodesStep(
         String name,
@@ -20,7 +27,9 @@ record StopAllNodesStep(
         List<String> ran,
         boolean early,
         StopAllNodesStep.CompletionCheck over,
-        Runnable before)
+        Runnable before,
+        StartGuard guard,
+        RestoreSteps.Precondition requirement)
         implements Step {
     @FunctionalInterface
     interface CompletionCheck {
@@ -29,7 +38,22 @@ record StopAllNodesStep(
 
     @Override
     public boolean isComplete() throws IOException {
-        return over.isComplete() || nodes.areDown();
+        return over.isComplete() || nodes.areDown() && unguardedEmptyNodes().isEmpty();
+    }
+
+    private List<ManagedNode> unguardedEmptyNodes() throws IOException {
+        List<ManagedNode> empty = new ArrayList<>();
+        for (ManagedNode node : nodes.all()) {
+            if (!node.hasMemberData() && !node.service().startGuard().equals(Optional.of(guard))) {
+                empty.add(node);
+            }
+        }
+        return empty;
+    }
+
+    @Override
+    public void requireReady() throws IOException {
+        requirement.check();
     }
 
     @Override
@@ -38,14 +62,37 @@ record StopAllNodesStep(
     }
 
     @Override
-    public void execute(ProgressListener listener) {
-        before.run();
+    public void execute(ProgressListener listener) throws IOException {
+        if (!nodes.areDown()) {
+            before.run();
+        }
+        unguardedEmptyNodes().forEach(node -> node.service().setStartGuard(guard));
         nodes.stop();
     }
 
     @Override
     public UndoResult undo(ProgressListener listener) {
-        nodes.start(ran);
-        return UndoResult.UNDONE;
+        List<String> guarded = Parallel.map(nodes.all(), this::restart).stream()
+                .flatMap(Optional::stream)
+                .toList();
+        return guarded.isEmpty()
+                ? UndoResult.UNDONE
+                : UndoResult.undone(
+                        "without data, " + String.join(", ", guarded) + " cannot start until a restore or join");
+    }
+
+    /** Returns the node's ID if its start guard remains. */
+    private Optional<String> restart(ManagedNode node) {
+        try {
+            if (!node.liftStartGuardIfDataIsBack()) {
+                return Optional.of(node.id());
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        if (ran.contains(node.id())) {
+            node.service().start(nodes.cluster().timeouts().start());
+        }
+        return Optional.empty();
     }
 }

@@ -13,6 +13,8 @@ import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.host.HostException;
+import io.raftkv.ctl.base.host.HostProblem;
 import io.raftkv.ctl.base.host.HostService;
 import io.raftkv.ctl.base.host.ServiceState;
 import io.raftkv.ctl.base.host.ServiceStatus;
@@ -216,6 +218,12 @@ final class SurvivorProbe {
             boolean startedMeanwhile = starting && e.exitCode() == ExitCode.LOCKED;
             if (responding.isEmpty() && isUnreachable(e)) {
                 return ProbeResult.unreachable(e.getMessage());
+            }
+            if (responding.isEmpty()
+                    && e instanceof HostException failure
+                    && failure.problem() == HostProblem.SERVICE_UNKNOWN
+                    && HostState.read(invocation.hosts(), node).epoch() == 0) {
+                return ProbeResult.gone("its host has neither the service nor data");
             }
             if (!startedMeanwhile) {
                 throw e;

@@ -28,4 +28,8 @@ record SurvivorProbeResult(
                 .toList();
         return new QuorumLossCheck(survivors, Set.copyOf(down), members);
     }
+
+    boolean isMember(String node) {
+        return members.stream().anyMatch(member -> member.name().equals(node));
+    }
 }

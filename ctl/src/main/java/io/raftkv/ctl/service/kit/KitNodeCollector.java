@@ -6,6 +6,7 @@ import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.Host;
 import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.host.ServiceEnvFile;
+import io.raftkv.ctl.base.host.StartGuard;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Output;
 import io.raftkv.ctl.service.config.EtcdSettings;
@@ -63,6 +64,7 @@ record KitNodeCollector(AgentClient client, HostConnector hosts, Output output, 
             Host host = hosts.host(node);
             paths.addAll(
                     host.require(host.privileged("sh", "-c", LIST_DROP_INS)).lines());
+            paths.removeIf(path -> path.endsWith("/" + StartGuard.FILE_NAME));
         }
         Map<String, byte[]> files = new TreeMap<>();
         paths.forEach(path -> files.put(path, directory.file(path).bytes()));

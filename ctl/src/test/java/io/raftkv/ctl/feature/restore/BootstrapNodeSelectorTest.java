@@ -8,7 +8,6 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.service.config.NodeJoinSettings;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -32,7 +31,7 @@ final class BootstrapNodeSelectorTest {
     }
 
     private static List<String> order(BootstrapCandidate... nodes) {
-        return BootstrapNodeSelector.order(List.of(nodes), Set.of(url("left-out")));
+        return BootstrapNodeSelector.order(List.of(nodes));
     }
 
     private static void assertRefused(String reason, String remedy, BootstrapCandidate... nodes) {
@@ -45,9 +44,9 @@ final class BootstrapNodeSelectorTest {
     }
 
     @Test
-    void shouldOrderBootstrapNodeFirstAndJoinersAfterTheirJoinTargets() {
+    void shouldOrderBootstrapNodeFirst() {
         assertThat(order(other("a", url("b")), other("b", url("c")), founder("c", url("a"))))
-                .containsExactly("c", "b", "a");
+                .containsExactly("c", "a", "b");
     }
 
     @Test
@@ -76,15 +75,5 @@ final class BootstrapNodeSelectorTest {
 
         assertThat(order(other("a", url("b")), unread)).containsExactly("b", "a");
         assertThat(order(unread, founder("a"))).containsExactly("a", "b");
-    }
-
-    @Test
-    void shouldRejectJoinerWithoutUsableJoinAddress() {
-        assertRefused(
-                "b would be unable to rejoin the cluster",
-                "raft.join_addr: [\"http://a:8080\"]",
-                founder("a"),
-                other("b"));
-        assertRefused("b would be unable to rejoin", "http://a:8080", founder("a"), other("b", url("left-out")));
     }
 }

@@ -14,6 +14,7 @@ import io.raftkv.ctl.base.host.LogQuery;
 import io.raftkv.ctl.base.host.NodeFileAccess;
 import io.raftkv.ctl.base.host.ServiceState;
 import io.raftkv.ctl.base.host.ServiceStatus;
+import io.raftkv.ctl.base.host.StartGuard;
 import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.testing.SimulatedCluster;
@@ -129,7 +130,11 @@ final class NewEpochStarterTest {
         }
         Timeouts timeouts =
                 new Timeouts(ENOUGH, ENOUGH, WITHOUT_PROGRESS, ENOUGH, WITHOUT_PROGRESS.dividedBy(3), false);
-        return new NewEpochStarter(new NodeGroup(SimulatedCluster.calm(1, 3).withPatience(timeouts), nodes), places);
+        return new NewEpochStarter(
+                new NodeGroup(SimulatedCluster.calm(1, 3).withPatience(timeouts), nodes),
+                places,
+                StartGuard.Purpose.RESTORE,
+                index -> {});
     }
 
     private static void start(NewEpochStarter epoch, int node, ProgressListener listener) throws IOException {
@@ -182,5 +187,13 @@ final class NewEpochStarterTest {
                     assertThat(e.exitCode()).isEqualTo(ExitCode.TIMEOUT);
                     assertThat(e.remedy().orElseThrow()).contains("--timeout");
                 });
+    }
+
+    @Test
+    void shouldStopWaitingForAJoiningNodeWhileTheBootstrapNodeIsNotReady() throws IOException {
+        looksUntilReady = Integer.MAX_VALUE;
+        NewEpochStarter epoch = ofThree();
+
+        assertThatThrownBy(() -> start(epoch, 1, ProgressListener.NONE)).hasMessageContaining("waiting for node1");
     }
 }

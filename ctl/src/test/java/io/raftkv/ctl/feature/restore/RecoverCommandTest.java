@@ -377,4 +377,17 @@ final class RecoverCommandTest {
         assertThat(run.code()).isEqualTo(ExitCode.USAGE);
         assertThat(run.err()).contains("has no nodes", "raftkvctl context add");
     }
+
+    @Test
+    void shouldNotAddARemovedNodeThatStillHasItsData() throws Exception {
+        survives(1, 4, 120, "");
+        survives(3, 3, 110, "");
+        isGone(2);
+        Path inspection = data(1).resolve("inspect");
+        Files.writeString(inspection, Files.readString(inspection).replace("node3", "node4"));
+
+        CtlRun run = run("recover", "quorum", "--dry-run");
+
+        assertThat(run.out()).as(run.err()).contains("node3 is not a member").doesNotContain("start node3");
+    }
 }

@@ -48,7 +48,7 @@ final class RestoreNodeSelectorTest {
                     "id=node" + i + ",http=" + cluster.node(i).url() + ",ssh=host" + i + ",data_dir=" + hosts.data(i)));
         }
         assertThat(run(add.toArray(String[]::new)).code()).isEqualTo(ExitCode.OK);
-        isTold(1, false, 3);
+        isTold(1, false, 2);
         isTold(2, true);
         isTold(3, false, 2);
     }
@@ -121,15 +121,15 @@ final class RestoreNodeSelectorTest {
     }
 
     @Test
-    void shouldStartBootstrapNodeFirstAndJoinersAfterTheirJoinTargets() throws Exception {
+    void shouldStartBootstrapNodeFirst() throws Exception {
         Path archive = archiveOf(DataDirectoryFixture.CLUSTER);
 
         CtlRun plan = run("restore", "plan", archive.toString());
 
         assertThat(plan.code()).as(plan.err()).isEqualTo(ExitCode.OK);
         assertThat(plan.out())
-                .contains("stop node2, node3, node1")
-                .containsSubsequence("start node2 and bootstrap", "start node3 and join", "start node1 and join");
+                .contains("stop node2, node1, node3")
+                .containsSubsequence("start node2 and bootstrap", "start node1 and join", "start node3 and join");
         assertThat(hosts.calls()).doesNotContain(" stop ", " start ");
     }
 
@@ -170,8 +170,7 @@ final class RestoreNodeSelectorTest {
         assertRefused(
                 ExitCode.REFUSED,
                 "node1 would be unable to rejoin the cluster",
-                home + "/host1/config.yaml: raft.join_addr: [\""
-                        + cluster.node(2).url() + "\"]");
+                "set raft.join_addr: [\"" + cluster.node(2).url() + "\"]");
     }
 
     @Test
@@ -204,5 +203,22 @@ final class RestoreNodeSelectorTest {
 
         assertThat(plan.code()).isEqualTo(ExitCode.USAGE);
         assertThat(plan.err()).contains("has no nodes", "raftkvctl context add");
+    }
+
+    @Test
+    void shouldNotRestoreARemovedNodeDuringAnOutage() throws Exception {
+        hosts.program("bin/systemctl", """
+    #!/bin/sh
+    echo ActiveState=inactive
+    [ "$HOST $1" != "host1 is-enabled" ]
+    """);
+        for (int node = 1; node <= NODES; node++) {
+            cluster.node(node).stop();
+        }
+
+        CtlRun plan =
+                run("restore", "plan", archiveOf(DataDirectoryFixture.CLUSTER).toString());
+
+        assertThat(plan.out()).as(plan.err()).contains("stop node2, node3", "NOT RESTORED: node1");
     }
 }

@@ -1,0 +1,42 @@
+package io.raftkv.ctl.feature.restore;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.Json;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.host.HostConnector;
+import io.raftkv.ctl.base.host.RemoteFile;
+import io.raftkv.ctl.base.host.StartGuard;
+import java.io.IOException;
+
+/**
+ * The facts on a node's host that every restore, recovery or join changes.
+ *
+ * @param epoch 0 if the node has no readable {@code raft/identity}
+ * @param instance the data directory's instance ID, or {@code null} without an identity
+ * @param bootstraps the number of epochs that were bootstrapped in this data directory
+ * @param guard the ID of the operation whose start guard is set, or {@code null}
+ */
+record HostState(long epoch, String instance, int bootstraps, String guard) {
+    /** Reads the state from the host's files, whether or not an agent is running or installed. */
+    static HostState read(HostConnector hosts, NodeEntry node) {
+        JsonNode identity = new RemoteFile(
+                        hosts.host(node),
+                        node.dataDirectory().resolve("raft/identity").toString())
+                .bytesIfExists()
+                .map(HostState::identity)
+                .orElseGet(Json.mapper()::missingNode);
+        return new HostState(
+                identity.path("epoch").asLong(),
+                identity.path("instance_id").asText(null),
+                identity.path("foundings").size(),
+                hosts.service(node).startGuard().map(StartGuard::operation).orElse(null));
+    }
+
+    private static JsonNode identity(byte[] file) {
+        try {
+            return Json.mapper().readTree(file).path("identity");
+        } catch (IOException corrupt) {
+            return Json.mapper().missingNode(); // corrupt data must remain restorable
+        }
+    }
+}

@@ -1,0 +1,101 @@
+package io.raftkv.ctl.lab;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.api.ExitCode;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A recovery is interrupted, its hosts are started and rebooted, and its bootstrap host is lost. */
+@Tag("release-lab-recovery")
+final class LabStartGuardIT {
+    /** Builds the packages of version 1.3.0, which knows nothing about start guards. */
+    private static final String BUILD_RELEASE = """
+            set -euo pipefail
+            source=$(mktemp -d "$1.XXXXXX")
+            trap 'rm -rf "$source"' EXIT
+            git -C .. archive 8fd44953b78b43a53fd549239b7db71546cadb2f | tar -x -C "$source"
+            env -C "$source" mvn --batch-mode --quiet -Dfast -DskipTests package >&2
+            mv "$source/packaging/target/${1##*/}" "$1"
+            """;
+
+    @TempDir
+    private Path directory;
+
+    private LabOperator operator;
+
+    @Test
+    void shouldKeepWaitingHostsStopped() throws Exception {
+        recoverWith(Lab.built("raftkv-agent_*_amd64.deb"));
+    }
+
+    @Test
+    void shouldKeepWaitingHostsStoppedWithAnOlderPackage() throws Exception {
+        Path agent = Lab.PROJECT.resolve("ctl/target/raftkv-agent_1.3.0_amd64.deb");
+        if (!Files.exists(agent)) {
+            assertThat(new ProcessBuilder("bash", "-c", BUILD_RELEASE, "build", agent.toString())
+                            .redirectError(ProcessBuilder.Redirect.INHERIT)
+                            .start()
+                            .waitFor())
+                    .isZero();
+        }
+        recoverWith(agent);
+    }
+
+    private void recoverWith(Path agent) throws Exception {
+        Path backup = directory.resolve("backup.tar.gz");
+        String options = " --name prod --access secured --yes --package " + agent;
+        String recover = "recover cluster" + options + " --backup " + backup;
+        try (Lab lab = Lab.upBareDebian13(3)) {
+            operator = LabOperator.account(lab, directory, "alice");
+            run("cluster create node1" + options);
+            run("kv put kept 1");
+            run("backup create " + backup);
+            run("cluster destroy --confirm prod");
+
+            operator.killBehind("node3: install raftkv-agent", words(recover + " node1 node2 node3"));
+            String id = operator.unfinished();
+            assertCannotStart(lab, "node2", id);
+
+            operator.killBehind("node3: write the configuration", "op", "resume", id);
+            lab.require("crash", "node1");
+            run("op abort --yes --as-it-stands " + id);
+            assertThat(lab.run("exec", "node3", "systemctl start raftkv").status())
+                    .isNotZero();
+            run(recover + " node2 node3");
+            assertThat(operator.keys()).containsExactly("kept");
+
+            run("kv put later 2");
+            lab.require("exec", "node3", "sed -i s/node2:8080/node1:8080/ /etc/raftkv/config.yaml");
+            run("restore run --yes " + backup);
+            assertThat(operator.keys()).containsExactly("kept");
+            assertThat(lab.require("exec", "node2", "systemctl cat raftkv; ls /var/lib/raftkv"))
+                    .doesNotContain("start-guard", "restoring-");
+        }
+    }
+
+    private void assertCannotStart(Lab lab, String node, String operation) throws Exception {
+        String reason = "waiting for a recovery (operation " + operation + ")";
+        assertThat(operator.end(ExitCode.REFUSED, "node", "start", node)).contains(reason, "op resume " + operation);
+        assertThat(lab.run("exec", node, "systemctl start raftkv").output()).contains("Assertion failed");
+
+        lab.require("exec", node, "systemctl enable raftkv && sync -f /etc");
+        lab.require("crash", node);
+        lab.require("boot", node);
+        assertThat(lab.run("exec", node, "systemctl is-system-running --wait; systemctl status --full raftkv")
+                        .output())
+                .contains(reason, "inactive (dead)", "start assertion failed");
+        assertThat(lab.require("exec", node, "ls /var/lib/raftkv")).isBlank();
+    }
+
+    private void run(String line) throws Exception {
+        operator.succeed(words(line));
+    }
+
+    private static String[] words(String line) {
+        return line.split(" ", -1);
+    }
+}
