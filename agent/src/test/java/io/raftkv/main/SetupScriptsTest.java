@@ -112,7 +112,7 @@ final class SetupScriptsTest {
                 .isNotEmpty()
                 .allSatisfy(tag -> assertThat(release.output()).contains("-Draftkv.it.tags=" + tag + " "));
         assertThat(release.output())
-                .contains("-Draftkv.rounds=members", "-Draftkv.rounds=recovery", "-Draftkv.rounds=random")
+                .contains("-Draftkv.rounds=members", "-Draftkv.rounds=lost-node", "-Draftkv.rounds=random")
                 .contains("FAILED: packaging/verify --release agent");
     }
 

@@ -15,28 +15,19 @@ final class AdviceFollower {
     private final Scene scene;
     private final Workstation workstation;
     private final Condition condition;
+    private final RepetitionCheck repetitions;
     private volatile boolean repaired;
     private Optional<CommandResult> lastSuccess = Optional.empty();
 
-    AdviceFollower(Scene scene, Condition condition) {
+    AdviceFollower(Scene scene, RepetitionCheck repetitions) {
         this.scene = scene;
         this.workstation = scene.workstation();
-        this.condition = condition;
-    }
-
-    /** Runs a command, and answers its confirmation prompt. */
-    CommandResult runConfirmed(String command) throws Exception {
-        // Planning can take many seconds, so an ordinary prompt is answered in advance.
-        boolean prompts = workstation.query(command + " --help").contains("-y, --yes") && !command.contains("--yes");
-        CommandResult result = workstation.run(command + (prompts ? " --yes" : ""));
-        Optional<String> name = result.find("try: (--confirm \\S+)");
-        return result.is(ExitCode.CONFIRMATION_NEEDED) && name.isPresent()
-                ? workstation.run(command + " " + name.get())
-                : result;
+        this.condition = scene.spec().condition();
+        this.repetitions = repetitions;
     }
 
     static Optional<Remedy> remedyOf(CommandResult result) {
-        return result.find("^ *try: (.*)").map(Remedy::primary);
+        return result.advice().map(Remedy::primary);
     }
 
     /** Follows a failed command's advice. If that advice only leads to a diagnosis, follows the advice of doctor. */
@@ -93,6 +84,7 @@ final class AdviceFollower {
         if (!repaired && condition.isRepairedBy(remedy.text())) {
             workstation.note("following the advice: " + remedy.text());
             repair();
+            repetitions.recordRepair();
             awaitRecovery();
             return true;
         }
@@ -100,7 +92,8 @@ final class AdviceFollower {
         if (command.isEmpty()) {
             return false;
         }
-        CommandResult result = runConfirmed(command.get());
+        CommandResult result = workstation.runConfirmed(command.get());
+        repetitions.record(result);
         if (result.succeeded()) {
             lastSuccess = Optional.of(result);
             return true;

@@ -7,7 +7,7 @@ import java.util.List;
  * The data loss that the commands of a round have printed.
  *
  * @param keptUntilMillis the time up to which a restore or recovery keeps all writes, or {@link Long#MAX_VALUE}
- * @param rolledBack whether a rollback has announced that it discards the epoch that its operation started
+ * @param rolledBack whether a command has announced the loss of the epoch that an unfinished operation started
  */
 record AnnouncedLoss(long epochBefore, long epochAfter, long keptUntilMillis, boolean rolledBack) {
     /** A follower may not have received the writes that were acknowledged just before the other nodes were lost. */
@@ -15,7 +15,12 @@ record AnnouncedLoss(long epochBefore, long epochAfter, long keptUntilMillis, bo
 
     static AnnouncedLoss of(List<CommandResult> results, long epochBefore, long epochAfter, long faultMillis) {
         long keptUntil = Long.MAX_VALUE;
+        // An abandoned restore has already discarded the writes after its restore point.
+        long abandonedAfter = Long.MAX_VALUE;
         for (CommandResult result : results) {
+            if (result.command().contains("--as-it-stands")) {
+                abandonedAfter = Math.min(abandonedAfter, keptUntil);
+            }
             if (result.output().contains("KEPT:")) {
                 keptUntil = result.find("KEPT:.* (\\d{4}-\\S+Z)")
                         .map(time -> Instant.parse(time).toEpochMilli())
@@ -25,8 +30,10 @@ record AnnouncedLoss(long epochBefore, long epochAfter, long keptUntilMillis, bo
         return new AnnouncedLoss(
                 epochBefore,
                 epochAfter,
-                keptUntil,
-                results.stream().anyMatch(result -> result.output().contains("NO LONGER VISIBLE")));
+                Math.min(keptUntil, abandonedAfter),
+                results.stream()
+                        .anyMatch(result -> result.find("(NO LONGER VISIBLE|LOST: any writes that the bootstrap node)")
+                                .isPresent()));
     }
 
     boolean covers(ClientRequest write) {

@@ -40,6 +40,51 @@ final class CampaignChecksTest {
         assertThat(RESTORE.covers(ClientRequest.parse("PUT 3 790 800 201 9 2"))).isFalse();
     }
 
+    @Test
+    void shouldRejectSuccessByRepetitionUnlessSomethingWasRepaired() {
+        CommandResult failed = result("replace node3 --yes", 8);
+
+        assertThat(violations(failed, result("replace node3", 0))).hasSize(1);
+        assertThat(violations(failed, result("wait --for=healthy", 0), result("op resume 9f2c", 0)))
+                .hasSize(1);
+        assertThat(violations(failed, result("node start node2", 0), result("replace node3", 0)))
+                .isEmpty();
+        assertThat(violations(result("replace node3", 137), result("op resume 9f2c", 0)))
+                .isEmpty();
+        assertThat(violations(result("op abort 9f2c", 6), result("op resume 9f2c", 0)))
+                .isEmpty();
+    }
+
+    @Test
+    void shouldFollowAdviceForLostHostOnlyIfThatHostIsLost() {
+        String advice = "raftkvctl context sync; then: if node2 is permanently lost: raftkvctl op abort 9f2c,"
+                + " then raftkvctl remove node2; otherwise, bring the host back";
+
+        assertThat(Remedy.steps(advice, List.of("node2")))
+                .map(Remedy::text)
+                .containsExactly("raftkvctl context sync", "raftkvctl op abort 9f2c", "raftkvctl remove node2");
+        assertThat(Remedy.steps(advice, List.of("node3")))
+                .map(Remedy::text)
+                .containsExactly("raftkvctl context sync", "bring the host back");
+    }
+
+    @Test
+    void shouldPrintRoundsAsTheyAreParsed() {
+        assertThat(RoundSpec.parseAll("restore-keys:frozen:resume,total-loss:none:lost-node:aged"))
+                .hasToString("[restore-keys:frozen:resume, total-loss:none:lost-node:aged]");
+        assertThatThrownBy(() -> RoundSpec.parse("config:none:none:old")).hasMessageContaining("[:aged]");
+    }
+
+    private static CommandResult result(String arguments, int exitCode) {
+        return new CommandResult("raftkvctl " + arguments, exitCode, "");
+    }
+
+    private static List<String> violations(CommandResult... results) {
+        RepetitionCheck check = new RepetitionCheck();
+        List.of(results).forEach(check::record);
+        return check.violations();
+    }
+
     private static List<LockCheck.Heartbeat> overlapUntil(long millis) {
         return List.of(
                 new LockCheck.Heartbeat(0, 5, 100),

@@ -6,12 +6,30 @@ import java.util.regex.Pattern;
 
 /** The exit code and the combined stdout and stderr of a command on the workstation. */
 record CommandResult(String command, int exitCode, String output) {
+    private static final int KILLED = 137;
+
     boolean succeeded() {
         return is(ExitCode.OK);
     }
 
     boolean is(ExitCode code) {
         return exitCode == code.value();
+    }
+
+    boolean wasKilled() {
+        return exitCode == KILLED;
+    }
+
+    boolean runs(String subcommand) {
+        return command.startsWith("raftkvctl " + subcommand);
+    }
+
+    long completedSteps() {
+        return output.lines().filter(line -> line.startsWith("✓")).count();
+    }
+
+    Optional<String> advice() {
+        return find("^ *try: (.*)");
     }
 
     /** Returns the first group of the pattern's last match in the output. */

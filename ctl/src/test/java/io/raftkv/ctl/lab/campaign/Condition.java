@@ -28,7 +28,7 @@ enum Condition {
     },
 
     /** The host is paused. It accepts TCP connections, but neither the agent nor sshd responds. */
-    FROZEN("NODE_DOWN|HUNG", "check .*host|host is (up|running)") {
+    FROZEN("NODE_DOWN|HUNG", "check .*host|host is (up|running)|bring the hosts? back") {
         @Override
         void inject(Scene scene) throws Exception {
             scene.lab("freeze", scene.target());
@@ -140,7 +140,7 @@ enum Condition {
     },
 
     /** The host is off during the procedure. It then boots with its old data, as do all other lost hosts. */
-    RETURNING("NODE_DOWN", "check .*host|host is (up|running)") {
+    RETURNING("NODE_DOWN", "check .*host|host is (up|running)|bring the hosts? back") {
         @Override
         void inject(Scene scene) throws Exception {
             scene.deployment().powerOff(scene.target());

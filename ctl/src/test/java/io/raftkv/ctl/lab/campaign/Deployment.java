@@ -1,5 +1,7 @@
 package io.raftkv.ctl.lab.campaign;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.raftkv.ctl.lab.Lab;
 import io.raftkv.ctl.programs.InstalledPrograms;
 import io.raftkv.tls.TestAuthority;
@@ -18,12 +20,17 @@ final class Deployment {
     static final int SIZE = 3;
     static final List<String> HOSTS = List.of("node1", "node2", "node3", "node4", "node5", "node6");
 
+    /** Includes three more hosts, which make up for the first members of an aged cluster. */
+    static final List<String> AGED_HOSTS =
+            Stream.concat(HOSTS.stream(), Stream.of("node7", "node8", "node9")).toList();
+
     private static final List<String> SCRIPTS =
-            List.of("writer", "lock-job", "restored-keys", "etcd-call", "etcd-informer");
+            List.of("writer", "lock-job", "restored-keys", "etcd-call", "etcd-informer", "second-workstation");
 
     private final Lab lab;
     private final Workstation workstation;
     private final Set<String> poweredOff = new TreeSet<>();
+    private List<String> hosts = HOSTS;
 
     Deployment(Lab lab, Workstation workstation) {
         this.lab = lab;
@@ -33,7 +40,7 @@ final class Deployment {
     /** Creates the cluster and the application's token, without clients or backups. */
     void createCluster() throws Exception {
         for (String host :
-                Stream.concat(HOSTS.stream(), Stream.of(Workstation.HOST)).toList()) {
+                Stream.concat(hosts.stream(), Stream.of(Workstation.HOST)).toList()) {
             // This service runs at idle priority, but only relative to its own host.
             Path units = lab.file(host, "/etc/systemd/system");
             Files.createSymbolicLink(units.resolve("raftkv-prepare.service"), Path.of("/dev/null"));
@@ -55,11 +62,15 @@ final class Deployment {
         workstation.require("raftkvctl token create app --write app/ --write locks/ --out app.token");
     }
 
-    void create(boolean withEtcdApi) throws Exception {
+    void create(boolean withEtcdApi, boolean aged) throws Exception {
+        hosts = aged ? AGED_HOSTS : HOSTS;
         createCluster();
         if (withEtcdApi) {
             enableEtcdApi("--write app/");
             workstation.install(InstalledPrograms.KUBERNETES.resolve("etcdctl"));
+        }
+        if (aged) {
+            age();
         }
         TimelineCheck.deleteManyKeys(workstation);
         workstation.require("raftkvctl repo init /srv/repo --name main --encrypt --key-file /etc/raftkvctl/backup.key");
@@ -72,6 +83,40 @@ final class Deployment {
         for (String name : List.of("lock1", "lock2")) {
             startClient(name, "raftkvctl lock job --ttl 15s --token-file app.token -- bash lock-job");
         }
+    }
+
+    /** Restores the cluster, and then replaces every member. The first hosts stay powered off. */
+    private void age() throws Exception {
+        workstation.require("raftkvctl backup create first.tar.gz");
+        workstation.require("raftkvctl restore run first.tar.gz --yes");
+        for (int i = 0; i < SIZE; i++) {
+            workstation.require("raftkvctl replace %1$s %2$s %2$s --yes".formatted(hosts.get(i), hosts.get(SIZE + i)));
+            lab.require("crash", hosts.get(i));
+        }
+        hosts = hosts.subList(SIZE, hosts.size());
+    }
+
+    void createKit() throws Exception {
+        workstation.require("raftkvctl kit create lab.kit --replace --passphrase-file passphrase");
+    }
+
+    /** Sets up a second administrator as the team runbook does, with copies of the packages and the kit. */
+    Workstation addAdministrator(String member) throws Exception {
+        Workstation second = workstation.createSecond("*.deb lab.kit passphrase");
+        second.require("raftkvctl kit import lab.kit --passphrase-file passphrase");
+        second.require("raftkvctl login --host " + member);
+        return second;
+    }
+
+    /** Checks that a command has not started a store that serves clients without TLS and tokens. */
+    void requireNoUnsecuredAgent(CommandResult after) throws Exception {
+        String urls = "'http://{" + String.join(",", hosts) + "}:8080/keys'";
+        assertThat(workstation
+                        .query("curl -s -m 3 -o /dev/null -w '%{url} %{http_code}\\n' " + urls)
+                        .lines())
+                .as("the responses to requests without TLS or a token, after %s", after)
+                .hasSameSizeAs(hosts)
+                .noneMatch(line -> line.endsWith(" 200"));
     }
 
     /** Opens the etcd port as the Kubernetes guide does, and grants access to the certificate in {@code etcd-app.pem}. */
@@ -105,7 +150,11 @@ final class Deployment {
     }
 
     ClusterView view() throws Exception {
-        return ClusterView.of(workstation.queryJson("raftkvctl status"));
+        return view(workstation);
+    }
+
+    ClusterView view(Workstation observer) throws Exception {
+        return ClusterView.of(observer.queryJson("raftkvctl status"), hosts);
     }
 
     void powerOff(String host) throws Exception {
@@ -126,9 +175,9 @@ final class Deployment {
     }
 
     /** Returns the hosts' configuration files and certificates as hashes, by path. */
-    Map<String, Integer> configurationOf(List<String> hosts) throws IOException {
+    Map<String, Integer> configurationOf(List<String> members) throws IOException {
         Map<String, Integer> hashes = new TreeMap<>();
-        for (String host : hosts) {
+        for (String host : members) {
             for (String name : List.of("config.yaml", "raftkv.env", "tls/node.pem")) {
                 Path file = lab.file(host, "/etc/raftkv/" + name);
                 hashes.put(
@@ -141,7 +190,7 @@ final class Deployment {
 
     /** Deletes a former member's data and configuration. The package stays, because installing it takes long. */
     void erase(String host) throws Exception {
-        if (!Files.exists(lab.file(host, "/etc/raftkv/tls"))) {
+        if (!isPoweredOff(host) && !Files.exists(lab.file(host, "/etc/raftkv/tls"))) {
             return;
         }
         Files.deleteIfExists(lab.file(host, "/etc/systemd/system/multi-user.target.wants/raftkv.service"));
@@ -151,6 +200,8 @@ final class Deployment {
         lab.require("exec", host, """
                 systemctl stop raftkv
                 find /var/lib/raftkv /etc/raftkv -mindepth 1 -delete
+                rm -rf /var/lib/raftkv.* /etc/systemd/system/raftkv.service.d/start-guard.conf
+                systemctl daemon-reload
                 for file in /usr/lib/raftkv-agent/etc/{config.yaml,raftkv.env}; do
                     [ ! -e $file ] || install -m 640 -g raftkv $file /etc/raftkv
                 done""");
@@ -159,7 +210,7 @@ final class Deployment {
     /** Saves the logs of all hosts and clients. Journals are read as files, because a host may be frozen or down. */
     void saveLogs(Path directory) throws Exception {
         for (String host :
-                Stream.concat(HOSTS.stream(), Stream.of(Workstation.HOST)).toList()) {
+                Stream.concat(hosts.stream(), Stream.of(Workstation.HOST)).toList()) {
             String journal = lab.file(host, "/var/log/journal").toString();
             Files.writeString(
                     directory.resolve(host + ".log"),

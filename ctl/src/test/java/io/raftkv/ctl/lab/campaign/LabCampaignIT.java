@@ -20,13 +20,22 @@ final class LabCampaignIT {
     private static final Set<Procedure> MEMBER_PROCEDURES =
             Set.of(Procedure.REMOVE, Procedure.REPLACE, Procedure.RESTART);
 
+    /** The restore comes first, while the aged configurations are unchanged. A kept upgrade ends a cluster's rounds. */
+    private static final List<Procedure> MAJOR_PROCEDURES =
+            List.of(Procedure.RESTORE, Procedure.CONFIG, Procedure.REPLACE, Procedure.TOTAL_LOSS, Procedure.UPGRADE);
+
     @Test
     @Timeout(value = 2, unit = TimeUnit.HOURS)
     void shouldKeepEveryPromiseWhileSomethingElseIsWrong() throws Exception {
         long seed = Long.getLong("raftkv.seed", Instant.now().getEpochSecond());
         String selection = System.getProperty("raftkv.rounds", "random");
         List<RoundSpec> rounds = switch (selection) {
-            case "random" -> shuffled(RoundSpec.all(), seed);
+            case "random" -> shuffled(RoundSpec.all(Math.floorMod(seed, 4) >= 2), seed);
+            case "aged" ->
+                onAgedCluster(
+                        Stream.concat(Stream.of(Procedure.REBUILD), MAJOR_PROCEDURES.stream()), Interruption.NONE);
+            case "lost-node" -> onAgedCluster(MAJOR_PROCEDURES.stream(), Interruption.LOST_NODE);
+            case "lost-workstation" -> onAgedCluster(MAJOR_PROCEDURES.stream(), Interruption.LOST_WORKSTATION);
             case "members" ->
                 shuffled(prescribed().filter(round -> MEMBER_PROCEDURES.contains(round.procedure())), seed);
             case "recovery" ->
@@ -39,8 +48,14 @@ final class LabCampaignIT {
                 .run();
     }
 
+    private static List<RoundSpec> onAgedCluster(Stream<Procedure> procedures, Interruption interruption) {
+        return procedures
+                .map(procedure -> new RoundSpec(procedure, Condition.NONE, interruption, true))
+                .toList();
+    }
+
     private static Stream<RoundSpec> prescribed() {
-        return RoundSpec.all().filter(round -> round.isPrescribed() && round.interruption() == Interruption.NONE);
+        return RoundSpec.all(false).filter(round -> round.isPrescribed() && round.interruption() == Interruption.NONE);
     }
 
     private static List<RoundSpec> shuffled(Stream<RoundSpec> rounds, long seed) {

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Runs a sequence of rounds on one cluster. After a failed round, the remaining rounds run on a new cluster. */
+/** Runs a sequence of rounds, which share a cluster as long as it is reusable and has the age that they require. */
 final class OperationsCampaign {
     private final long seed;
     private final List<RoundSpec> rounds;
@@ -30,15 +30,16 @@ final class OperationsCampaign {
     }
 
     void run() throws Exception {
-        while (hasNext()) {
+        while (hasNext() && (failures.isEmpty() || !Boolean.getBoolean("raftkv.failFast"))) {
             Path logs = Files.createDirectories(
                     Path.of("target/campaign/" + (seed + next)).toAbsolutePath());
             Files.deleteIfExists(logs.resolve("transcript.txt"));
-            try (Lab lab = Lab.upPreinstalled(Deployment.HOSTS.size())) {
+            boolean aged = rounds.get(next).aged();
+            try (Lab lab = Lab.upPreinstalled((aged ? Deployment.AGED_HOSTS : Deployment.HOSTS).size())) {
                 Deployment deployment = new Deployment(lab, new Workstation(lab, logs.resolve("transcript.txt")));
                 boolean withEtcdApi = (seed + next) % 2 != 0;
-                deployment.create(withEtcdApi);
-                runUntilFailure(deployment, new DataModel(deployment.workstation(), withEtcdApi), logs);
+                deployment.create(withEtcdApi, aged);
+                runWhileReusable(deployment, new DataModel(deployment.workstation(), withEtcdApi), logs);
             }
         }
         System.out.printf("campaign: %d rounds passed, %d failed%n", next - failures.size(), failures.size());
@@ -47,7 +48,7 @@ final class OperationsCampaign {
         }
     }
 
-    private void runUntilFailure(Deployment deployment, DataModel model, Path logs) throws Exception {
+    private void runWhileReusable(Deployment deployment, DataModel model, Path logs) throws Exception {
         int first = next;
         Await.that(
                 "the first backup exists",
@@ -56,13 +57,15 @@ final class OperationsCampaign {
                         .workstation()
                         .queryJson("raftkvctl backup status")
                         .has("last"));
+        Round round;
         do {
             long roundSeed = seed + next;
             RoundSpec spec = rounds.get(next++);
             Instant start = Instant.now();
             deployment.workstation().note("ROUND " + spec + ", seed " + roundSeed);
+            round = new Round(spec, deployment, roundSeed);
             try {
-                String summary = new Round(spec, deployment, roundSeed).run(model);
+                String summary = round.run(model);
                 System.out.printf(
                         "passed %s, seed %d, %d s: %s%n",
                         spec, roundSeed, Duration.between(start, Instant.now()).toSeconds(), summary);
@@ -73,11 +76,13 @@ final class OperationsCampaign {
                 String message = "FAILED %s: %s%nlogs: %s%nrepeat: packaging/verify --campaign %d %s"
                         .formatted(spec, failure, logs, seed + first, sequence);
                 System.out.println(message);
+                deployment.workstation().note(message);
                 failures.add(message);
                 deployment.saveLogs(logs);
-                return;
             }
-        } while (hasNext());
+        } while (round.isClusterReusable()
+                && hasNext()
+                && rounds.get(next).aged() == rounds.get(first).aged());
     }
 
     private boolean hasNext() {

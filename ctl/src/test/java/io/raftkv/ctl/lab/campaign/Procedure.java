@@ -33,9 +33,8 @@ enum Procedure {
         }
 
         @Override
-        void verify(Scene scene) throws Exception {
-            assertThat(scene.deployment().view().epoch())
-                    .isGreaterThan(scene.before().epoch());
+        boolean hasTakenEffect(Scene scene, ClusterView now) {
+            return now.epoch() > scene.before().epoch();
         }
     },
 
@@ -53,7 +52,7 @@ enum Procedure {
         }
 
         @Override
-        void verify(Scene scene) throws Exception {
+        void finish(Scene scene) throws Exception {
             assertThat(scene.workstation()
                             .require("raftkvctl kv get deleted")
                             .output()
@@ -62,19 +61,19 @@ enum Procedure {
         }
     },
 
-    JOIN(Interruption.ALL) {
+    JOIN(Interruption.JOURNALED) {
         @Override
         String command(Scene scene) {
             return "raftkvctl join %1$s %1$s --install --yes".formatted(scene.spareHost());
         }
 
         @Override
-        void verify(Scene scene) throws Exception {
-            assertThat(scene.deployment().view().members()).contains(scene.spareHost());
+        boolean hasTakenEffect(Scene scene, ClusterView now) {
+            return now.members().contains(scene.spareHost());
         }
     },
 
-    REMOVE(Interruption.ALL, Condition.DOWN, Condition.FROZEN, Condition.RETURNING) {
+    REMOVE(Interruption.JOURNALED, Condition.DOWN, Condition.FROZEN, Condition.RETURNING) {
         @Override
         String command(Scene scene) {
             return "raftkvctl remove " + scene.target() + " --wipe --yes";
@@ -87,9 +86,8 @@ enum Procedure {
         }
 
         @Override
-        void verify(Scene scene) throws Exception {
-            assertThat(scene.deployment().view().members())
-                    .isEqualTo(scene.before().membersExcept(scene.target()));
+        boolean hasTakenEffect(Scene scene, ClusterView now) {
+            return now.members().equals(scene.before().membersExcept(scene.target()));
         }
     },
 
@@ -106,14 +104,40 @@ enum Procedure {
         }
 
         @Override
-        void verify(Scene scene) throws Exception {
-            assertThat(scene.deployment().view().members())
-                    .contains(scene.spareHost())
-                    .doesNotContain(scene.target());
+        List<String> newHosts(Scene scene) {
+            return List.of(scene.spareHost());
+        }
+
+        @Override
+        boolean hasTakenEffect(Scene scene, ClusterView now) {
+            return hasNewMembers(scene, now) && !now.members().contains(scene.target());
         }
     },
 
-    RESTART(Interruption.ALL, Condition.DOWN) {
+    /** Replaces a node on its own host. */
+    REBUILD(List.of(Interruption.NONE, Interruption.RESUME, Interruption.LOST_WORKSTATION)) {
+        @Override
+        boolean appliesTo(Condition condition) {
+            return condition == Condition.NONE;
+        }
+
+        @Override
+        String command(Scene scene) {
+            return "raftkvctl replace " + scene.target() + " --yes";
+        }
+
+        @Override
+        boolean isJournaled() {
+            return true;
+        }
+
+        @Override
+        boolean hasTakenEffect(Scene scene, ClusterView now) {
+            return now.members().equals(scene.before().members());
+        }
+    },
+
+    RESTART(Interruption.JOURNALED, Condition.DOWN) {
         @Override
         String command(Scene scene) {
             return "raftkvctl node restart --all --yes";
@@ -135,15 +159,21 @@ enum Procedure {
         }
 
         @Override
-        void verify(Scene scene) throws Exception {
-            assertThat(packageVersions(scene)).allMatch(version -> version.contains("+next"));
-            scene.workstation().require("raftkvctl upgrade rollback --yes");
-            assertThat(packageVersions(scene)).noneMatch(version -> version.contains("+next"));
+        boolean hasTakenEffect(Scene scene, ClusterView now) throws Exception {
+            return packageVersions(scene, now).stream().allMatch(version -> version.contains("+next"));
         }
 
-        private List<String> packageVersions(Scene scene) throws Exception {
+        @Override
+        void finish(Scene scene) throws Exception {
+            if (!scene.spec().keepsUpgrade()) {
+                scene.workstation().require("raftkvctl upgrade rollback --yes");
+                assertThat(packageVersions(scene, scene.before())).noneMatch(version -> version.contains("+next"));
+            }
+        }
+
+        private List<String> packageVersions(Scene scene, ClusterView view) throws Exception {
             List<String> versions = new ArrayList<>();
-            for (String node : scene.before().members()) {
+            for (String node : view.members()) {
                 versions.add(scene.deployment().lab().require("exec", node, "dpkg-query -W raftkv-agent"));
             }
             return versions;
@@ -157,12 +187,14 @@ enum Procedure {
         }
 
         @Override
-        void verify(Scene scene) {
-            for (String node : scene.before().members()) {
-                assertThat(scene.deployment().lab().file(node, "/etc/raftkv/config.yaml"))
-                        .content()
-                        .contains("max_size: " + cacheSize(scene));
+        boolean hasTakenEffect(Scene scene, ClusterView now) throws Exception {
+            for (String node : now.members()) {
+                String configuration = Files.readString(scene.deployment().lab().file(node, "/etc/raftkv/config.yaml"));
+                if (!configuration.contains("max_size: " + cacheSize(scene))) {
+                    return false;
+                }
             }
+            return true;
         }
 
         private int cacheSize(Scene scene) {
@@ -210,7 +242,7 @@ enum Procedure {
         }
 
         @Override
-        void verify(Scene scene) throws Exception {
+        void finish(Scene scene) throws Exception {
             assertThat(scene.workstation()
                             .run("raftkvctl whoami --token-file leaver.token")
                             .exitCode())
@@ -219,7 +251,7 @@ enum Procedure {
     },
 
     /** Two hosts are lost. A condition other than a lost host affects the survivor. */
-    QUORUM(Interruption.ALL, Condition.DOWN, Condition.RETURNING) {
+    QUORUM(Interruption.JOURNALED, Condition.DOWN, Condition.RETURNING) {
         @Override
         List<String> lostHosts(Scene scene) {
             List<String> others = scene.before().membersExcept(scene.target());
@@ -228,16 +260,15 @@ enum Procedure {
 
         @Override
         String command(Scene scene) {
-            return "raftkvctl recover quorum --lost " + String.join(",", lostHosts(scene)) + " --accept-data-loss="
-                    + scene.before().clusterId() + " --yes";
+            return quorumRecovery(scene, lostHosts(scene));
         }
     },
 
-    /** All members are lost, and the cluster is recovered under new host names. */
+    /** All members are lost, and the cluster is recovered on empty hosts. */
     TOTAL_LOSS(Interruption.ALL, Condition.RETURNING) {
         @Override
         void prepare(Scene scene) throws Exception {
-            scene.workstation().require("raftkvctl kit create lab.kit --replace --passphrase-file passphrase");
+            scene.deployment().createKit();
         }
 
         @Override
@@ -253,14 +284,27 @@ enum Procedure {
         @Override
         String command(Scene scene) {
             return "raftkvctl recover cluster "
-                    + String.join(" ", scene.before().spareHosts())
+                    + String.join(" ", newHosts(scene))
                     + " --kit lab.kit --passphrase-file passphrase --package agent.deb --yes";
         }
 
+        /** A second administrator knows only the original host names, and a lost node needs a spare host. */
         @Override
-        void verify(Scene scene) throws Exception {
-            assertThat(scene.deployment().view().members())
-                    .isEqualTo(scene.before().spareHosts());
+        List<String> newHosts(Scene scene) {
+            return scene.spec().interruption().losesMachine()
+                    ? scene.before().members()
+                    : scene.before().spareHosts();
+        }
+
+        @Override
+        boolean hasTakenEffect(Scene scene, ClusterView now) {
+            return now.epoch() > scene.before().epoch()
+                    && hasNewMembers(scene, now)
+                    && now.members().size() <= Deployment.SIZE;
+        }
+
+        @Override
+        void finish(Scene scene) throws Exception {
             // The runbook asks for both steps after a recovery.
             scene.workstation().require("systemctl restart client-watcher client-lock1 client-lock2");
             scene.deployment().installContinuousBackup();
@@ -276,12 +320,29 @@ enum Procedure {
         this.prescribedFor = List.of(prescribedFor);
     }
 
+    static String quorumRecovery(Scene scene, List<String> lost) {
+        return "raftkvctl recover quorum --lost " + String.join(",", lost) + " --accept-data-loss="
+                + scene.before().clusterId() + " --yes";
+    }
+
     /** Runs on the healthy cluster, before the condition is injected. */
     void prepare(Scene scene) throws Exception {}
 
     /** Returns the hosts whose loss makes the procedure necessary. They are powered off before the command runs. */
     List<String> lostHosts(Scene scene) {
         return List.of();
+    }
+
+    /** Returns the hosts that the command installs in place of other members. */
+    List<String> newHosts(Scene scene) {
+        return List.of();
+    }
+
+    /** Returns whether every new host is a member, unless it was lost. */
+    final boolean hasNewMembers(Scene scene, ClusterView now) {
+        return newHosts(scene).stream()
+                .allMatch(host ->
+                        now.members().contains(host) || scene.deployment().isPoweredOff(host));
     }
 
     abstract String command(Scene scene);
@@ -291,8 +352,13 @@ enum Procedure {
         return result.succeeded();
     }
 
-    /** Checks the effect of the completed procedure, and performs the runbook's remaining steps. */
-    void verify(Scene scene) throws Exception {}
+    /** Returns whether the members, and their epoch, packages and settings, are those of the completed procedure. */
+    boolean hasTakenEffect(Scene scene, ClusterView now) throws Exception {
+        return true;
+    }
+
+    /** Runs the commands that follow the completed procedure, and checks their results. */
+    void finish(Scene scene) throws Exception {}
 
     boolean appliesTo(Condition condition) {
         return true;

@@ -2,41 +2,30 @@ package io.raftkv.ctl.lab.campaign;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.testing.Await;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Runs a procedure's command, interrupts it, and follows the printed advice until it is completed or rolled back. */
 final class ProcedureRun {
     private static final int ATTEMPTS_MAX = 5;
-    private static final int KILL_DELAY_MILLIS_MAX = 600;
-    private static final int STARTUP_MILLIS = 250;
-    private static final int KILLED = 137;
-    private static final ObjectMapper JSON = new ObjectMapper();
-    private static final String JOURNALS = "/root/.local/state/raftkvctl/ops";
 
     private final RoundSpec spec;
     private final Scene scene;
     private final Workstation workstation;
     private final AdviceFollower advice;
+    private final RepetitionCheck repetitions;
     private final Random random;
     private final List<String> events = new ArrayList<>();
     private final Map<String, Integer> configuration;
 
-    ProcedureRun(RoundSpec spec, Scene scene, AdviceFollower advice, Random random) throws IOException {
-        this.spec = spec;
+    ProcedureRun(Scene scene, AdviceFollower advice, RepetitionCheck repetitions, Random random) throws IOException {
+        this.spec = scene.spec();
+        this.repetitions = repetitions;
         this.scene = scene;
         this.workstation = scene.workstation();
         this.advice = advice;
@@ -46,25 +35,15 @@ final class ProcedureRun {
 
     /** Returns a summary of what happened. */
     String run() throws Exception {
-        List<String> lost = spec.procedure().lostHosts(scene);
-        for (String host : lost) {
-            scene.deployment().powerOff(host);
-        }
-        if (!lost.isEmpty()) {
-            Await.that(
-                    "the cluster has no leader",
-                    Duration.ofMinutes(1),
-                    () -> scene.deployment().view().leader().isEmpty());
-        }
-        String command = spec.procedure().command(scene) + spec.condition().options();
+        List<String> lost = scene.loseHosts();
+        String command = scene.command();
         CommandResult result =
                 spec.interruption() == Interruption.NONE ? workstation.run(command) : runAndKill(command);
-        if (result.exitCode() == KILLED) {
+        repetitions.record(result);
+        if (result.wasKilled()) {
             Optional<String> operation = unfinishedOperation();
             if (operation.isPresent()) {
-                assertThat(Finding.of(workstation, Finding.DOCTOR + " --no-hosts"))
-                        .as("doctor reports the interrupted operation")
-                        .anyMatch(finding -> finding.remedy().contains(operation.get()));
+                requireReported(operation.get());
                 // A cluster that has lost its quorum still needs the procedure after a rollback.
                 if (spec.interruption() == Interruption.ABORT && abort(operation.get()) && lost.isEmpty()) {
                     return String.join(", ", events);
@@ -73,9 +52,24 @@ final class ProcedureRun {
             result = resumeOrRepeat(command);
         }
         complete(command, result);
-        spec.procedure().verify(scene);
+        scene.verify();
         events.add("completed");
         return String.join(", ", events);
+    }
+
+    private void requireReported(String operation) throws Exception {
+        // Without another fault, resuming is the first step.
+        boolean onlyCause = spec.interruption() == Interruption.RESUME && spec.condition() == Condition.NONE;
+        List<Finding> findings = Finding.of(workstation, Finding.DOCTOR + (onlyCause ? "" : " --no-hosts"));
+        assertThat(findings.stream().limit(onlyCause ? 1 : findings.size()))
+                .as("doctor reports the interrupted operation")
+                .anyMatch(finding -> finding.remedy().contains(operation));
+    }
+
+    private CommandResult attempt(String command) throws Exception {
+        CommandResult result = workstation.run(command);
+        repetitions.record(result);
+        return result;
     }
 
     private void complete(String command, CommandResult first) throws Exception {
@@ -100,9 +94,9 @@ final class ProcedureRun {
                     requireUnchanged(result);
                 }
                 advice.follow(result);
-                // The advice may be the same procedure with corrected options.
+                // The advice may be the same procedure with corrected options, or to resume it.
                 if (advice.lastSuccess()
-                        .filter(advised -> advised.command().startsWith(subcommand))
+                        .filter(advised -> advised.command().startsWith(subcommand) || advised.runs("op resume"))
                         .filter(spec.procedure()::isComplete)
                         .isPresent()) {
                     return;
@@ -114,17 +108,15 @@ final class ProcedureRun {
 
     private CommandResult resumeOrRepeat(String command) throws Exception {
         Optional<String> operation = unfinishedOperation();
-        return workstation.run(operation
-                .map(id -> "raftkvctl op resume " + id + spec.condition().options())
+        return attempt(operation
+                .map(id -> "raftkvctl op resume " + id + spec.options())
                 .orElse(command));
     }
 
     /** Returns false if the operation has passed its last reversible step, so that it can only be resumed. */
     private boolean abort(String operation) throws Exception {
         for (int attempt = 1; ; attempt++) {
-
-            CommandResult result = workstation.run("raftkvctl op abort " + operation + " --yes"
-                    + spec.condition().options());
+            CommandResult result = attempt("raftkvctl op abort " + operation + " --yes" + spec.options());
             if (result.succeeded()) {
                 events.add("rolled back");
                 requireUnchanged(result);
@@ -167,58 +159,11 @@ final class ProcedureRun {
                 .findFirst();
     }
 
-    /** Kills the command during a random step, or at a random time if it has no journal. */
     private CommandResult runAndKill(String command) throws Exception {
-        double progress = random.nextDouble();
-        int delayMillis = random.nextInt(KILL_DELAY_MILLIS_MAX);
-        List<Path> earlier = journals();
-        CommandResult result = workstation.runUntil(command, process -> {
-            if (!spec.procedure().isJournaled()) {
-                process.waitFor(STARTUP_MILLIS + delayMillis, TimeUnit.MILLISECONDS);
-                return;
-            }
-            Await.closely(
-                    () -> "the command reaches the selected step",
-                    Workstation.COMMAND_TIMEOUT,
-                    () -> process.waitFor(20, TimeUnit.MILLISECONDS) || progressOfNewOperation(earlier) > progress);
-            // The last step may be too short for a delay.
-            process.waitFor(progressOfNewOperation(earlier) < 1 ? delayMillis : 0, TimeUnit.MILLISECONDS);
-        });
-        if (result.exitCode() == KILLED) {
-            events.add("killed after "
-                    + result.output()
-                            .lines()
-                            .filter(line -> line.startsWith("✓"))
-                            .count() + " steps");
+        CommandResult result = workstation.runUntil(command, new InterruptionPoint(scene, random)::await);
+        if (result.wasKilled()) {
+            events.add("killed after " + result.completedSteps() + " steps");
         }
         return result;
-    }
-
-    /** Returns the fraction of its steps that the new operation has started. */
-    private double progressOfNewOperation(List<Path> earlier) throws IOException {
-        Optional<Path> journal =
-                journals().stream().filter(file -> !earlier.contains(file)).findFirst();
-        if (journal.isEmpty()) {
-            return 0;
-        }
-        String text = Files.readString(journal.get());
-        int started = Pattern.compile("\"step\":(\\d+)")
-                .matcher(text)
-                .results()
-                .mapToInt(match -> Integer.parseInt(match.group(1)))
-                .max()
-                .orElse(0);
-        return started == 0
-                ? 0
-                : (double) started
-                        / JSON.readTree(text.substring(text.indexOf('{')))
-                                .path("steps")
-                                .size();
-    }
-
-    private List<Path> journals() throws IOException {
-        try (Stream<Path> files = Files.list(workstation.file(JOURNALS))) {
-            return files.filter(file -> file.toString().endsWith(".journal")).toList();
-        }
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.ctl.testing.Await;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
@@ -25,6 +26,9 @@ final class Round {
     private final Random random;
     private final Scene scene;
     private final AdviceFollower advice;
+    private final RepetitionCheck repetitions = new RepetitionCheck();
+    private final List<String> lostHosts = new ArrayList<>();
+    private boolean clusterReusable;
 
     Round(RoundSpec spec, Deployment deployment, long seed) throws Exception {
         this.spec = spec;
@@ -33,26 +37,31 @@ final class Round {
         // Consecutive seeds would give java.util.Random nearly the same first value.
         this.random = new Random(new SplittableRandom(seed).nextLong());
         ClusterView before = deployment.view();
-        this.scene = new Scene(
-                deployment,
-                before,
-                random.nextBoolean()
-                        ? before.leader()
-                        : before.membersExcept(before.leader()).get(0),
-                seed);
-        this.advice = new AdviceFollower(scene, spec.condition());
+        String drawn = random.nextBoolean()
+                ? before.leader()
+                : before.membersExcept(before.leader()).get(0);
+        // The first replacement's configuration lists only hosts that are gone.
+        String target = spec.aged() && spec.procedure() == Procedure.REBUILD
+                ? before.members().get(0)
+                : drawn;
+        this.scene = new Scene(spec, deployment, before, target, seed);
+        this.advice = new AdviceFollower(scene, repetitions);
     }
 
     /** Returns a summary of what happened. */
     String run(DataModel model) throws Exception {
         spec.procedure().prepare(scene);
         long faultMillis = System.currentTimeMillis();
-        TimelineCheck timeline = new TimelineCheck(spec, scene);
+        TimelineCheck timeline = new TimelineCheck(scene);
         spec.condition().inject(scene);
         requireDiagnosis();
         timeline.awaitFault();
-        List<String> lostHosts = spec.procedure().lostHosts(scene);
-        String summary = runProcedure();
+        lostHosts.addAll(spec.procedure().lostHosts(scene));
+        String summary = switch (spec.interruption()) {
+            case NONE, RESUME, ABORT -> runProcedure();
+            case LOST_NODE -> new MachineLossRun(scene, repetitions, random).loseNode(selectLostHost());
+            case LOST_WORKSTATION -> new MachineLossRun(scene, repetitions, random).loseWorkstation();
+        };
         if (spec.condition() == Condition.RETURNING || !spec.condition().isProblem()) {
             advice.repair();
         }
@@ -72,11 +81,35 @@ final class Round {
         assertThat(Finding.of(workstation, "raftkvctl status"))
                 .as("the findings of status after the repair")
                 .isEmpty();
+        clusterReusable = !spec.keepsUpgrade();
         timeline.verify(lostHosts);
+        assertThat(repetitions.violations())
+                .as("commands that succeeded only when they were repeated")
+                .isEmpty();
         return (spec.condition().affectsTarget()
                         ? scene.target().equals(scene.before().leader()) ? "on the leader, " : "on a follower, "
                         : "")
                 + summary;
+    }
+
+    /** Returns whether the next round can use the cluster, even if this round failed one of its last checks. */
+    boolean isClusterReusable() {
+        return clusterReusable;
+    }
+
+    /** A replacement loses its old node, its new node or another member. Any other procedure loses the target. */
+    private String selectLostHost() throws Exception {
+        List<String> candidates = spec.procedure() == Procedure.REPLACE
+                ? List.of(
+                        scene.target(),
+                        scene.spareHost(),
+                        scene.before().membersExcept(scene.target()).get(0))
+                : List.of(scene.target());
+        String host = candidates.get(random.nextInt(candidates.size()));
+        workstation.note(
+                host + " will be lost, and the leader is " + scene.before().leader());
+        lostHosts.add(host);
+        return host;
     }
 
     private String runProcedure() throws Exception {
@@ -92,7 +125,7 @@ final class Round {
                         SLOW_LINK_DURATION.toSeconds(),
                         TimeUnit.SECONDS);
             }
-            return new ProcedureRun(spec, scene, advice, random).run();
+            return new ProcedureRun(scene, advice, repetitions, random).run();
         } finally {
             timer.shutdownNow();
         }
@@ -164,7 +197,7 @@ final class Round {
                 .map(branch -> branch.path("newest").asText())
                 .toList();
         for (String branch : open) {
-            CommandResult result = advice.runConfirmed("raftkvctl backup branch " + action + branch);
+            CommandResult result = workstation.runConfirmed("raftkvctl backup branch " + action + branch);
             assertThat(result.succeeded()).as("%s", result).isTrue();
         }
     }

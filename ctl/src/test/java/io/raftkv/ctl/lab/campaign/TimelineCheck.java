@@ -22,8 +22,8 @@ final class TimelineCheck {
     private final Scene scene;
     private final Instant start = Instant.now();
 
-    TimelineCheck(RoundSpec spec, Scene scene) {
-        this.spec = spec;
+    TimelineCheck(Scene scene) {
+        this.spec = scene.spec();
         this.scene = scene;
     }
 
@@ -45,7 +45,7 @@ final class TimelineCheck {
         }
     }
 
-    /** @param lostHosts the hosts that were powered off to make the procedure necessary */
+    /** @param lostHosts the hosts that were powered off before or during the procedure */
     void verify(List<String> lostHosts) throws Exception {
         String text = scene.workstation().query("raftkvctl timeline --since " + start);
         scene.workstation().note(text);
@@ -61,6 +61,9 @@ final class TimelineCheck {
                 .as("the positions of %s in%n%s", expected, text)
                 .doesNotContain(-1)
                 .isSorted();
+        if (spec.interruption().losesMachine()) {
+            assertThat(text).as("the operations' outcomes").doesNotContain("not finished");
+        }
         if (spec.procedure() == Procedure.QUORUM) {
             assertThat(text).containsPattern("lost quorum|quorum was recovered");
         }

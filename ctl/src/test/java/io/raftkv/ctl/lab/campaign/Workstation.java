@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.lab.Lab;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** The operator's shell on the lab host {@code ops}. Commands and their output are appended to a transcript. */
@@ -25,7 +27,8 @@ final class Workstation {
 
     private final Lab lab;
     private final Path transcript;
-    private final List<CommandResult> results = new ArrayList<>();
+    private final List<CommandResult> results;
+    private final boolean second;
 
     /** Blocks until a running command is to be killed, or has exited. */
     @FunctionalInterface
@@ -34,16 +37,40 @@ final class Workstation {
     }
 
     Workstation(Lab lab, Path transcript) {
+        this(lab, transcript, new ArrayList<>(), false);
+    }
+
+    private Workstation(Lab lab, Path transcript, List<CommandResult> results, boolean second) {
         this.lab = lab;
         this.transcript = transcript;
+        this.results = results;
+        this.second = second;
+    }
+
+    /** Returns a shell with another host name and a new home directory, which has copies of the given files. */
+    Workstation createSecond(String files) throws Exception {
+        require("rm -rf /home/second && mkdir /home/second && cp -a .ssh " + files + " /home/second");
+        return new Workstation(lab, transcript, results, true);
     }
 
     CommandResult run(String command) throws Exception {
-        return runUntil(
-                command,
-                process -> assertThat(process.waitFor(COMMAND_TIMEOUT.toSeconds(), TimeUnit.SECONDS))
-                        .as("'%s' exits within %s", command, COMMAND_TIMEOUT)
-                        .isTrue());
+        return runUntil(command, Workstation::awaitExit);
+    }
+
+    static void awaitExit(Process process) throws InterruptedException {
+        assertThat(process.waitFor(COMMAND_TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                .as("the transcript's last command exits within %s", COMMAND_TIMEOUT)
+                .isTrue();
+    }
+
+    /** Runs a command, and answers its confirmation prompt. */
+    CommandResult runConfirmed(String command) throws Exception {
+        // Planning can take many seconds, so an ordinary prompt is answered in advance.
+        boolean prompts =
+                !command.contains("--yes") && query(command + " --help").contains("-y, --yes");
+        CommandResult result = run(command + (prompts ? " --yes" : ""));
+        Optional<String> name = result.find("try: (--confirm \\S+)");
+        return result.is(ExitCode.CONFIRMATION_NEEDED) && name.isPresent() ? run(command + " " + name.get()) : result;
     }
 
     CommandResult require(String command) throws Exception {
@@ -55,10 +82,10 @@ final class Workstation {
     }
 
     CommandResult runUntil(String command, KillPoint killPoint) throws Exception {
-        note("$ " + command);
+        note((second ? "ops2$ " : "$ ") + command);
         Path output = file("/root/output");
         Files.deleteIfExists(output);
-        Process process = lab.start(output, "exec", HOST, "bash", "-c", command);
+        Process process = lab.start(output, shell(command));
         process.getOutputStream().close();
         try {
             killPoint.await(process);
@@ -74,8 +101,13 @@ final class Workstation {
 
     /** Returns a read-only command's stdout, without recording it. */
     String query(String command) throws Exception {
-        return lab.run("exec", HOST, "bash", "-c", command + " 2>/dev/null </dev/null")
-                .output();
+        return lab.run(shell(command + " 2>/dev/null </dev/null")).output();
+    }
+
+    private String[] shell(String command) {
+        return second
+                ? new String[] {"exec", HOST, "unshare", "--mount", "--uts", "bash", "second-workstation", command}
+                : new String[] {"exec", HOST, "bash", "-c", command};
     }
 
     JsonNode queryJson(String command) throws Exception {
