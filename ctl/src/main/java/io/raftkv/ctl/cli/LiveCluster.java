@@ -8,6 +8,7 @@ import io.raftkv.api.cluster.RemoveRequest;
 import io.raftkv.api.node.DrainResponse;
 import io.raftkv.api.node.RaftStats;
 import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.client.AgentException;
 import io.raftkv.ctl.base.client.ClusterTag;
 import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.cluster.Cluster;
@@ -43,6 +44,8 @@ final class LiveCluster implements Cluster {
     static final Duration MEMBERSHIP_CHANGE_TIMEOUT = Duration.ofSeconds(75);
 
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
+
+    private static final int DRAIN_PROBE_FAILURES_MAX = 5;
 
     /** Allows for a TLS handshake and one request on a slow link. */
     private static final Duration CONNECT_TIMEOUT_MAX = Duration.ofSeconds(10);
@@ -103,8 +106,7 @@ final class LiveCluster implements Cluster {
 
     @Override
     public void remove(String id) {
-        membershipClient().remove(new RemoveRequest(id, null));
-        invocation.hostRecords().recordRemoved(id);
+        invocation.hostRecords().recordRemoval(id, () -> membershipClient().remove(new RemoveRequest(id, null)));
     }
 
     @Override
@@ -223,11 +225,16 @@ final class LiveCluster implements Cluster {
             Deadline deadline = Deadline.in(timeout);
             CompletableFuture<DrainResponse> response = CompletableFuture.supplyAsync(
                     () -> agent.withTimeout(timeout).drain(), task -> DaemonThreads.start("drain", task));
+            int failedProbes = 0;
             while (!response.isDone() && !deadline.isExpired()) {
                 try {
                     progress.accept(agent.withTimeout(PROBE_TIMEOUT).drainStatus());
-                } catch (CtlException ignored) {
-                    // Progress is best effort; only the drain response matters.
+                    failedProbes = 0;
+                } catch (CtlException e) {
+                    // A host that loses power does not close the connection of the drain request.
+                    if (!(e instanceof AgentException) && ++failedProbes == DRAIN_PROBE_FAILURES_MAX) {
+                        throw e;
+                    }
                 }
                 deadline.pause(timeouts().pollInterval());
             }

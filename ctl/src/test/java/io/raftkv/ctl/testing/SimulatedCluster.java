@@ -36,6 +36,7 @@ public final class SimulatedCluster implements Cluster {
     private final Map<String, SimulatedNode> machines = new LinkedHashMap<>();
     final Random random;
     private boolean isCalm;
+    private boolean bootstrapForbidden;
     private boolean outageAccepted;
     private Timeouts timeouts = new Timeouts(ENOUGH, ENOUGH, ENOUGH, ENOUGH, Duration.ZERO, false);
     private String leader = "node1";
@@ -72,6 +73,11 @@ public final class SimulatedCluster implements Cluster {
         spareMin = spare();
     }
 
+    /** Reports a violation whenever a host could bootstrap an empty cluster. */
+    public void forbidBootstrap() {
+        bootstrapForbidden = true;
+    }
+
     public void killAtCall(int call) {
         callsLeft = call;
     }
@@ -88,6 +94,9 @@ public final class SimulatedCluster implements Cluster {
             throw new Killed();
         }
         effect.run();
+        if (bootstrapForbidden && nodes().stream().anyMatch(SimulatedNode::couldBootstrap)) {
+            violations.add("a host could bootstrap an empty cluster");
+        }
         if (spare() < spareMin) {
             violations.add("only " + spare() + " may fail, " + spareMin + " at first");
             spareMin = spare();

@@ -16,6 +16,7 @@ import io.raftkv.ctl.base.host.LogQuery;
 import io.raftkv.ctl.base.host.NodeFileAccess;
 import io.raftkv.ctl.base.host.ServiceState;
 import io.raftkv.ctl.base.host.ServiceStatus;
+import io.raftkv.ctl.base.host.StartGuard;
 import io.raftkv.ctl.base.output.CtlException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,7 +45,6 @@ public final class SimulatedNode implements ManagedNode, HostService, AgentInsta
     private int boots;
 
     private String program;
-    private String version = "1.0.0";
     private final List<String> logLines = new ArrayList<>();
     private boolean startsAtBoot;
 
@@ -52,6 +52,7 @@ public final class SimulatedNode implements ManagedNode, HostService, AgentInsta
     private int stepsLeft;
     private boolean hung;
     private boolean vanished;
+    private StartGuard guard;
     private BooleanSupplier broken = () -> false;
 
     SimulatedNode(SimulatedCluster cluster, String id) {
@@ -178,7 +179,7 @@ public final class SimulatedNode implements ManagedNode, HostService, AgentInsta
                 id.equals(leader) ? "leader" : "follower",
                 voter ? "Voter" : "Nonvoter",
                 up ? draining ? "drained" : "up" : "down",
-                version,
+                "1.0.0",
                 up ? 1000L - lag : null,
                 up ? (long) lag : null,
                 1L,
@@ -271,7 +272,32 @@ public final class SimulatedNode implements ManagedNode, HostService, AgentInsta
     }
 
     @Override
+    public Optional<StartGuard> startGuard() {
+        cluster.call(() -> {});
+        return Optional.ofNullable(guard);
+    }
+
+    @Override
+    public void setStartGuard(StartGuard next) {
+        cluster.call(() -> guard = next);
+    }
+
+    @Override
+    public void liftStartGuard() {
+        cluster.call(() -> guard = null);
+    }
+
+    /** Returns whether starting the service now could bootstrap an empty cluster. */
+    boolean couldBootstrap() {
+        boolean empty = data.content == SimulatedData.Content.NONE || data.content == SimulatedData.Content.PROVIDED;
+        return program != null && guard == null && empty && !data.marked;
+    }
+
+    @Override
     public void start(Duration timeout) {
+        if (guard != null) {
+            throw guard.refusal(id);
+        }
         cluster.call(() -> {
             if (state == ServiceState.STOPPED) {
                 state = ServiceState.STARTING;
@@ -320,10 +346,6 @@ public final class SimulatedNode implements ManagedNode, HostService, AgentInsta
     @Override
     public void setStartsAtBoot(boolean starts) {
         cluster.call(() -> startsAtBoot = starts);
-    }
-
-    public void reportVersion(String version) {
-        this.version = version;
     }
 
     public void appendToLog(String line) {

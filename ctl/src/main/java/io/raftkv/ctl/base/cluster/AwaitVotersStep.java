@@ -14,25 +14,23 @@ import java.util.Optional;
 public record AwaitVotersStep(String name, Cluster cluster, List<String> ids) implements WaitStep {
     @Override
     public boolean isComplete() {
-        return unmetCondition().isEmpty();
+        return unmetCondition(cluster.status()).isEmpty();
     }
 
-    private Optional<UnmetCondition> unmetCondition() {
-        ClusterStatus status = cluster.status();
-        long healthyVoters = status.hasLeader()
-                ? ids.stream()
-                        .flatMap(id -> status.node(id).stream())
-                        .filter(NodeStatus::isAble)
-                        .count()
-                : 0;
+    private Optional<UnmetCondition> unmetCondition(ClusterStatus status) {
+        List<String> pending = ids.stream()
+                .filter(id -> !status.hasLeader()
+                        || status.node(id).filter(NodeStatus::isAble).isEmpty())
+                .toList();
         long maxLag = status.nodes().stream()
                 .mapToLong(node -> node.lag() == null ? 0 : node.lag())
                 .max()
                 .orElse(0);
-        return healthyVoters == ids.size()
+        return pending.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new UnmetCondition(
-                        "voters " + healthyVoters + " of " + ids.size(),
+                        "voters " + (ids.size() - pending.size()) + " of " + ids.size() + ", waiting for "
+                                + (status.hasLeader() ? String.join(", ", pending) : "a leader"),
                         status.hasLeader() ? -maxLag : Long.MIN_VALUE));
     }
 
@@ -45,7 +43,11 @@ public record AwaitVotersStep(String name, Cluster cluster, List<String> ids) im
         Timeouts timeouts = cluster.timeouts();
         timeouts.awaitCondition(
                 timeouts.progress(),
-                this::unmetCondition,
+                () -> {
+                    ClusterStatus status = cluster.status();
+                    ids.forEach(id -> NodeSteps.requireRunning(cluster.node(id), status));
+                    return unmetCondition(status);
+                },
                 listener::note,
                 description -> new CtlException(
                         ExitCode.TIMEOUT,

@@ -73,6 +73,15 @@ public record HostRecord(
                 .orElseGet(() -> new HostRecord(null, null, null, null, null, account, lostInEpoch, url));
     }
 
+    /** Returns a member's removal record, which still describes the member's host in case the removal is refused. */
+    static HostRecord pendingRemoval(Optional<HostRecord> previous, NodeStatus member, String account) {
+        String url = Endpoint.parse(member.http()).toString();
+        return previous.filter(old -> member.address().equals(old.address))
+                .map(old ->
+                        new HostRecord(old.address, old.host, old.port, old.service, old.dataDir, account, null, url))
+                .orElseGet(() -> removal(previous, Optional.of(url), account, null));
+    }
+
     private boolean isOn(String name) {
         return name.equals(host) || (address != null && address.startsWith(name + ":"));
     }

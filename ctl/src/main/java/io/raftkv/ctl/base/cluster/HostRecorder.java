@@ -15,10 +15,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
- * Updates the {@link HostRecord}s after a membership change. A failure causes only a warning, because the change has
- * already succeeded. Agents that are too old to store records are skipped.
+ * Updates the {@link HostRecord}s for a membership change. A failure causes only a warning, because the change does
+ * not depend on the records. Agents that are too old to store records are skipped.
  */
 public record HostRecorder(Cluster cluster, AgentClientProvider agents, OperatorIdentity operator, Output output) {
     /** Records the hosts of the entries that are members and have an SSH destination. */
@@ -35,7 +36,33 @@ public record HostRecorder(Cluster cluster, AgentClientProvider agents, Operator
         });
     }
 
-    public void recordRemoved(String id) {
+    /**
+     * Runs a removal and records it. The record is written first, because the cluster completes a removal even if this
+     * process is killed. Readers ignore the removal record of a node that is still a member.
+     */
+    public <T> T recordRemoval(String id, Supplier<T> removal) {
+        update(
+                "the cluster did not record who is removing " + id,
+                (status, records) -> status.member(id)
+                        .filter(member -> member.http() != null && status.hasWorkingLeader())
+                        .ifPresent(member -> records.list()
+                                .ifPresent(stored -> records.put(
+                                        id,
+                                        HostRecord.pendingRemoval(
+                                                Optional.ofNullable(stored.get(id))
+                                                        .map(ClusterRecord::value),
+                                                member,
+                                                account())))));
+        T result = removal.get();
+        recordRemoved(id);
+        return result;
+    }
+
+    private String account() {
+        return Objects.requireNonNullElse(operator.sudoUser(), operator.user()) + "@" + operator.host();
+    }
+
+    private void recordRemoved(String id) {
         recordRemovals(List.of(id), status -> null);
     }
 
@@ -57,7 +84,6 @@ public record HostRecorder(Cluster cluster, AgentClientProvider agents, Operator
     }
 
     private void recordRemovals(List<String> ids, Function<ClusterStatus, Long> lostInEpoch) {
-        String account = Objects.requireNonNullElse(operator.sudoUser(), operator.user()) + "@" + operator.host();
         update("the cluster did not record who removed " + String.join(", ", ids), (status, records) -> {
             Map<String, ClusterRecord<HostRecord>> stored = records.list().orElseGet(TreeMap::new);
             for (String id : ids) {
@@ -65,7 +91,7 @@ public record HostRecorder(Cluster cluster, AgentClientProvider agents, Operator
                     Optional<HostRecord> previous =
                             Optional.ofNullable(stored.get(id)).map(ClusterRecord::value);
                     Optional<String> http = status.node(id).map(NodeStatus::http);
-                    records.put(id, HostRecord.removal(previous, http, account, lostInEpoch.apply(status)));
+                    records.put(id, HostRecord.removal(previous, http, account(), lostInEpoch.apply(status)));
                 }
             }
             records.pruneRemovals();

@@ -1,12 +1,32 @@
 package io.raftkv.ctl.base.cluster;
 
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.host.ExitReason;
 import io.raftkv.ctl.base.journal.UndoResult;
+import io.raftkv.ctl.base.output.CtlException;
 import java.nio.file.Path;
 import java.util.Optional;
 
 /** Shared support for steps that several procedures use. */
 public final class NodeSteps {
     private NodeSteps() {}
+
+    /**
+     * Ends a wait for a node that was started and will not respond again without an operator.
+     *
+     * @throws CtlException if the node does not respond, and its service has stopped or its host is unreachable
+     */
+    public static void requireRunning(ManagedNode node, ClusterStatus status) {
+        if (status.node(node.id()).filter(NodeStatus::isUp).isEmpty()
+                && node.service().status().isDown()) {
+            Optional<ExitReason> reason = ExitReason.of(node.service());
+            throw new CtlException(
+                    ExitCode.FAILURE,
+                    node.id() + " was started, but has stopped again"
+                            + reason.map(why -> ": " + why.cause()).orElse(""),
+                    reason.flatMap(ExitReason::remedy).orElse("raftkvctl node logs " + node.id() + "; then resume"));
+        }
+    }
 
     /** @param kept the location of data that an agent wrote and that the undo had to move away */
     public static UndoResult undone(Optional<Path> kept) {

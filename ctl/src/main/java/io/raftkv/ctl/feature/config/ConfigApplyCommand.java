@@ -104,7 +104,7 @@ final class ConfigApplyCommand extends CtlCommand {
                     throw new CtlException(
                             ExitCode.REFUSED,
                             node.id() + " is down, so its configuration file cannot be located",
-                            "raftkvctl node start " + node.id() + ", or select the other nodes with --node");
+                            "raftkvctl doctor shows how to bring " + node.id() + " back or replace it");
                 });
     }
 

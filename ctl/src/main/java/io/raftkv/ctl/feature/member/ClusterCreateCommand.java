@@ -5,6 +5,7 @@ import io.raftkv.api.Quorum;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.AgentPackage;
+import io.raftkv.ctl.base.host.StartGuard;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.CtlCommand;
@@ -100,8 +101,8 @@ final class ClusterCreateCommand extends CtlCommand {
                             + " can read and write. Add --access secured to enable TLS and authentication, or --access"
                             + " unsecured to suppress this warning");
         }
-        List<JoiningNode> joiningNodes =
-                provisioner.joiningNodes(new ProvisioningRequest(name, nodes, agent, secured, tlsNames, Map.of()));
+        List<JoiningNode> joiningNodes = provisioner.joiningNodes(
+                new ProvisioningRequest(name, nodes, agent, secured, tlsNames, Map.of()), StartGuard.Purpose.CREATE);
         MemberChangeParameters requested = new MemberChangeParameters(
                 name,
                 null,

@@ -10,6 +10,7 @@ import io.raftkv.ctl.base.host.AgentInstaller;
 import io.raftkv.ctl.base.host.Host;
 import io.raftkv.ctl.base.host.HostException;
 import io.raftkv.ctl.base.host.HostProblem;
+import io.raftkv.ctl.base.host.StartGuard;
 import io.raftkv.ctl.base.journal.Procedure;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.ProgressBar;
@@ -24,7 +25,9 @@ import io.raftkv.ctl.service.credentials.DesiredTlsSettings;
 import io.raftkv.ctl.service.credentials.JwtSecretProvisioner;
 import io.raftkv.ctl.service.credentials.NodeCertificateProvisioner;
 import io.raftkv.ctl.service.credentials.SecurityMode;
+import io.raftkv.datadir.FileView;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +50,7 @@ public record HostClusterProvisioner(Invocation invocation) implements ClusterPr
                 .valueToTree(new MemberChangeParameters(
                         request.context(),
                         null,
-                        joiningNodes(request),
+                        joiningNodes(request, StartGuard.Purpose.RECOVERY),
                         List.of(),
                         List.of(),
                         request.secure() ? new SecureBootstrapOptions(request.tlsNames()) : null));
@@ -60,7 +63,9 @@ public record HostClusterProvisioner(Invocation invocation) implements ClusterPr
                 change, operation, invocation.cluster(), node -> new HostNodeProvisioner(invocation, operation, node));
         SecureBootstrapSteps secure = new SecureBootstrapSteps(invocation, change, operation);
         return new ProvisioningSteps(
-                change.arrivals().stream().map(members::installDisabled).toList(),
+                change.arrivals().stream()
+                        .map(node -> members.install(node, StartGuard.Purpose.RECOVERY))
+                        .toList(),
                 change.closed() == null ? List.of() : secure.credentialSteps(),
                 change.arrivals().stream().map(members::configure).toList(),
                 secure.loginStep());
@@ -130,13 +135,13 @@ public record HostClusterProvisioner(Invocation invocation) implements ClusterPr
     }
 
     /** Checks the hosts and copies the package to them. The first node is the bootstrap node. */
-    List<JoiningNode> joiningNodes(ProvisioningRequest request) throws IOException {
+    List<JoiningNode> joiningNodes(ProvisioningRequest request, StartGuard.Purpose purpose) throws IOException {
         List<NodeEntry> nodes = request.nodes();
         List<JoiningNode> joiningNodes = new ArrayList<>();
         try (ProgressBar progress = invocation.output().waiting("checking the hosts")) {
             for (NodeEntry node : nodes) {
                 progress.note(node.id());
-                checkHost(node, request);
+                checkHost(node, request, purpose);
             }
             if (request.secure()) {
                 JwtSecretProvisioner.distributionStep(invocation.hosts(), nodes).requireReady();
@@ -149,7 +154,8 @@ public record HostClusterProvisioner(Invocation invocation) implements ClusterPr
         return joiningNodes;
     }
 
-    private void checkHost(NodeEntry entry, ProvisioningRequest request) throws IOException {
+    private void checkHost(NodeEntry entry, ProvisioningRequest request, StartGuard.Purpose purpose)
+            throws IOException {
         List<NodeEntry> nodes = request.nodes();
         Host host = invocation.hosts().host(entry);
         ManagedNode node = invocation.cluster().node(entry);
@@ -169,12 +175,31 @@ public record HostClusterProvisioner(Invocation invocation) implements ClusterPr
                         .toList());
         survey.requireClockInSync(invocation.hosts().host(nodes.get(0)));
         survey.requireDiskSpace(node.files().view().usableBytes(entry.dataDirectory()), 0, RESERVE_BYTES);
-        if (MemberChangePlanner.hasData(node)) {
+        if (MemberChangePlanner.hasData(node)
+                && !hasOnlyJoinMarker(node)
+                && !(purpose == StartGuard.Purpose.RECOVERY && hasUnusedRecoveryData(node))) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     entry.id() + ": " + entry.dataDirectory() + " already contains data",
                     "if the data is not needed, rename the directory on the host, then run this command again");
         }
+    }
+
+    /** Returns whether an abandoned attempt prepared the data directory for a node that never joined. */
+    private static boolean hasOnlyJoinMarker(ManagedNode node) throws IOException {
+        FileView files = node.files().view();
+        Path data = node.dataDirectory();
+        return files.exists(data.resolve(HostNodeProvisioner.JOINING))
+                && !files.hasContents(data, Set.of(HostNodeProvisioner.JOINING, "LOCK", "set-aside", "lost+found"));
+    }
+
+    /** Returns whether an abandoned recovery left data that no agent has opened. The next recovery sets it aside. */
+    private static boolean hasUnusedRecoveryData(ManagedNode node) throws IOException {
+        return node.service()
+                        .startGuard()
+                        .filter(guard -> guard.purpose() == StartGuard.Purpose.RECOVERY)
+                        .isPresent()
+                && !node.hasMemberData();
     }
 
     private static String raftAddress(NodeEntry node, ProvisioningRequest request) {

@@ -28,7 +28,7 @@ final class HostNodeProvisioner implements NodeProvisioner {
     private static final String SECRETS = "/etc/raftkv/raftkv.env";
     private static final String PACKAGED = "/usr/lib/raftkv-agent/etc/config.yaml";
     /** See {@code agent/docs/data-directory.md}. */
-    private static final String JOINING = "joining";
+    static final String JOINING = "joining";
 
     private static final Pattern HEADER = Pattern.compile("\\A# Written for \\S+ by raftkvctl, operation \\S+\n");
 

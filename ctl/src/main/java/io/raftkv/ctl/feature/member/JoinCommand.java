@@ -127,7 +127,9 @@ public class JoinCommand extends CtlCommand {
                 .planJoin(
                         machine.entry(id, address, http), address, nonvoter, machine.agentPackage(), Optional.empty());
         List<String> remarks = new ArrayList<>();
-        remarks.add(describeResultingVoters(status));
+        if (status.member(id).filter(NodeStatus::isVoter).isEmpty()) {
+            remarks.add(describeResultingVoters(status));
+        }
         if (joiningNode.hasOldData()) {
             remarks.add("the node's existing data is kept in " + joiningNode.aside());
         }
@@ -164,11 +166,11 @@ public class JoinCommand extends CtlCommand {
                 InterruptHook ignored = InterruptHook.withMessage(
                         invocation.output(),
                         () -> "interrupted: " + id + " was added, and joins automatically once it is running")) {
-            awaitStart(invocation, cluster);
+            warnIfUnreachable(invocation, cluster);
             cluster.timeouts()
                     .awaitCondition(
                             timeout,
-                            () -> unmetCondition(cluster.status()),
+                            () -> unmetCondition(awaitRunning(invocation, cluster)),
                             progress::note,
                             description -> new CtlException(
                                     ExitCode.TIMEOUT,
@@ -179,13 +181,17 @@ public class JoinCommand extends CtlCommand {
         }
     }
 
-    private void awaitStart(Invocation invocation, Cluster cluster) {
-        Duration timeout = invocation.explicitTimeout().orElse(START_TIMEOUT);
+    private void warnIfUnreachable(Invocation invocation, Cluster cluster) {
         if (!isRunning(cluster.status())) {
             invocation.warn(id + " was added but is unreachable; if it is not running yet, start it now so that it"
                     + " can join");
         }
-        cluster.timeouts()
+    }
+
+    /** Waits for a node that has not started yet, or that has failed while it was catching up. */
+    private ClusterStatus awaitRunning(Invocation invocation, Cluster cluster) {
+        Duration timeout = invocation.explicitTimeout().orElse(START_TIMEOUT);
+        return cluster.timeouts()
                 .poll(
                         timeout,
                         () -> Optional.of(cluster.status()).filter(this::isRunning),
@@ -193,7 +199,8 @@ public class JoinCommand extends CtlCommand {
                                 ExitCode.TIMEOUT,
                                 id + " was added but did not respond within " + HumanDuration.format(timeout),
                                 "if the node is not running, start it and it joins automatically. To"
-                                        + " add a node before starting it, use --no-wait"));
+                                        + " add a node before starting it, use --no-wait. If its host is lost: raftkvctl remove "
+                                        + id));
     }
 
     private boolean isRunning(ClusterStatus status) {

@@ -4,7 +4,8 @@ package io.raftkv.ctl.feature.member;
  * A node that joins the cluster in a membership change.
  *
  * @param address the advertised Raft address
- * @param instance the new data directory's instance ID, or {@code null} for the bootstrap node
+ * @param instance the new data directory's instance ID, or {@code null} for the bootstrap node and for a node that
+ *     an abandoned operation has already added
  * @param aside the directory to move existing data to, or {@code null} if there is no data
  * @param ran whether the service was running before the change
  * @param comesBack whether a member with this ID exists and must be removed first

@@ -168,6 +168,20 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
         }
     }
 
+    @Override
+    public Optional<String> remedyWithout(Operation operation, List<String> lost) {
+        if (lost.isEmpty() || this instanceof ClusterLifecycleOperation) {
+            return OperationKind.super.remedyWithout(operation, lost);
+        }
+        try {
+            MemberChangeParameters change = operation.parameters(MemberChangeParameters.class);
+            return new LostNodeRemedy(operation, change, MemberChangePlanner.statusAfterElection(invocation))
+                    .without(lost);
+        } catch (RuntimeException malformedRecord) {
+            return OperationKind.super.remedyWithout(operation, lost);
+        }
+    }
+
     private static boolean isRemoved(MemberRemovalStep removal) {
         try {
             return removal.isRemoved();

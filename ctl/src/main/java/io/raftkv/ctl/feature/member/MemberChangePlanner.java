@@ -7,6 +7,7 @@ import io.raftkv.config.ConfigFile;
 import io.raftkv.config.EffectiveSetting;
 import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.client.Endpoint;
+import io.raftkv.ctl.base.cluster.AgentVersions;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ContextDrift;
 import io.raftkv.ctl.base.cluster.ManagedNode;
@@ -24,15 +25,19 @@ import io.raftkv.ctl.base.host.RemoteFile;
 import io.raftkv.ctl.base.host.ServiceState;
 import io.raftkv.ctl.base.host.ServiceStatus;
 import io.raftkv.ctl.base.host.SshAdvice;
+import io.raftkv.ctl.base.journal.StepPhase;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
+import io.raftkv.ctl.cli.OperationCatalog;
 import io.raftkv.ctl.service.config.ConfigEdit;
 import io.raftkv.ctl.service.config.EtcdSettings;
+import io.raftkv.ctl.service.config.JoinAddressEditor;
 import io.raftkv.ctl.service.config.NodeStartupConfig;
 import io.raftkv.ctl.service.credentials.JoiningNodeCertificateIssuer;
 import io.raftkv.datadir.DataLocation;
+import io.raftkv.datadir.FileView;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -144,7 +149,10 @@ final class MemberChangePlanner {
     JoiningNode planJoin(
             NodeEntry entry, String address, boolean nonvoter, Optional<AgentPackage> agent, Optional<String> replaced)
             throws IOException {
-        rejectExistingMember(entry.id());
+        Optional<NodeStatus> existing = status.member(entry.id());
+        if (existing.isPresent()) {
+            return planCompletion(existing.get(), entry, address, nonvoter, replaced);
+        }
         List<NodeStatus> peers = peers(replaced);
         TemplateNode template = template(peers);
         NodeEntry complete = complete(entry, template);
@@ -251,15 +259,84 @@ final class MemberChangePlanner {
         }
     }
 
-    private void rejectExistingMember(String id) {
-        status.member(id).ifPresent(node -> {
+    /**
+     * Plans the remaining steps for a node that an abandoned join or replacement has already added.
+     *
+     * @throws CtlException if the ID belongs to an established member
+     */
+    private JoiningNode planCompletion(
+            NodeStatus member, NodeEntry entry, String address, boolean nonvoter, Optional<String> replaced)
+            throws IOException {
+        String id = member.id();
+        String message = id + " is already a member, at " + member.address();
+        if (!address.equals(member.address())) {
+            throw new CtlException(ExitCode.REFUSED, message, "choose another ID");
+        }
+        if (member.isVoter() && !member.replicates()) {
+            throw new CtlException(ExitCode.REFUSED, message + ", but is not working", "raftkvctl doctor");
+        }
+        // A mistyped ID must not shrink the cluster. A surplus voter can leave without reducing fault tolerance.
+        boolean unfinished = member.isVoter()
+                ? !nonvoter && (replaced.isEmpty() || status.voters() % 2 == 0)
+                : nonvoter == staysNonvoter(member);
+        if (!unfinished) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    id + " is already a member, at " + node.address(),
-                    "choose another ID; to rebuild this node on the same host: raftkvctl replace " + id);
-        });
+                    message,
+                    replaced.map(old -> "if it has already taken over from " + old + ": raftkvctl remove " + old
+                                            + "; otherwise, ")
+                                    .orElse("")
+                            + "choose another ID");
+        }
+        Optional<NodeEntry> known = invocation.context().node(id);
+        NodeEntry complete = known.isPresent() ? known.get() : complete(entry, template(peers(replaced)));
+        ManagedNode node = invocation.cluster().node(complete);
+        if (!node.hasMemberData()
+                && !node.files().view().exists(node.dataDirectory().resolve(HostNodeProvisioner.JOINING))) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    message + ", but has no data in " + node.dataDirectory(),
+                    member.isUp()
+                            ? ContextDrift.remedy(status.name())
+                            : "raftkvctl remove " + id + ", then run this command again");
+        }
+        invocation.info(id + " is already a member, so only the remaining steps are needed");
+        return new JoiningNode(MemberLocation.of(complete), address, null, null, false, nonvoter, false, 0, null);
     }
 
+    /**
+     * Returns whether a member is meant to be a nonvoter. The leader does not report a pending promotion for a node that
+     * is down, so the operation that added the node decides.
+     */
+    boolean staysNonvoter(NodeStatus member) {
+        if (member.isVoter() || member.isChanging()) {
+            return false;
+        }
+        String asVoter = MemberChangeSteps.catchUpStepName(member.id(), false);
+        String asNonvoter = MemberChangeSteps.catchUpStepName(member.id(), true);
+        return member.replicates()
+                || new OperationCatalog(invocation)
+                        .list().stream()
+                                .flatMap(known -> known.operation().steps().stream())
+                                .filter(step -> step.name().equals(asVoter)
+                                        || step.name().equals(asNonvoter))
+                                .findFirst()
+                                .filter(step -> step.name().equals(asVoter) && step.progress() != StepPhase.DONE)
+                                .isEmpty();
+    }
+
+    /** Returns the URLs through which a node joins, with the working members first. */
+    static List<String> joinUrls(ClusterStatus status, String id, Optional<String> replaced) {
+        List<NodeStatus> others = status.members().stream()
+                .filter(node -> !node.id().equals(id) && node.http() != null)
+                .toList();
+        return preferRemaining(others, replaced).stream()
+                .sorted(Comparator.comparing(node -> !node.replicates()))
+                .map(NodeStatus::http)
+                .toList();
+    }
+
+    /** Prefers the oldest version during an unfinished upgrade, so that the upgrade can be repeated or rolled back. */
     private TemplateNode template(List<NodeStatus> peers) throws IOException {
         Context context = invocation.context();
         if (status.nodes().stream().noneMatch(NodeStatus::isUp)) {
@@ -271,6 +348,7 @@ final class MemberChangePlanner {
                         context.node(node.id()).isPresent() && !status.drift().hasMoved(node.id()))
                 .sorted(Comparator.comparing(
                                 (NodeStatus node) -> !node.problems().isEmpty())
+                        .thenComparing(NodeStatus::version, AgentVersions.OLDEST_FIRST)
                         .thenComparing(node -> node.id().equals(status.leader())))
                 .toList();
         if (candidates.isEmpty()) {
@@ -328,12 +406,7 @@ final class MemberChangePlanner {
 
     /** Returns the node-specific configuration edits. */
     private List<ConfigEdit> edits(NodeEntry entry, String address, TemplateNode template, Optional<String> replaced) {
-        String members = String.join(
-                ",",
-                preferRemaining(status.members(), replaced).stream()
-                        .sorted(Comparator.comparing(node -> !node.replicates()))
-                        .map(NodeStatus::http)
-                        .toList());
+        String members = String.join(",", joinUrls(status, entry.id(), replaced));
         String httpAddress = listenAddress(template.value("server.http_addr"), authority(entry.http()));
         List<ConfigEdit> edits = new ArrayList<>(List.of(
                 new ConfigEdit("raft.node_id", entry.id()),
@@ -389,7 +462,7 @@ final class MemberChangePlanner {
                 mark, version, before.orElse(null), template.entry().id(), template.file(), edits);
     }
 
-    /** Returns the package's version, which must match the cluster's because all members share one log. */
+    /** Returns the package's version, which must match a member's because all members share one log. */
     private String version(AgentInstaller agentInstallation, String mark, TemplateNode template) {
         String cluster = template.node().version();
         AgentBinaryReport report;
@@ -402,7 +475,7 @@ final class MemberChangePlanner {
             return cluster; // Java is missing and will be installed with the package
         }
         String version = report.program().version();
-        if (!version.equals(cluster)) {
+        if (status.members().stream().noneMatch(member -> version.equals(member.version()))) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "the package contains raftkv-agent " + version + ", but "
@@ -443,10 +516,17 @@ final class MemberChangePlanner {
         member.ifPresent(each -> requireQuorum(status, each));
         member.ifPresent(this::requireQuorumWhileStopped);
         ManagedNode node = invocation.cluster().node(entry);
-        boolean ran = requireUsableHost(entry, node).state() == ServiceState.RUNNING;
+        Optional<ServiceStatus> service = requireUsableHost(entry, node);
+        if (service.isEmpty()) {
+            return planReinstallation(entry);
+        }
+        boolean ran = service.get().state() == ServiceState.RUNNING;
         NodeStartupConfig next =
                 NodeStartupConfig.of(invocation.client(), invocation.hosts(), invocation.output(), entry);
-        requireJoinAddress(next, id);
+        if (isUnconfigured(node, next)) {
+            return planReinstallation(entry);
+        }
+        requireCanRejoin(node, next);
         long bytes = usedBytes(node);
         String aside = setAsidePath(node).orElse(null);
         return new JoiningNode(
@@ -455,7 +535,7 @@ final class MemberChangePlanner {
                 UUID.randomUUID().toString(),
                 aside,
                 ran,
-                member.filter(each -> !each.isVoter() && !each.isChanging()).isPresent(),
+                member.filter(this::staysNonvoter).isPresent(),
                 true,
                 bytes,
                 null,
@@ -465,9 +545,9 @@ final class MemberChangePlanner {
     /**
      * Rejects a rebuild that would remove the node and then fail because of its host.
      *
-     * @return the status of the node's service
+     * @return the status of the node's service, or empty if no agent is installed
      */
-    private ServiceStatus requireUsableHost(NodeEntry entry, ManagedNode node) {
+    private Optional<ServiceStatus> requireUsableHost(NodeEntry entry, ManagedNode node) {
         String id = entry.id();
         String newHost = "; or, to use a new host: raftkvctl "
                 + (status.member(id).isPresent() ? "replace " + id + " NEW_ID HOST" : "join NEW_ID HOST --install");
@@ -485,12 +565,18 @@ final class MemberChangePlanner {
         }
         try {
             ServiceStatus service = node.service().status();
-            if (reports(id, HealthProblem.NO_LEADER) && status.hasLeader()) {
+            if (status.hasLeader()
+                    && status.node(id).filter(NodeStatus::replicates).isEmpty()) {
                 new HostPreflightChecks(invocation.hosts().host(entry))
                         .requireConnectivityTo(addresses(peers(Optional.of(id))));
             }
-            return service;
+            return Optional.of(service);
         } catch (HostException e) {
+            if (e.problem() == HostProblem.SERVICE_UNKNOWN
+                    && !isUp(id)
+                    && node.software().installed().isEmpty()) {
+                return Optional.empty();
+            }
             throw isUnresponsive(e)
                     ? new HostException(e.problem(), e.getMessage(), e.remedy().orElse("check the host") + newHost)
                     : e;
@@ -518,22 +604,67 @@ final class MemberChangePlanner {
         return e.problem() == HostProblem.HOST_UNREACHABLE || e.problem() == HostProblem.HOST_TIMEOUT;
     }
 
-    /** Checks that the node has a join address, which a bootstrap node's configuration may lack. */
-    private void requireJoinAddress(NodeStartupConfig next, String id) {
-        boolean noJoinAddress =
-                next.next().value("raft.join_addr").filter(String::isBlank).isPresent();
-        if (noJoinAddress) {
-            String others = String.join(
-                    "\", \"",
-                    status.nodes().stream()
-                            .filter(each -> each.isMember() && !each.id().equals(id))
-                            .map(NodeStatus::http)
-                            .toList());
+    private boolean isUp(String id) {
+        return status.node(id).filter(NodeStatus::isUp).isPresent();
+    }
+
+    /** Returns whether the host has only the packaged configuration, with which the agent runs standalone. */
+    private static boolean isUnconfigured(ManagedNode node, NodeStartupConfig next) {
+        return next.isTrue("raft.enabled").equals(Optional.of(false))
+                && node.software()
+                        .settings(next.file()) // includes the service's environment
+                        .flatMap(settings -> settings.value("raft.enabled"))
+                        .equals(Optional.of("false"));
+    }
+
+    /** Sets up a reinstalled or half-installed host like a new host. */
+    private JoiningNode planReinstallation(NodeEntry entry) throws IOException {
+        String id = entry.id();
+        if (status.member(id).isPresent()) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    "the configuration of " + id + " lists no other member to join through",
-                    "on " + id + ", edit " + next.file() + " to set raft.join_addr: [\"" + others
-                            + "\"], then run this command again");
+                    id + " cannot be rebuilt, because its host has no agent that is configured for this cluster",
+                    "raftkvctl remove " + id + "; then: raftkvctl replace " + id);
+        }
+        String address = NewHostOptions.raftAddress(Endpoint.parse(entry.http()).host());
+        return planJoin(entry, address, false, Optional.empty(), Optional.empty());
+    }
+
+    /** Checks, before the irreversible removal, that the node will start, find the cluster and have space for its data. */
+    private void requireCanRejoin(ManagedNode node, NodeStartupConfig next) throws IOException {
+        String id = node.id();
+        new JoinAddressEditor(invocation.hosts(), next.node())
+                .requireCanJoin(
+                        next,
+                        peers(Optional.of(id)).stream().map(NodeStatus::http).toList());
+        configurationProblems(node, next).stream().findFirst().ifPresent(problem -> {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    id + " would not start with its configuration: " + problem,
+                    "correct " + next.file() + " on its host, then: raftkvctl doctor");
+        });
+        // The old data is kept, and the new copy needs at least as much space as the old state.
+        FileView files = node.files().view();
+        Path state = node.dataDirectory().resolve("state");
+        new HostPreflightChecks(invocation.hosts().host(next.node()))
+                .requireDiskSpace(
+                        files.usableBytes(node.dataDirectory()),
+                        files.exists(state) ? files.usedBytes(state) : 0,
+                        status.node(id).map(NodeStatus::diskReserveBytes).orElse(0L));
+    }
+
+    private List<String> configurationProblems(ManagedNode node, NodeStartupConfig next) {
+        try {
+            boolean readable = new RemoteFile(invocation.hosts().host(next.node()), next.file())
+                    .bytesIfExists()
+                    .isPresent();
+            return readable ? node.software().validate(next.file()) : List.of();
+        } catch (HostException e) {
+            if (isUnresponsive(e)) {
+                throw e;
+            }
+            invocation.warn(node.id() + "'s agent did not validate its configuration: " + e.getMessage());
+            return List.of();
         }
     }
 

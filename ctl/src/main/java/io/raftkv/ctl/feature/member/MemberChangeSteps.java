@@ -8,11 +8,15 @@ import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.cluster.NodeSteps;
+import io.raftkv.ctl.base.cluster.QuorumWatch;
 import io.raftkv.ctl.base.cluster.SetAsideStep;
 import io.raftkv.ctl.base.cluster.Timeouts;
 import io.raftkv.ctl.base.cluster.UnmetCondition;
+import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.HostService;
 import io.raftkv.ctl.base.host.ServiceStatus;
+import io.raftkv.ctl.base.host.StartGuard;
+import io.raftkv.ctl.base.host.StartGuard.Purpose;
 import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.journal.UndoResult;
@@ -28,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Builds the steps of a membership change from its parameters alone. New nodes become voters before any node leaves, so
@@ -68,13 +73,17 @@ record MemberChangeSteps(
             boolean bootstrap = joiningNode.instance() == null;
             ManagedNode node = cluster.node(joiningNode.place().entry());
             DataLocation location = location(node, joiningNode.aside());
-            steps.add(install(node, joiningNode.outfit()));
+            steps.add(install(joiningNode, Purpose.CREATE));
             (credentials.isEmpty() ? steps : later).add(configure(joiningNode));
             starts.add(new StartStep(
                             "start " + id + (bootstrap ? ": it founds the cluster" : ": it joins"),
                             cluster,
                             node,
-                            location)
+                            location,
+                            Purpose.CREATE,
+                            () -> change.joiningEntries().stream()
+                                    .map(NodeEntry::http)
+                                    .toList())
                     .describedAs("start " + id
                             + (bootstrap ? " and bootstrap the cluster" : " and join it to the cluster")));
         }
@@ -97,38 +106,15 @@ record MemberChangeSteps(
                 .describedAs(node.id() + ": write the configuration");
     }
 
-    /** Returns an installation step that also disables the service of a preinstalled package. */
-    Step installDisabled(JoiningNode joiningNode) {
-        ManagedNode node = cluster.node(joiningNode.place().entry());
-        return new DisabledInstallStep(install(node, joiningNode.outfit()), node.service(), setups.apply(joiningNode));
-    }
-
-    /** Installs the agent and ensures that a reboot cannot start it, which would bootstrap an empty cluster. */
-    private record DisabledInstallStep(Step install, HostService service, NodeProvisioner setup) implements Step {
-        @Override
-        public String name() {
-            return install.name();
-        }
-
-        @Override
-        public String description() {
-            return install.description();
-        }
-
-        @Override
-        public boolean isComplete() throws IOException {
-            return install.isComplete() && (setup.isConfigured() || !service.startsAtBoot());
-        }
-
-        @Override
-        public void execute(ProgressListener listener) throws IOException {
-            install.execute(listener);
-        }
-
-        @Override
-        public UndoResult undo(ProgressListener listener) throws IOException {
-            return install.undo(listener);
-        }
+    /** Returns the step that installs the agent. The step that starts the node must lift the start guard. */
+    Step install(JoiningNode joiningNode, Purpose purpose) {
+        return new InstallStep(
+                joiningNode.id() + ": install raftkv-agent "
+                        + joiningNode.outfit().version(),
+                cluster.node(joiningNode.place().entry()),
+                joiningNode.outfit(),
+                setups.apply(joiningNode),
+                new StartGuard(purpose, operation));
     }
 
     /** Returns the steps that destroy a cluster. No data is moved until all nodes have stopped. */
@@ -146,7 +132,7 @@ record MemberChangeSteps(
         DataLocation location = location(node, joiningNode.aside());
         NodeProvisioner setup = setups.apply(joiningNode);
         if (installation != null) {
-            steps.add(install(node, installation));
+            steps.add(install(joiningNode, Purpose.JOIN));
         }
         if (joiningNode.aside() != null) {
             steps.add(new SetAsideStep(
@@ -158,6 +144,7 @@ record MemberChangeSteps(
                             node,
                             location,
                             joiningNode.ran())
+                    .guardedFor(Purpose.JOIN)
                     .describedAs(id
                             + (joiningNode.hasOldData()
                                     ? ": stop the service and move the old data to " + joiningNode.aside()
@@ -187,10 +174,14 @@ record MemberChangeSteps(
                 joiningNode.nonvoter() ? Boolean.TRUE : null,
                 null);
         String stepName = "let " + id + " (" + joiningNode.address() + ") in without a vote, and start it";
-        steps.add(new AddNonvoterStep(stepName, cluster, request, new StartStep(stepName, cluster, node, location))
+        steps.add(new AddNonvoterStep(
+                        stepName,
+                        cluster,
+                        request,
+                        new StartStep(stepName, cluster, node, location, Purpose.JOIN, () -> joinUrls(id)))
                 .describedAs("add " + id + " (" + joiningNode.address() + ") as a nonvoter and start it"));
         steps.add(new CatchUpStep(
-                        "let " + id + " receive the data" + (joiningNode.nonvoter() ? "" : ", and give it a vote"),
+                        catchUpStepName(id, joiningNode.nonvoter()),
                         cluster,
                         node,
                         joiningNode.nonvoter(),
@@ -215,9 +206,13 @@ record MemberChangeSteps(
         }
     }
 
-    private static Step install(ManagedNode node, AgentInstallSpec installation) {
-        String name = node.id() + ": install raftkv-agent " + installation.version();
-        return new InstallStep(name, node, installation.mark(), installation.before());
+    static String catchUpStepName(String id, boolean nonvoter) {
+        return "let " + id + " receive the data" + (nonvoter ? "" : ", and give it a vote");
+    }
+
+    private List<String> joinUrls(String id) {
+        return MemberChangePlanner.joinUrls(
+                statusWithLeader(cluster), id, change.leavingIds().stream().findFirst());
     }
 
     private Step disableService(LeavingNode leavingNode) {
@@ -235,6 +230,7 @@ record MemberChangeSteps(
                         ? new DeleteStep(node.id() + ": delete its data", cluster, node, location)
                         : new SetAsideStep(
                                         node.id() + ": set its data aside as " + aside, cluster, node, location, false)
+                                .guardedFor(Purpose.JOIN)
                                 .describedAs(node.id() + ": move the data to " + aside));
     }
 
@@ -242,25 +238,22 @@ record MemberChangeSteps(
         return new DataLocation(node.dataDirectory(), Optional.ofNullable(aside).map(Path::of), operation);
     }
 
-    /** Returns whether an agent has joined the cluster with this node's data directory. */
-    private static boolean hasJoined(ManagedNode node) throws IOException {
-        return node.files().view().exists(node.dataDirectory().resolve("raft"));
-    }
-
-    /**
-     * Installs the agent on a new host.
-     *
-     * @param before the identifier of the previously installed binary, or {@code null} if none
-     */
-    record InstallStep(String name, ManagedNode node, String mark, String before) implements Step {
+    /** Installs the agent on a new host, which must not start it yet, even if the package was already installed. */
+    record InstallStep(
+            String name, ManagedNode node, AgentInstallSpec installation, NodeProvisioner setup, StartGuard guard)
+            implements Step {
         @Override
         public boolean isComplete() {
-            return node.software().isInstalled(mark);
+            return node.software().isInstalled(installation.mark())
+                    && (setup.isConfigured()
+                            || (node.service().startGuard().equals(Optional.of(guard))
+                                    && !node.service().startsAtBoot()));
         }
 
         @Override
         public void execute(ProgressListener listener) {
-            install(mark);
+            node.service().setStartGuard(guard);
+            install(installation.mark());
         }
 
         /**
@@ -273,14 +266,16 @@ record MemberChangeSteps(
         }
 
         @Override
-        public UndoResult undo(ProgressListener listener) {
-            if (before == null) {
+        public UndoResult undo(ProgressListener listener) throws IOException {
+            if (installation.before() == null) {
                 node.software().remove();
                 node.software().prune();
             } else {
-                install(before);
+                install(installation.before());
             }
-            return UndoResult.UNDONE;
+            return node.liftStartGuardIfDataIsBack()
+                    ? UndoResult.UNDONE
+                    : UndoResult.undone("the start guard stays until a create, join or restore uses this host");
         }
     }
 
@@ -292,7 +287,7 @@ record MemberChangeSteps(
     }
 
     private static boolean isReadyToJoin(ManagedNode node, NodeProvisioner setup) throws IOException {
-        return hasJoined(node) || setup.hasJoinMarker();
+        return node.hasMemberData() || setup.hasJoinMarker();
     }
 
     /**
@@ -311,6 +306,8 @@ record MemberChangeSteps(
         public void execute(ProgressListener listener) throws IOException {
             if (joins) {
                 makeReadyToJoin(node, location, setup);
+            } else {
+                setup.deleteJoinMarker(); // an abandoned attempt may have chosen another bootstrap node
             }
             setup.configure();
         }
@@ -318,7 +315,7 @@ record MemberChangeSteps(
         @Override
         public UndoResult undo(ProgressListener listener) throws IOException {
             setup.rollBackConfiguration();
-            if (joins && !hasJoined(node)) {
+            if (joins && !node.hasMemberData()) {
                 setup.deleteJoinMarker();
             }
             return UndoResult.UNDONE;
@@ -388,6 +385,7 @@ record MemberChangeSteps(
         /** Stops the service first, because a reboot or an operator may have restarted it. */
         @Override
         public void execute(ProgressListener listener) throws IOException {
+            node.service().setStartGuard(new StartGuard(Purpose.JOIN, location.operation()));
             node.service().stop(cluster.timeouts().stop());
             if (isMember(cluster, node.id())) {
                 MemberChangeRetry.run(cluster, () -> cluster.remove(node.id()));
@@ -396,15 +394,23 @@ record MemberChangeSteps(
         }
     }
 
-    /** @throws CtlException if there is no leader to report the members */
     private static boolean isMember(Cluster cluster, String id) {
+        return statusWithLeader(cluster).member(id).isPresent();
+    }
+
+    /** @throws CtlException if there is no leader to report the members */
+    private static ClusterStatus statusWithLeader(Cluster cluster) {
         Timeouts timeouts = cluster.timeouts();
-        ClusterStatus status = timeouts.poll(
+        QuorumWatch watch = new QuorumWatch(cluster);
+        return timeouts.poll(
                 timeouts.agreement(),
-                () -> Optional.of(cluster.status()).filter(ClusterStatus::hasLeader),
+                () -> {
+                    ClusterStatus status = cluster.status();
+                    watch.requireLeaderPossible(status);
+                    return Optional.of(status).filter(ClusterStatus::hasLeader);
+                },
                 () -> new CtlException(
-                        ExitCode.NO_LEADER, "cannot list the members because there is no leader", "raftkvctl status"));
-        return status.member(id).isPresent();
+                        ExitCode.NO_LEADER, "cannot list the members because there is no leader", "raftkvctl doctor"));
     }
 
     /** Adds a node as a nonvoter and starts it. */
@@ -429,19 +435,35 @@ record MemberChangeSteps(
         }
     }
 
-    /** Starts a node with a new data directory and waits until it has joined. */
-    record StartStep(String name, Cluster cluster, ManagedNode node, DataLocation location) implements Step {
+    /**
+     * Starts a node with a new data directory and waits until it has joined.
+     *
+     * @param purpose the purpose of the start guard that a rollback sets again
+     * @param members supplies the URLs to join through
+     */
+    record StartStep(
+            String name,
+            Cluster cluster,
+            ManagedNode node,
+            DataLocation location,
+            Purpose purpose,
+            Supplier<List<String>> members)
+            implements Step {
         @Override
         public boolean isComplete() throws IOException {
-            return hasJoined(node) && !node.service().status().isDown();
+            return node.hasMemberData()
+                    && !node.service().status().isDown()
+                    && node.service().startGuard().isEmpty();
         }
 
         @Override
         public void execute(ProgressListener listener) throws IOException {
             HostService service = node.service();
             Timeouts timeouts = cluster.timeouts();
+            List<String> urls = node.hasMemberData() ? List.of() : members.get();
+            service.liftStartGuard();
             service.setStartsAtBoot(true);
-            service.start(timeouts.start());
+            cluster.startAndJoin(node, urls, listener::note);
             ServiceStatus status = timeouts.poll(
                     timeouts.start(),
                     () -> {
@@ -457,7 +479,7 @@ record MemberChangeSteps(
 
         private boolean hasJoinedNow() {
             try {
-                return hasJoined(node);
+                return node.hasMemberData();
             } catch (IOException unavailable) {
                 return false;
             }
@@ -473,6 +495,7 @@ record MemberChangeSteps(
 
         @Override
         public UndoResult undo(ProgressListener listener) throws IOException {
+            node.service().setStartGuard(new StartGuard(purpose, location.operation()));
             node.service().setStartsAtBoot(false);
             node.service().stop(cluster.timeouts().stop());
             return NodeSteps.undone(node.data(location).move(DataMove.KEEP));
@@ -507,9 +530,10 @@ record MemberChangeSteps(
         public void execute(ProgressListener listener) {
             Timeouts timeouts = cluster.timeouts().extendedOnProgress();
             CatchUpRate catchUpRate = new CatchUpRate();
+            QuorumWatch watch = new QuorumWatch(cluster);
             timeouts.awaitCondition(
                     timeouts.progress(),
-                    () -> unmetCondition(listener, catchUpRate),
+                    () -> unmetCondition(listener, catchUpRate, watch),
                     description -> {},
                     description -> new CtlException(
                             ExitCode.TIMEOUT,
@@ -523,10 +547,17 @@ record MemberChangeSteps(
                             "raftkvctl node logs " + node.id() + "; then resume"));
         }
 
-        private Optional<UnmetCondition> unmetCondition(ProgressListener listener, CatchUpRate catchUpRate) {
+        private Optional<UnmetCondition> unmetCondition(
+                ProgressListener listener, CatchUpRate catchUpRate, QuorumWatch watch) {
             ClusterStatus clusterStatus = cluster.status();
             if (isCaughtUp(clusterStatus)) {
                 return Optional.empty();
+            }
+            NodeSteps.requireRunning(node, clusterStatus);
+            watch.requireLeaderPossible(clusterStatus);
+            if (!clusterStatus.hasLeader()) {
+                listener.note("there is no leader");
+                return Optional.of(new UnmetCondition(""));
             }
             Optional<Long> lag = clusterStatus
                     .node(node.id())
@@ -658,6 +689,7 @@ record MemberChangeSteps(
 
         @Override
         public void execute(ProgressListener listener) throws IOException {
+            node.service().setStartGuard(new StartGuard(Purpose.JOIN, location.operation()));
             node.service().stop(cluster.timeouts().stop());
             node.data(location).move(DataMove.DELETE);
         }

@@ -71,9 +71,13 @@ public class RemoveCommand extends CtlCommand {
         }
         RemoveResponse response = invocation.changeMembers(
                 "remove " + id,
-                leader -> MemberChangeRetry.call(
-                        invocation.cluster(), () -> leader.remove(new RemoveRequest(id, acceptDataLoss))));
-        invocation.hostRecords().recordRemoved(id);
+                leader -> invocation
+                        .hostRecords()
+                        .recordRemoval(
+                                id,
+                                () -> MemberChangeRetry.call(
+                                        invocation.cluster(),
+                                        () -> leader.remove(new RemoveRequest(id, acceptDataLoss)))));
         if (response.warning() != null) {
             invocation.warn(response.warning());
         }

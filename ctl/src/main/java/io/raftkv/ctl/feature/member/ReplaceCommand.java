@@ -127,6 +127,7 @@ public final class ReplaceCommand extends CtlCommand {
                 !joiningNode.hasOldData()
                         ? "there is no data on its disk"
                         : "its old data is kept in " + joiningNode.aside());
+        remarks.add("it joins through the current members; an outdated raft.join_addr is updated");
         return new MemberChangeParameters(status.name(), status.clusterId(), List.of(joiningNode), List.of(), remarks);
     }
 
@@ -154,7 +155,7 @@ public final class ReplaceCommand extends CtlCommand {
     private MemberChangeParameters planReplacement(
             ClusterStatus status, MemberChangePlanner planner, List<String> remarks) throws IOException {
         NodeStatus old = MemberChangePlanner.member(status, id);
-        boolean nonvoter = !old.isVoter() && !old.isChanging();
+        boolean nonvoter = planner.staysNonvoter(old);
         String address = NewHostOptions.raftAddress(host);
         NodeEntry entry = machine.entry(newId, address, http);
         JoiningNode joiningNode = planner.planJoin(entry, address, nonvoter, machine.agentPackage(), Optional.of(id));

@@ -164,7 +164,10 @@ public final class UpgradeCommand extends GroupCommand {
             },
             footer = {"raftkvctl upgrade rollback --dry-run", "raftkvctl upgrade rollback"})
     static final class UpgradeRollbackCommand extends CtlCommand {
-        @Parameters(arity = "0..*", paramLabel = "NODE", description = "Nodes to roll back (default: all members).")
+        @Parameters(
+                arity = "0..*",
+                paramLabel = "NODE",
+                description = "Nodes to roll back (default: all upgraded members).")
         private List<String> nodes = List.of();
 
         @Mixin
@@ -179,8 +182,13 @@ public final class UpgradeCommand extends GroupCommand {
             }
             ClusterStatus status = invocation.clusterProbe().collect();
             RollingUpdatePlan rolling = planRestarts(invocation, status, nodes);
-            UpgradePreflightResult upgradePreflightResult =
-                    new UpgradePreflight(invocation, status).checkPrevious(rolling.ids());
+            UpgradePreflight preflight = new UpgradePreflight(invocation, status);
+            List<String> upgraded = nodes.isEmpty() ? preflight.upgradedNodes(rolling.ids()) : rolling.ids();
+            if (!upgraded.equals(rolling.ids())) {
+                invocation.info("nodes that already run the previous version are skipped");
+                rolling = planRestarts(invocation, status, upgraded);
+            }
+            UpgradePreflightResult upgradePreflightResult = preflight.checkPrevious(rolling.ids());
             return runUpgrade(invocation, change, rolling, upgradePreflightResult, Optional.empty(), Optional.empty());
         }
 

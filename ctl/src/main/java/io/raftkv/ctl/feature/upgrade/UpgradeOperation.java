@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.api.node.VersionResponse;
+import io.raftkv.ctl.base.cluster.AgentVersions;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.AgentInstaller;
@@ -50,9 +51,17 @@ public final class UpgradeOperation implements OperationKind {
         return NAME;
     }
 
-    /** The operation's parameters, as stored in the journal. */
+    /**
+     * The operation's parameters, as stored in the journal.
+     *
+     * @param rollback true if {@code upgrade rollback} started the operation, and absent otherwise
+     */
     private record Parameters(
-            JsonNode nodes, List<BinaryReplacement> exchanges, String oneWay, Map<String, Integer> onRequest) {
+            JsonNode nodes,
+            List<BinaryReplacement> exchanges,
+            String oneWay,
+            Map<String, Integer> onRequest,
+            Boolean rollback) {
         Parameters {
             onRequest = onRequest == null ? Map.of() : Map.copyOf(onRequest); // absent in journals from version 1.1
             exchanges = List.copyOf(exchanges);
@@ -68,6 +77,11 @@ public final class UpgradeOperation implements OperationKind {
 
         boolean previousCanRead(String format, int version) {
             return version < onRequest.getOrDefault(format, Integer.MAX_VALUE);
+        }
+
+        boolean isDowngrade() {
+            return Boolean.TRUE.equals(rollback)
+                    || exchanges.stream().anyMatch(each -> AgentVersions.isOlder(each.version(), each.running()));
         }
 
         RollingUpdatePlan rolling() {
@@ -95,7 +109,8 @@ public final class UpgradeOperation implements OperationKind {
                 rolling.toJson(),
                 upgradePreflightResult.exchanges(),
                 upgradePreflightResult.oneWay().orElse(null),
-                upgradePreflightResult.onRequest());
+                upgradePreflightResult.onRequest(),
+                upgradePreflightResult.rollback() ? Boolean.TRUE : null);
         return procedure(parameters, upgradePreflightResult.exceptions());
     }
 
@@ -150,7 +165,7 @@ public final class UpgradeOperation implements OperationKind {
         if (parameters.onRequest().isEmpty()) {
             return;
         }
-        for (NodeStatus node : invocation.clusterProbe().collect().nodes()) {
+        for (NodeStatus node : invocation.clusterProbe().collect().members()) {
             if (node.isUp()) {
                 DowngradeBarrier.requireNone(
                         node.id(),
@@ -238,6 +253,15 @@ public final class UpgradeOperation implements OperationKind {
         @Override
         public void rollBack(String node) {
             software(node).install(parameters.of(node).from(), INSTALL_TIMEOUT);
+        }
+
+        /** Keeps a healthy downgrade, because undoing it would reinstall the version that the operator is leaving. */
+        @Override
+        public void onLoggedError(CtlException error) {
+            if (!parameters.isDowngrade()) {
+                throw error;
+            }
+            invocation.warn(error.getMessage());
         }
 
         /** Verifies the running version, because the service's unit may start a binary other than the installed one. */

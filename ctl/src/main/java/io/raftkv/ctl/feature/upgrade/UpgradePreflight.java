@@ -11,6 +11,7 @@ import io.raftkv.ctl.base.host.AgentBinaryReport;
 import io.raftkv.ctl.base.host.AgentInstaller;
 import io.raftkv.ctl.base.host.AgentPackage;
 import io.raftkv.ctl.base.host.HostException;
+import io.raftkv.ctl.base.host.HostProblem;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.cli.Invocation;
@@ -46,7 +47,34 @@ final class UpgradePreflight {
         return check(
                 nodes,
                 "copying " + agentPackage.name() + " to the nodes",
-                agentInstallation -> agentInstallation.stage(agentPackage, timeout));
+                agentInstallation -> agentInstallation.stage(agentPackage, timeout),
+                false);
+    }
+
+    /** Returns those of the nodes that the last upgrade changed. */
+    List<String> upgradedNodes(List<String> nodes) {
+        return InstalledBinary.toRollBack(Parallel.map(
+                nodes,
+                node -> new InstalledBinary(
+                        node,
+                        status.require(node).version(),
+                        installed(node),
+                        software(node).previous())));
+    }
+
+    private Optional<String> installed(String node) {
+        try {
+            return software(node).installed();
+        } catch (HostException e) {
+            if (e.problem() != HostProblem.HOST_UNREACHABLE
+                    || status.require(node).isUp()) {
+                throw e;
+            }
+            throw new HostException(
+                    e.problem(),
+                    e.getMessage(),
+                    "bring the host back; if it is permanently lost: raftkvctl replace " + node + " NEW_ID HOST");
+        }
     }
 
     /** Checks the binaries that the nodes ran before their last upgrade. */
@@ -54,11 +82,12 @@ final class UpgradePreflight {
         return check(
                 nodes,
                 "checking the previous versions",
-                agentInstallation -> agentInstallation.previous().orElse(""));
+                agentInstallation -> agentInstallation.previous().orElse(""),
+                true);
     }
 
     private UpgradePreflightResult check(
-            List<String> nodes, String progressLabel, Function<AgentInstaller, String> target) {
+            List<String> nodes, String progressLabel, Function<AgentInstaller, String> target, boolean rollback) {
         List<BinaryReplacement> exchanges;
         Map<String, String> unreadable = new ConcurrentSkipListMap<>();
         Map<String, Integer> onRequest = new ConcurrentSkipListMap<>();
@@ -73,7 +102,7 @@ final class UpgradePreflight {
                 ? Optional.empty()
                 : Optional.of("NO ROLLBACK: once the new version has written data on a node, the previous"
                         + " version cannot read the node's " + String.join(", ", unreadable.values()));
-        return new UpgradePreflightResult(exchanges, oneWay, onRequest, exceptions(exchanges));
+        return new UpgradePreflightResult(exchanges, oneWay, onRequest, exceptions(exchanges), rollback);
     }
 
     private List<String> exceptions(List<BinaryReplacement> exchanges) {
@@ -104,8 +133,7 @@ final class UpgradePreflight {
             Map<String, String> unreadable,
             Map<String, Integer> onRequest) {
         AgentInstaller agentInstallation = software(node);
-        String from = agentInstallation
-                .installed()
+        String from = installed(node)
                 .orElseThrow(() -> new CtlException(
                         ExitCode.REFUSED,
                         node + ": no agent is installed in /usr/lib/raftkv-agent or /usr/local/bin/kvstore",

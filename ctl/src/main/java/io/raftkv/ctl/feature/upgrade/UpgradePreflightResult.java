@@ -12,12 +12,14 @@ import java.util.Optional;
  * @param onRequest for each format, the first version that an installed binary cannot read and that the new binary
  *     writes once a client uses the corresponding feature
  * @param exceptions the exceptions to the hosts' policies, each with the affected nodes
+ * @param rollback whether the nodes return to their previous binaries
  */
 record UpgradePreflightResult(
         List<BinaryReplacement> exchanges,
         Optional<String> oneWay,
         Map<String, Integer> onRequest,
-        List<String> exceptions) {
+        List<String> exceptions,
+        boolean rollback) {
     UpgradePreflightResult {
         onRequest = Map.copyOf(onRequest);
         exceptions = List.copyOf(exceptions);

@@ -1,5 +1,6 @@
 package io.raftkv.ctl.service.rolling;
 
+import io.raftkv.ctl.base.output.CtlException;
 import java.time.Duration;
 
 /**
@@ -49,4 +50,9 @@ public interface NodeUpdate {
      * @throws io.raftkv.ctl.base.output.CtlException if the change has not taken effect
      */
     default void verify(String node) {}
+
+    /** Handles an error in the log of an updated node that is otherwise healthy. Throwing rolls the node back. */
+    default void onLoggedError(CtlException error) {
+        throw error;
+    }
 }

@@ -5,9 +5,12 @@ import io.raftkv.api.Quorum;
 import io.raftkv.ctl.base.cluster.Cluster;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.cluster.QuorumWatch;
 import io.raftkv.ctl.base.cluster.UnmetCondition;
 import io.raftkv.ctl.base.output.CtlException;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Checks that a cluster stays available while one node is stopped, restarted, drained or upgraded. */
@@ -74,21 +77,30 @@ public final class QuorumSafetyCheck {
      * Requires that the node can be stopped safely, waiting out transient conditions such as an election.
      *
      * @param outageAccepted whether the operator accepted the outage that is unavoidable with one or two voters
+     * @param listener receives the reason for waiting
      * @throws CtlException with {@link ExitCode#REFUSED} if the problem persists
      */
-    static void require(Cluster cluster, String node, boolean outageAccepted) {
+    static void require(Cluster cluster, String node, boolean outageAccepted, Consumer<String> listener) {
+        QuorumWatch watch = new QuorumWatch(cluster);
         cluster.timeouts()
                 .awaitCondition(
                         cluster.timeouts().agreement(),
                         () -> {
                             ClusterStatus status = cluster.status();
-                            return rejectionReason(status, node)
-                                    .filter(message -> !outageAccepted || !isAcceptable(status, node))
-                                    .map(UnmetCondition::new);
+                            Optional<String> reason = rejectionReason(status, node)
+                                    .filter(message -> !outageAccepted || !isAcceptable(status, node));
+                            reason.flatMap(message -> watch.obstacle(status, Set.of(node)))
+                                    .ifPresent(cause -> {
+                                        throw refusal(node, reason.orElseThrow() + "; " + cause);
+                                    });
+                            return reason.map(UnmetCondition::new);
                         },
-                        message -> {},
-                        message -> new CtlException(
-                                ExitCode.REFUSED, node + " was not changed: " + message, "raftkvctl status"));
+                        listener,
+                        message -> refusal(node, message));
+    }
+
+    private static CtlException refusal(String node, String reason) {
+        return new CtlException(ExitCode.REFUSED, node + " was not changed: " + reason, "raftkvctl doctor");
     }
 
     /**

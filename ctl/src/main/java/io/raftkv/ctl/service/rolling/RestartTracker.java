@@ -5,6 +5,7 @@ import io.raftkv.ctl.base.cluster.Cluster;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.cluster.QuorumWatch;
 import io.raftkv.ctl.base.cluster.UnmetCondition;
 import io.raftkv.ctl.base.host.ExitReason;
 import io.raftkv.ctl.base.host.HostException;
@@ -76,6 +77,13 @@ final class RestartTracker {
                                         + ", then resume"));
     }
 
+    /** Returns whether the node has left the cluster, in which case its host may have another use by now. */
+    boolean wasRemoved() {
+        ClusterStatus status = cluster.status();
+        return status.hasLeader()
+                && (status.drift().isRemoved(id()) || status.node(id()).isEmpty());
+    }
+
     /** Returns whether the process has exited, first waiting for any stop in progress. */
     boolean isDown() {
         if (node.service().status().state() == ServiceState.STOPPING) {
@@ -115,7 +123,7 @@ final class RestartTracker {
     /** Returns whether the original process has exited. An unreachable host counts as an exit. */
     boolean hasOriginalProcessExited() {
         try {
-            return initial.bootId() != null && stage() != RestartStage.BEFORE;
+            return initial.bootId() != null && (wasRemoved() || stage() != RestartStage.BEFORE);
         } catch (HostException e) {
             if (e.problem() != HostProblem.HOST_UNREACHABLE) {
                 throw e;
@@ -128,11 +136,12 @@ final class RestartTracker {
      * Returns whether the new process is serving and has caught up. Waits out transient problems such as an election.
      */
     boolean isRecovered() {
+        QuorumWatch watch = new QuorumWatch(cluster);
         try {
             cluster.timeouts()
                     .awaitCondition(
                             cluster.timeouts().agreement(),
-                            () -> unmetCondition(cluster.status()),
+                            () -> unmetCondition(watch),
                             message -> {},
                             message -> new CtlException(ExitCode.TIMEOUT, message));
             return true;
@@ -142,6 +151,15 @@ final class RestartTracker {
             }
             return false;
         }
+    }
+
+    /** Blames the other voters for a missing leader only while this node is running. */
+    private Optional<UnmetCondition> unmetCondition(QuorumWatch watch) {
+        ClusterStatus status = cluster.status();
+        if (status.node(id()).filter(NodeStatus::isUp).isPresent()) {
+            watch.requireLeaderPossible(status);
+        }
+        return unmetCondition(status);
     }
 
     /** Returns the reason that the node has not recovered yet, if any. */
@@ -186,12 +204,13 @@ final class RestartTracker {
             listener.accept("its service is starting");
             node.service().start(cluster.timeouts().start());
         }
+        QuorumWatch watch = new QuorumWatch(cluster);
         CrashLoopDetector failures = new CrashLoopDetector();
         cluster.timeouts()
                 .awaitCondition(
                         cluster.timeouts().progress(),
                         () -> {
-                            Optional<UnmetCondition> unmetCondition = unmetCondition(cluster.status());
+                            Optional<UnmetCondition> unmetCondition = unmetCondition(watch);
                             unmetCondition.ifPresent(condition -> requireRunning(failures));
                             return unmetCondition;
                         },

@@ -3,6 +3,7 @@ package io.raftkv.ctl.service.rolling;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
+import io.raftkv.api.Quorum;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.cluster.Cluster;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
@@ -42,7 +43,7 @@ public record RollingUpdatePlan(
     /**
      * Plans an update of the given nodes from the cluster's current status.
      *
-     * @throws CtlException if the first node cannot be stopped safely
+     * @throws CtlException if a node cannot be stopped safely
      */
     public static RollingUpdatePlan plan(
             String context,
@@ -61,13 +62,28 @@ public record RollingUpdatePlan(
                 .map(node -> RestartTracker.withServiceState(cluster, node))
                 .toList();
         boolean outage = ids.stream().anyMatch(status::needs);
-        RollingUpdateTarget first = nodes.get(0);
-        if ((first.bootId() != null || first.hung()) && !outage) {
-            QuorumSafetyCheck.rejectionReason(status, first.id()).ifPresent(refusal -> {
-                throw new CtlException(ExitCode.REFUSED, refusal, "raftkvctl status");
-            });
+        if (!outage) {
+            requireQuorumThroughout(status, nodes);
         }
         return new RollingUpdatePlan(context, status.clusterId(), status.epoch(), outage, nodes);
+    }
+
+    /**
+     * Checks that the first node can be stopped now, and that no later node is blocked by voters that are down and that
+     * the update does not start.
+     */
+    static void requireQuorumThroughout(ClusterStatus status, List<RollingUpdateTarget> nodes) {
+        List<String> ids = nodes.stream().map(RollingUpdateTarget::id).toList();
+        for (RollingUpdateTarget node : nodes) {
+            long available =
+                    status.others(node.id(), other -> other.isVoter() && (other.isUp() || ids.contains(other.id())));
+            boolean decidedNow = node.equals(nodes.get(0)) || !new Quorum(status.voters()).isReachedBy(available);
+            if (decidedNow && (node.bootId() != null || node.hung())) {
+                QuorumSafetyCheck.rejectionReason(status, node.id()).ifPresent(refusal -> {
+                    throw new CtlException(ExitCode.REFUSED, refusal, "raftkvctl doctor");
+                });
+            }
+        }
     }
 
     private static CtlException noLeaderError(String context, ClusterStatus status) {
@@ -99,7 +115,7 @@ public record RollingUpdatePlan(
             throw new CtlException(
                     ExitCode.REFUSED,
                     node.id() + " is not a member of the cluster, according to its agents",
-                    "raftkvctl status; if no agent can reach the node: raftkvctl node start " + node.id());
+                    "raftkvctl doctor");
         }
         if (node.isUp() && node.bootId() == null) {
             throw new CtlException(

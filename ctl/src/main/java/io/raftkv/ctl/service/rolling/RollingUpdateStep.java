@@ -38,12 +38,6 @@ record RollingUpdateStep(
     /** Matches the ERROR level in both agent log formats. */
     private static final Pattern ERROR = Pattern.compile(" ERROR |\"level\":\"ERROR\"");
 
-    /**
-     * This version logs routine library events as errors, such as a connection that a peer has closed. Its text format
-     * does not distinguish them from the agent's own errors.
-     */
-    private static final String VERSION_WITH_SPURIOUS_ERRORS = "1.0.0";
-
     private static final int LINES_MAX = 2000;
 
     private String id() {
@@ -56,6 +50,12 @@ record RollingUpdateStep(
      */
     @Override
     public boolean isComplete() {
+        if (tracker.wasRemoved()) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    id() + " was removed from the cluster after this operation started",
+                    "abandon the operation with raftkvctl op abort --as-it-stands ID, then repeat the command that started it");
+        }
         return edit.isApplied(id())
                 && tracker.stage() == RestartStage.AFTER
                 && (later.stream().anyMatch(RestartTracker::hasOriginalProcessExited) || tracker.isRecovered());
@@ -64,7 +64,7 @@ record RollingUpdateStep(
     @Override
     public void requireReady() {
         if (tracker.stage() == RestartStage.BEFORE) {
-            QuorumSafetyCheck.require(cluster, id(), outageAccepted);
+            QuorumSafetyCheck.require(cluster, id(), outageAccepted, reason -> {});
         }
     }
 
@@ -90,10 +90,10 @@ record RollingUpdateStep(
             return;
         }
         listener.note("checking that the cluster keeps quorum without this node");
-        QuorumSafetyCheck.require(cluster, id(), outageAccepted);
+        QuorumSafetyCheck.require(cluster, id(), outageAccepted, listener::note);
         if (isUp()) {
             new NodeDrainer(cluster, id(), edit.prefersUpdatedLeader() ? before : Set.of()).run(listener::note);
-            QuorumSafetyCheck.require(cluster, id(), outageAccepted);
+            QuorumSafetyCheck.require(cluster, id(), outageAccepted, listener::note);
         }
         listener.note("its service is stopping");
         tracker.node().service().stop(cluster.timeouts().stop());
@@ -123,18 +123,15 @@ record RollingUpdateStep(
             healthyUntil.pause(timeouts.pollInterval());
         }
         edit.verify(id());
-        requireNoErrors();
+        checkLog();
     }
 
     private String remedy() {
         return "raftkvctl node logs " + id();
     }
 
-    private void requireNoErrors() {
-        Optional<Long> uptime = cluster.status()
-                .node(id())
-                .filter(node -> !VERSION_WITH_SPURIOUS_ERRORS.equals(node.version()))
-                .map(NodeStatus::uptimeSeconds);
+    private void checkLog() {
+        Optional<Long> uptime = cluster.status().node(id()).map(NodeStatus::uptimeSeconds);
         if (uptime.isEmpty()) {
             return;
         }
@@ -146,12 +143,15 @@ record RollingUpdateStep(
             }
         });
         if (first[0] != null) {
-            throw new CtlException(
-                    ExitCode.FAILURE, id() + " has logged an error since it started: " + first[0], remedy());
+            edit.onLoggedError(new CtlException(
+                    ExitCode.FAILURE, id() + " has logged an error since it started: " + first[0], remedy()));
         }
     }
 
     private RuntimeException rollBackAfterFailure(ProgressListener listener, RuntimeException failure) {
+        if (CtlException.exitCodeOf(failure) == ExitCode.NO_LEADER && !tracker.isOriginalProcess()) {
+            return failure; // other voters have failed, and stopping this node again would not help
+        }
         boolean altered = !edit.isRolledBack(id());
         if (!altered && edit.isApplied(id()) && !tracker.isOriginalProcess()) {
             return failure; // nothing to roll back, so another start would fail the same way
@@ -188,6 +188,9 @@ record RollingUpdateStep(
 
     @Override
     public UndoResult undo(ProgressListener listener) {
+        if (tracker.wasRemoved()) {
+            return UndoResult.undone(id() + " is no longer a member, so its host was not changed");
+        }
         restore(listener);
         return UndoResult.UNDONE;
     }

@@ -182,6 +182,36 @@ final class DegradedMembershipTest {
     }
 
     @Test
+    void shouldRecordARemovalBeforeRequestingIt() {
+        cluster.leader("node1");
+
+        run(ExitCode.OK, "remove node4 --yes");
+
+        assertThat(String.join(" ", cluster.node(1).requests()))
+                .containsSubsequence("PUT /admin/records", "POST /cluster/remove");
+    }
+
+    @Test
+    void shouldFinishAnAbandonedReplacementButNeverShrinkTheCluster() throws IOException {
+        Files.createDirectories(hosts.data(4).resolve("raft"));
+
+        assertThat(run(ExitCode.OK, "replace node1 node4 node4 --yes")).contains("node1 was removed");
+
+        assertThat(hosts.calls()).doesNotContain("stop");
+        assertThat(run(ExitCode.REFUSED, "replace node3 node4 node4 --yes"))
+                .contains("raftkvctl remove node3")
+                .doesNotContain("replace node4");
+    }
+
+    @Test
+    void shouldRefuseARebuildThatCouldNotFindTheCluster() throws IOException {
+        Files.writeString(home.resolve("agent.yaml"), "raft:\n  enabled: true\n  join_addr: 127.0.0.1:1\n");
+
+        assertThat(run(ExitCode.REFUSED, "replace node4 --dry-run"))
+                .contains("lists no working member", cluster.node(2).url());
+    }
+
+    @Test
     void shouldIgnoreInvalidHostRecord() {
         loseNode4("not a host");
 

@@ -1,10 +1,15 @@
 package io.raftkv.ctl.feature.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.api.Json;
 import io.raftkv.campaign.Campaign;
+import io.raftkv.ctl.base.journal.LockedOperation;
 import io.raftkv.ctl.base.journal.Procedure;
+import io.raftkv.ctl.base.journal.ProgressListener;
+import io.raftkv.ctl.base.journal.SimulatedJournal;
+import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.testing.OperationSimulation;
 import io.raftkv.ctl.testing.SimulatedCluster;
 import io.raftkv.ctl.testing.SimulatedData.Content;
@@ -80,6 +85,7 @@ final class InterruptedMembershipTest {
         configured.clear();
         Random random = new Random(seed);
         SimulatedCluster cluster = SimulatedCluster.calm(random.nextLong(), 3);
+        cluster.forbidBootstrap();
         MemberChangeParameters change =
                 new MemberChangeParameters("prod", SimulatedCluster.ID, arrivals, departures, List.of());
         return new OperationSimulation(
@@ -147,6 +153,40 @@ final class InterruptedMembershipTest {
             requireVoter(life, "new");
             assertThat(life.cluster.node("node2").isMember()).isFalse();
         });
+    }
+
+    @Test
+    void shouldNameALostNewHostAndAdviseRemovingItsNode() throws IOException {
+        SimulatedCluster cluster = SimulatedCluster.calm(1, 3);
+        MemberChangeParameters change = new MemberChangeParameters(
+                "prod", SimulatedCluster.ID, List.of(newcomer()), List.of(departure(false)), List.of());
+        List<Step> steps = new MemberChangeSteps(
+                        change, "9f2c", cluster, node -> new Setup(cluster, node.id(), configured))
+                .changeSteps();
+        Procedure procedure =
+                Procedure.ofContext("membership", "Replace", "prod", SimulatedCluster.ID, change, steps, List.of());
+        try (LockedOperation open = new SimulatedJournal(1).open(procedure)) {
+            LostNodeRemedy early = new LostNodeRemedy(open.operation(), change, cluster.status());
+            assertThat(early.without(List.of("node3")))
+                    .as("a node that no step needs")
+                    .isEmpty();
+            assertThat(early.without(List.of("node1")).orElseThrow())
+                    .as("the source of the configuration")
+                    .endsWith("raftkvctl doctor");
+            assertThat(early.without(List.of("new")).orElseThrow()).doesNotContain("remove");
+            for (Step step : steps.subList(0, 3)) {
+                step.execute(ProgressListener.NONE);
+            }
+
+            cluster.node("new").vanish();
+
+            assertThatThrownBy(() -> steps.get(3).execute(ProgressListener.NONE))
+                    .hasMessage("new cannot be reached");
+            assertThat(new LostNodeRemedy(open.operation(), change, cluster.status())
+                            .without(List.of("new"))
+                            .orElseThrow())
+                    .containsSubsequence("op abort --as-it-stands", "raftkvctl remove new", "another ID and host");
+        }
     }
 
     @Test

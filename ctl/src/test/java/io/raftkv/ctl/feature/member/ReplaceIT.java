@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.campaign.Campaign;
+import io.raftkv.ctl.service.config.ConfigEdit;
 import io.raftkv.ctl.testing.KillableCtl;
 import io.raftkv.ctl.testing.UnresponsiveAgentDiagnostics;
 import io.raftkv.disk.LocalDisk;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -42,6 +44,14 @@ final class ReplaceIT {
         program.succeed("kv", "put", "before", "1", "--context", "playground");
         program.succeed("playground", "kill", "node1");
         new LocalDisk().deleteTree(home.resolve(".local/state/raftkvctl/playgrounds/playground/node1/data"));
+        // The hosts that the node was installed with are gone.
+        Path config = home.resolve(".local/state/raftkvctl/playgrounds/playground/node1/config.yaml");
+        Files.writeString(
+                config,
+                ConfigEdit.apply(
+                        "config.yaml",
+                        Files.readString(config),
+                        List.of(new ConfigEdit("raft.join_addr", "127.0.0.1:1"))));
 
         Process process = program.start("replace", "node1", "--yes", "--context", "playground");
         String id = program.awaitOperation(process);

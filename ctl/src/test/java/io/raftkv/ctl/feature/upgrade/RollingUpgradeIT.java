@@ -177,6 +177,23 @@ final class RollingUpgradeIT {
         program.succeed("wait", "--for=healthy", "--context", "playground");
     }
 
+    @Test
+    @Tag("release-ctl")
+    void shouldKeepAHealthyRollbackThatLogsAnError() throws Exception {
+        program = new KillableCtl(home, new Random(0));
+        program.succeed("playground", "start");
+        Path noisy = home.resolve("noisy");
+        program.succeed(upgrade(
+                build("[ ! -e " + noisy + " ] || echo \"$(date -u -d '1 minute' +%FT%T.000Z) ERROR  unrelated\""),
+                "node2"));
+        program.succeed(upgrade(build(":"), "node2"));
+        Files.createFile(noisy);
+
+        CtlRun rollback = program.succeed("upgrade", "rollback", "node2", "--context", "playground", "--yes");
+
+        assertThat(rollback.err()).contains("has logged an error since it started", "unrelated");
+    }
+
     /** A build that answers questions like a good one, and then does this before it starts. */
     private Path build(String first) throws IOException {
         Path build = Files.createTempDirectory(home, "build");

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.campaign.Campaign;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.Timeouts;
 import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.output.CtlException;
@@ -17,6 +19,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
@@ -209,7 +212,6 @@ final class RollingUpdatePlanTest {
     void shouldRollBackNodeThatLogsAnError() {
         SimulatedCluster cluster = new SimulatedCluster(1, 3, 0);
         SimulatedNode node2 = cluster.node("node2");
-        node2.reportVersion("1.1.0");
         node2.appendToLog("2026-01-01T00:00:00.000Z ERROR AgentAuditLog cannot write the audit log");
         Step step = all(cluster).steps(cluster, new Programs(cluster)).get(0);
 
@@ -220,15 +222,42 @@ final class RollingUpdatePlanTest {
     }
 
     @Test
-    void shouldKeepTheFirstReleaseAlthoughItLogsAClosedConnectionAsAnError() throws IOException {
-        SimulatedCluster cluster = new SimulatedCluster(1, 3, 0);
-        SimulatedNode node2 = cluster.node("node2");
-        node2.reportVersion("1.0.0");
-        node2.appendToLog("2026-01-01T00:00:00.000Z ERROR log Rpc response send failed! id=1911.");
+    void shouldNameTheLostHostThatBlocksAStepAndItsRollback() throws IOException {
+        SimulatedCluster cluster = SimulatedCluster.calm(1, 3);
+        List<Step> steps = all(cluster).steps(cluster, new Programs(cluster));
+        steps.get(0).execute(ProgressListener.NONE);
+        cluster.withPatience(Timeouts.of(Optional.of(Duration.ofSeconds(3))));
+        cluster.node("node1").vanish();
 
-        all(cluster).steps(cluster, new Programs(cluster)).get(0).execute(ProgressListener.NONE);
+        assertThatThrownBy(steps.get(1)::requireReady).hasMessageContaining("node1's host is unreachable");
+        assertThatThrownBy(() -> steps.get(0).undo(ProgressListener.NONE))
+                .hasMessageContaining("node1's host is unreachable");
+        assertThat(List.of(cluster.node("node2"), cluster.node("node3")))
+                .allMatch(node -> node.isUp() && !node.isDraining());
+    }
 
-        assertThat(node2.program()).isEqualTo("2");
+    @Test
+    void shouldNotTouchTheHostOfANodeThatWasRemovedMeanwhile() throws IOException {
+        SimulatedCluster cluster = SimulatedCluster.calm(1, 5);
+        Step step = all(cluster).steps(cluster, new Programs(cluster)).get(0);
+        step.execute(ProgressListener.NONE);
+        cluster.remove("node2");
+        cluster.node("node2").vanish();
+
+        assertThatThrownBy(step::isComplete).hasMessageContaining("node2 was removed from the cluster");
+        assertThat(step.undo(ProgressListener.NONE).undone()).isTrue();
+    }
+
+    @Test
+    void shouldRefuseAPlanWhoseLaterNodeCannotBeStopped() {
+        SimulatedCluster cluster = new SimulatedCluster(1, 3, 1);
+        cluster.node("node3").down();
+        ClusterStatus status = cluster.status();
+
+        RollingUpdatePlan.requireQuorumThroughout(status, RollingUpdatePlan.order(status, List.of("node2", "node3")));
+        assertThatThrownBy(() -> RollingUpdatePlan.requireQuorumThroughout(
+                        status, RollingUpdatePlan.order(status, List.of("node2", "node4"))))
+                .hasMessageContaining("without node2 the cluster would lose quorum");
     }
 
     /** With two voters, there is no leader once one has stopped, so a quorum check would come too late. */

@@ -1,0 +1,76 @@
+package io.raftkv.ctl.feature.member;
+
+import io.raftkv.api.Quorum;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.journal.Operation;
+import io.raftkv.ctl.base.journal.StepState;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Chooses the way out of an unfinished membership change after nodes were lost permanently. The operation may come from
+ * an untrusted record, so node IDs in commands come only from the caller's list of lost nodes.
+ */
+record LostNodeRemedy(Operation operation, MemberChangeParameters change, ClusterStatus status) {
+    /** Returns the commands to run, or empty if the operation does not need the lost nodes. */
+    Optional<String> without(List<String> lost) {
+        String abandon = "raftkvctl op abort --as-it-stands " + operation.id() + ", then ";
+        Optional<String> general = Optional.of(abandon + "raftkvctl doctor");
+        if (status.tolerates() <= 0 && isReversibleRebuild(lost)) {
+            return Optional.of("raftkvctl op abort " + operation.id() + ", then raftkvctl doctor");
+        }
+        if (status.voters() == 0 || status.tolerates() < 0) {
+            return general;
+        }
+        for (String id : lost) {
+            if (change.arrivals().stream().anyMatch(node -> node.id().equals(id) && !node.comesBack())) {
+                boolean oldNodeLeft = change.leavingIds().stream()
+                        .anyMatch(old -> status.member(old).isEmpty());
+                return oldNodeLeft
+                        ? general
+                        : Optional.of(abandon + removal(id) + "repeat the command with another ID and host");
+            }
+        }
+        if (lost.stream().anyMatch(this::needsHost)) {
+            return general;
+        }
+        return change.leavingIds().stream().allMatch(this::canRemove) ? Optional.empty() : general;
+    }
+
+    /** Returns whether a rebuild has at most set the data aside, so that a rollback returns a voter to the quorum. */
+    private boolean isReversibleRebuild(List<String> lost) {
+        return operation.steps().stream().skip(1).noneMatch(StepState::isBegun)
+                && change.arrivals().stream()
+                        .anyMatch(node ->
+                                node.comesBack() && node.ran() && node.hasOldData() && !lost.contains(node.id()));
+    }
+
+    private String removal(String id) {
+        return status.member(id).isPresent() ? "raftkvctl remove " + id + ", then " : "";
+    }
+
+    /** Returns whether a remaining step runs on the node's host, or copies its configuration. */
+    private boolean needsHost(String id) {
+        return change.joiningIds().contains(id)
+                || change.departures().stream().anyMatch(node -> node.id().equals(id) && node.place() != null)
+                || change.arrivals().stream()
+                        .anyMatch(node -> node.outfit() != null
+                                && id.equals(node.outfit().source())
+                                && status.member(node.id()).isEmpty());
+    }
+
+    /** Returns whether the other voters, including those that have yet to join, keep quorum without the node. */
+    private boolean canRemove(String id) {
+        int joining = (int) change.arrivals().stream()
+                .filter(node -> !node.nonvoter() && !isVoter(node.id()))
+                .count();
+        return !isVoter(id)
+                || new Quorum(status.voters() + joining - 1)
+                        .isReachedBy(status.others(id, NodeStatus::isAnsweringVoter) + joining);
+    }
+
+    private boolean isVoter(String id) {
+        return status.member(id).filter(NodeStatus::isVoter).isPresent();
+    }
+}
