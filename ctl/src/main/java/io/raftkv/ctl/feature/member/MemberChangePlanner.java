@@ -658,7 +658,9 @@ final class MemberChangePlanner {
             boolean readable = new RemoteFile(invocation.hosts().host(next.node()), next.file())
                     .bytesIfExists()
                     .isPresent();
-            return readable ? node.software().validate(next.file()) : List.of();
+            return readable && node.software().installed().isPresent()
+                    ? node.software().validate(next.file())
+                    : List.of();
         } catch (HostException e) {
             if (isUnresponsive(e)) {
                 throw e;

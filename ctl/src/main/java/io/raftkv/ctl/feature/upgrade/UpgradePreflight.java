@@ -4,6 +4,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.access.TokenApi;
 import io.raftkv.api.node.AgentBinaryInfo;
 import io.raftkv.api.node.VersionResponse;
+import io.raftkv.ctl.base.cluster.AgentVersions;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.cluster.Parallel;
@@ -16,6 +17,10 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
+import io.raftkv.disk.LocalDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +52,7 @@ final class UpgradePreflight {
         return check(
                 nodes,
                 "copying " + agentPackage.name() + " to the nodes",
-                agentInstallation -> agentInstallation.stage(agentPackage, timeout),
+                node -> software(node).stage(agentPackage, timeout),
                 false);
     }
 
@@ -78,16 +83,51 @@ final class UpgradePreflight {
     }
 
     /** Checks the binaries that the nodes ran before their last upgrade. */
-    UpgradePreflightResult checkPrevious(List<String> nodes) {
-        return check(
-                nodes,
-                "checking the previous versions",
-                agentInstallation -> agentInstallation.previous().orElse(""),
-                true);
+    UpgradePreflightResult checkPrevious(List<String> nodes) throws IOException {
+        Map<String, String> previous = new TreeMap<>();
+        for (String node : nodes) {
+            Optional<String> own = software(node).previous();
+            previous.put(
+                    node,
+                    own.isPresent() ? own.get() : copyPrevious(node, nodes).orElse(""));
+        }
+        return check(nodes, "checking the previous versions", previous::get, true);
+    }
+
+    /**
+     * Copies the previous package to a node that joined with the new version, from a node that was upgraded to it.
+     *
+     * @return the binary's checksum, or empty if no such node has an older version
+     */
+    private Optional<String> copyPrevious(String node, List<String> nodes) throws IOException {
+        Optional<String> installed = installed(node);
+        Optional<String> source = nodes.stream()
+                .filter(other -> installed(other).equals(installed) && wasUpgraded(other))
+                .findFirst();
+        if (source.isEmpty()) {
+            return Optional.empty();
+        }
+        Path directory = Files.createTempDirectory("raftkvctl");
+        try {
+            return software(source.get())
+                    .fetchPrevious(directory)
+                    .map(previous -> software(node).stage(previous, COPY_TIMEOUT));
+        } finally {
+            new LocalDisk().deleteTree(directory);
+        }
+    }
+
+    private boolean wasUpgraded(String node) {
+        AgentInstaller software = software(node);
+        return software.previous()
+                .map(previous -> software.inspect(previous).program().version())
+                .filter(version ->
+                        AgentVersions.isOlder(version, status.require(node).version()))
+                .isPresent();
     }
 
     private UpgradePreflightResult check(
-            List<String> nodes, String progressLabel, Function<AgentInstaller, String> target, boolean rollback) {
+            List<String> nodes, String progressLabel, Function<String, String> target, boolean rollback) {
         List<BinaryReplacement> exchanges;
         Map<String, String> unreadable = new ConcurrentSkipListMap<>();
         Map<String, Integer> onRequest = new ConcurrentSkipListMap<>();
@@ -129,7 +169,7 @@ final class UpgradePreflight {
 
     private BinaryReplacement check(
             String node,
-            Function<AgentInstaller, String> target,
+            Function<String, String> target,
             Map<String, String> unreadable,
             Map<String, Integer> onRequest) {
         AgentInstaller agentInstallation = software(node);
@@ -138,7 +178,7 @@ final class UpgradePreflight {
                         ExitCode.REFUSED,
                         node + ": no agent is installed in /usr/lib/raftkv-agent or /usr/local/bin/kvstore",
                         "install the package there first (agent/docs/install.md)"));
-        String to = target.apply(agentInstallation);
+        String to = target.apply(node);
         Optional<NodeStatus> liveNode = status.node(node).filter(NodeStatus::isUp);
         if (to.isEmpty()) {
             throw new CtlException(

@@ -31,7 +31,13 @@ public record JoinAddressEditor(HostConnector hosts, NodeEntry node) {
         List<String> configured = startup.joiner().asks();
         Optional<String> obstacle = obstacle(startup);
         if (obstacle.isEmpty()) {
-            edited(others); // fails if the file is invalid or its structure prevents the edit
+            file().settings().problems().stream().findFirst().ifPresent(problem -> {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        node.id() + " would not start with its configuration: " + problem,
+                        "correct " + file().path() + " on its host, then run this command again");
+            });
+            edited(others); // fails if the file's structure prevents the edit
         } else if (configured != null
                 && !others.isEmpty()
                 && configured.stream().noneMatch(others::contains)) {
