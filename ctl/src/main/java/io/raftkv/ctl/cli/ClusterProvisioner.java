@@ -1,6 +1,7 @@
 package io.raftkv.ctl.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.ctl.base.cluster.RecordCheck;
 import io.raftkv.ctl.base.context.NodeEntry;
 import java.io.IOException;
 import java.util.List;
@@ -16,6 +17,13 @@ public interface ClusterProvisioner {
      * @return the parameters for the other methods, which the caller journals
      */
     JsonNode prepare(ProvisioningRequest request) throws IOException;
+
+    /**
+     * Like {@link #prepare}, but for hosts on which another administrator has begun the steps.
+     *
+     * @param recorded that administrator's parameters, which are untrusted
+     */
+    JsonNode adopt(ProvisioningRequest request, JsonNode recorded, RecordCheck check);
 
     ProvisioningSteps steps(JsonNode parameters, String operation);
 

@@ -48,6 +48,14 @@ public final class ConfirmationPrompt {
         return confirm(plan, context.isProtected() ? context.name() : null);
     }
 
+    /** Confirms a plan that the command line does not determine, and shows it even if it was confirmed in advance. */
+    boolean confirmAndShow(Plan plan) throws IOException {
+        if (!options.dryRun() && (options.yes() || options.confirm().isPresent() || !invocation.canPrompt())) {
+            show(plan, invocation.output());
+        }
+        return confirm(plan);
+    }
+
     /** Confirms a rolling change. If the change causes an outage, the user must type the cluster's name. */
     public boolean permitsRolling(Plan plan, RollingUpdatePlan rolling) throws IOException {
         return rolling.outageAccepted() ? confirm(plan, rolling.cluster()) : confirm(plan);

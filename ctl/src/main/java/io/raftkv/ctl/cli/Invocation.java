@@ -211,6 +211,7 @@ public final class Invocation implements Closeable {
     public void useContext(Context unstored) {
         reloadContext();
         context = unstored;
+        lastStatus = null;
     }
 
     /**
@@ -248,15 +249,18 @@ public final class Invocation implements Closeable {
      * @throws CtlException if the kind is unknown because a newer raftkvctl started the operation
      */
     public OperationKind kindOf(Operation operation) {
-        String name = operation.begun().kind();
-        return registry.kinds().apply(this).stream()
-                .filter(kind -> kind.name().equals(name))
-                .findFirst()
+        return findKind(operation)
                 .orElseThrow(() -> new CtlException(
                         ExitCode.REFUSED,
-                        "operation " + operation.id() + " has the kind " + name
-                                + ", which this version does not support",
+                        "operation " + operation.id() + " has the kind "
+                                + operation.begun().kind() + ", which this version does not support",
                         "use the version that started it: " + operation.begun().program()));
+    }
+
+    Optional<OperationKind> findKind(Operation operation) {
+        return registry.kinds().apply(this).stream()
+                .filter(kind -> kind.name().equals(operation.begun().kind()))
+                .findFirst();
     }
 
     /** Returns a registered kind of operation, including its dependencies on other features. */
@@ -381,6 +385,12 @@ public final class Invocation implements Closeable {
 
     public ClusterProbe clusterProbe() {
         return new ClusterProbe(client(), context(), timeout(), addresses, status -> lastStatus = status);
+    }
+
+    /** Returns the result of the latest probe, and probes the cluster only if there was none. */
+    public ClusterStatus latestStatus() {
+        ClusterStatus status = lastStatus;
+        return status != null ? status : clusterProbe().collect();
     }
 
     /** Warns once if the latest probe found that the context is out of date. */

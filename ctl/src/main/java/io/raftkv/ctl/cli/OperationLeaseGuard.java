@@ -5,19 +5,21 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.AgentException;
 import io.raftkv.ctl.base.cluster.HeldLease;
+import io.raftkv.ctl.base.cluster.OperationClaim;
 import io.raftkv.ctl.base.journal.LeasePolicy;
 import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.journal.StepGuard;
 import io.raftkv.ctl.base.output.CtlException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Holds the operation lease while a journaled operation changes its cluster. The lease is checked before each step, and
  * the operation stops if it was lost. While it is held, {@link Invocation#client} sends it with every request.
  */
 final class OperationLeaseGuard implements StepGuard, AutoCloseable {
-    private static final int TITLE_MAX = 160;
+
     /** A cluster with a quorum elects a leader within this time. */
     private static final Duration ELECTION_MAX = Duration.ofSeconds(10);
 
@@ -29,13 +31,28 @@ final class OperationLeaseGuard implements StepGuard, AutoCloseable {
     private final String operation;
     private Optional<HeldLease> held = Optional.empty();
     private boolean missingLeaseReported;
+    private boolean hostsLocked;
 
     OperationLeaseGuard(Invocation invocation, LeasePolicy policy, String id, String title) {
         this.invocation = invocation;
         this.policy = policy;
         this.id = id;
-        this.operation =
-                (title.length() > TITLE_MAX ? title.substring(0, TITLE_MAX) : title) + " (operation " + id + ")";
+        this.operation = OperationClaim.leaseText(title, id);
+    }
+
+    /** See {@link HeldLease#inherit}. */
+    void onHostsLocked() {
+        hostsLocked = true;
+    }
+
+    /** Returns the number of the lease, if it is held. */
+    OptionalLong number() {
+        return held.map(HeldLease::number).orElse(OptionalLong.empty());
+    }
+
+    /** Returns whether the cluster is expected to accept writes at this point of the operation. */
+    boolean expectsCluster() {
+        return held.isPresent() || (policy.kept() && !missingLeaseReported);
     }
 
     /** Takes over any lease left by a killed process. Called before an operation is resumed or ended. */
@@ -81,11 +98,11 @@ final class OperationLeaseGuard implements StepGuard, AutoCloseable {
         }
     }
 
-    private void acquire() {
+    void acquire() {
         // Use a separate client, because a client caches the epoch it has seen and a restore starts a new one.
         AgentClient fresh = invocation.client().withTimeout(acquireTimeout());
         try {
-            HeldLease lease = HeldLease.reacquire(fresh, operation);
+            HeldLease lease = hostsLocked ? HeldLease.inherit(fresh, operation) : HeldLease.reacquire(fresh, operation);
             held = Optional.of(lease);
             invocation.useLease(lease);
         } catch (CtlException e) {

@@ -57,18 +57,31 @@ public final class OperationRunner {
 
     /** Runs a procedure to completion. */
     public Operation execute(OperationKind kind, Procedure procedure, String id) throws IOException {
-        try (OperationLeaseGuard lease = lease(kind, id, procedure.title(), procedure.parameters())) {
-            store.requireFree(procedure.subject());
+        boolean shared = kind.isShared(procedure.parameters());
+        Optional<Long> epoch =
+                shared ? Optional.ofNullable(invocation.latestStatus().epoch()) : Optional.empty();
+        Operation operation = Operation.begin(JournalRecord.Begun.of(
+                procedure,
+                id,
+                invocation.context().name(),
+                operator,
+                CtlVersion.text(),
+                System.currentTimeMillis(),
+                invocation.parentCommand(),
+                epoch));
+        OperationConflicts conflicts = new OperationConflicts(invocation);
+        try (OperationLeaseGuard lease = lease(kind, operation);
+                OperationPublisher publisher = publisher(kind, operation, lease)) {
+            conflicts.requireNoneOfThisUser(procedure.subject());
             lease.require(1, procedure.steps().get(0));
-            try (LockedOperation open = store.begin(
-                    procedure,
-                    id,
-                    invocation.context().name(),
-                    operator,
-                    CtlVersion.text(),
-                    invocation.parentCommand())) {
+            if (shared) {
+                conflicts.requireNoneOfOthers(
+                        kind, new OperationCatalog(invocation).recordingHosts(kind, procedure.parameters()));
+            }
+            publisher.begin(operation);
+            try (LockedOperation open = store.begin(operation)) {
                 output.verbose("operation " + id + ": " + procedure.title());
-                return run(kind, procedure, open, lease);
+                return run(kind, procedure, open, publisher);
             }
         }
     }
@@ -78,42 +91,68 @@ public final class OperationRunner {
         output.print(kind.report(execute(kind, procedure, store.newId())));
     }
 
-    private OperationLeaseGuard lease(OperationKind kind, String id, String title, JsonNode parameters) {
-        invocation.operation(id);
-        return new OperationLeaseGuard(invocation, kind.lease(parameters), id, title);
+    private OperationLeaseGuard lease(OperationKind kind, Operation operation) {
+        return lease(kind.lease(operation.begun().parameters()), operation);
     }
 
-    private OperationLeaseGuard lease(OperationKind kind, Operation operation) {
-        return lease(
-                kind,
-                operation.id(),
-                operation.begun().title(),
-                operation.begun().parameters());
+    private OperationLeaseGuard lease(LeasePolicy policy, Operation operation) {
+        invocation.operation(operation.id());
+        return new OperationLeaseGuard(
+                invocation, policy, operation.id(), operation.begun().title());
+    }
+
+    private OperationPublisher publisher(OperationKind kind, Operation operation, OperationLeaseGuard lease) {
+        JsonNode parameters = operation.begun().parameters();
+        return new OperationPublisher(
+                invocation,
+                lease,
+                new OperationCatalog(invocation).recordingHosts(kind, parameters),
+                kind.isShared(parameters),
+                kind.startsEpoch());
+    }
+
+    /** Runs a check that precedes a resume or rollback, and explains a failure that an unreachable host has caused. */
+    public <T> T check(Operation operation, Precheck<T> check) throws IOException {
+        try {
+            return check.run();
+        } catch (CtlException e) {
+            throw new OperationAdvice(invocation).explainLostHost(operation, e).orElse(e);
+        }
+    }
+
+    /** Inspects the nodes without changing them. */
+    @FunctionalInterface
+    public interface Precheck<T> {
+        T run() throws IOException;
     }
 
     /** Resumes an interrupted operation; does nothing for one that is already done. */
     public Operation resume(OperationKind kind, LockedOperation open) throws IOException {
         if (hasEndedAs(OperationOutcome.DONE, open)) {
-            releaseLeftoverLease(open.operation());
+            publishEnd(open.operation());
             output.done("operation " + open.operation().id() + " is already done");
-            kind.cleanUp(open.operation());
+            if (!open.operation().ended().orElseThrow().elsewhere()) {
+                kind.cleanUp(open.operation());
+            }
             return open.operation();
         }
-        Procedure procedure = kind.rebuild(open.operation());
+        Procedure procedure = check(open.operation(), () -> kind.rebuild(open.operation()));
         open.append(new JournalRecord.Resumed(operator, System.currentTimeMillis()));
-        try (OperationLeaseGuard lease = lease(kind, open.operation())) {
+        try (OperationLeaseGuard lease = lease(kind, open.operation());
+                OperationPublisher publisher = publisher(kind, open.operation(), lease)) {
             lease.reclaim();
-            return run(kind, procedure, open, lease);
+            return run(kind, procedure, open, publisher);
         }
     }
 
-    private Operation run(OperationKind kind, Procedure procedure, LockedOperation open, OperationLeaseGuard lease)
+    private Operation run(OperationKind kind, Procedure procedure, LockedOperation open, OperationPublisher publisher)
             throws IOException {
         String id = open.operation().id();
         Operation initial = open.operation();
         try (GracefulStopHandler stop = new GracefulStopHandler(output);
                 OperationProgressPrinter progress = new OperationProgressPrinter(output)) {
-            OperationExecutor run = new OperationExecutor(procedure, open, progress, stop, lease, Clock.systemUTC());
+            OperationExecutor run =
+                    new OperationExecutor(procedure, open, progress, stop, publisher.guard(open), Clock.systemUTC());
             try {
                 requireEnded(run.execute(), id, "resume");
             } catch (IOException | RuntimeException e) {
@@ -127,9 +166,10 @@ public final class OperationRunner {
                 throw e;
             }
         } catch (IOException | RuntimeException e) {
-            printRecoveryHint(open.operation(), open.operation().aborting(), e);
+            reportFailure(open.operation(), open.operation().aborting(), publisher, e);
             throw e;
         }
+        publisher.publish(open.operation());
         cleanUp(kind, open.operation());
         return open.operation();
     }
@@ -191,44 +231,70 @@ public final class OperationRunner {
     public Operation abort(OperationKind kind, LockedOperation open) throws IOException {
         String id = open.operation().id();
         if (hasEndedAs(OperationOutcome.ABORTED, open)) {
-            releaseLeftoverLease(open.operation());
+            publishEnd(open.operation());
             output.done("operation " + id + " was already aborted");
             return open.operation();
         }
-        Procedure procedure = kind.rebuild(open.operation());
+        Procedure procedure = check(open.operation(), () -> kind.rebuild(open.operation()));
         try (GracefulStopHandler stop = new GracefulStopHandler(output);
                 OperationProgressPrinter progress = new OperationProgressPrinter(output);
-                OperationLeaseGuard lease = lease(kind, open.operation())) {
-            lease.reclaim();
-            OperationExecutor run = new OperationExecutor(procedure, open, progress, stop, lease, Clock.systemUTC());
-            requireEnded(run.rollBack(operator), id, "abort");
-        } catch (IOException | RuntimeException e) {
-            printRecoveryHint(open.operation(), true, e);
-            throw e;
+                OperationLeaseGuard lease = lease(kind, open.operation());
+                OperationPublisher publisher = publisher(kind, open.operation(), lease)) {
+            try {
+                lease.reclaim();
+                OperationExecutor run = new OperationExecutor(
+                        procedure, open, progress, stop, publisher.guard(open), Clock.systemUTC());
+                requireEnded(run.rollBack(operator), id, "abort");
+            } catch (IOException | RuntimeException e) {
+                reportFailure(open.operation(), true, publisher, e);
+                throw e;
+            }
+            publisher.publish(open.operation());
         }
         return open.operation();
     }
 
     /** Marks the operation as failed without rolling anything back. */
     public Operation abandon(LockedOperation open) throws IOException {
-        releaseLeftoverLease(open.operation());
         if (!hasEndedAs(OperationOutcome.FAILED, open)) {
-            String remark = "given up as it was, by " + operator.describe();
-            open.append(new JournalRecord.Ended(OperationOutcome.FAILED, remark, System.currentTimeMillis()));
+            open.append(abandonment());
         }
+        publishEnd(open.operation());
         return open.operation();
     }
 
-    /** Releases the lease that a process may have left if it was killed after its operation had ended. */
-    private void releaseLeftoverLease(Operation operation) {
-        invocation.operation(operation.id());
-        try (OperationLeaseGuard lease = new OperationLeaseGuard(
-                invocation,
-                LeasePolicy.ALL_STEPS,
-                operation.id(),
-                operation.begun().title())) {
+    JournalRecord.Ended abandonment() {
+        return new JournalRecord.Ended(
+                OperationOutcome.FAILED, "abandoned by " + operator.describe(), System.currentTimeMillis());
+    }
+
+    /** Publishes the outcome and releases the leases, because the operation's last process may have been killed first. */
+    private void publishEnd(Operation ended) {
+        try (OperationLeaseGuard lease = lease(LeasePolicy.ALL_STEPS, ended)) {
             lease.reclaim();
+            invocation.findKind(ended).ifPresent(kind -> {
+                try (OperationPublisher publisher = publisher(kind, ended, lease)) {
+                    publisher.publish(ended);
+                }
+            });
         }
+    }
+
+    /**
+     * Publishes a failure and explains how to continue.
+     *
+     * @throws CtlException the failure with another remedy, if the operation needs a host that is unreachable
+     */
+    private void reportFailure(Operation operation, boolean aborting, OperationPublisher publisher, Exception cause) {
+        if (operation.ended().isPresent() || CtlException.exitCodeOf(cause) != ExitCode.LOCKED) {
+            publisher.publish(operation);
+        }
+        Optional<CtlException> lostHost = new OperationAdvice(invocation).explainLostHost(operation, cause);
+        if (lostHost.isPresent()) {
+            output.info("operation " + operation.id() + (aborting ? " is not rolled back" : " is not finished"));
+            throw lostHost.get();
+        }
+        printRecoveryHint(operation, aborting, cause);
     }
 
     /**

@@ -3,6 +3,7 @@ package io.raftkv.ctl.cli;
 import io.raftkv.api.cluster.LeaseResponse;
 import io.raftkv.ctl.base.cluster.ClusterFinding;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.journal.KnownOperation;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.service.diagnosis.DiagnosedFinding;
@@ -35,7 +36,10 @@ public record SituationReader(Invocation invocation, ClusterStatus status) {
                 .forEach(entry -> hosts.put(entry.id(), checkedHosts.getOrDefault(entry.id(), HostAccess.NOT_CHECKED)));
         Situation hostsOnly = new Situation(status, hosts, List.of());
         OperationCatalog catalog = new OperationCatalog(invocation);
-        List<UnfinishedOperation> operations = catalog.list().stream()
+        List<NodeEntry> reachable = invocation.context().nodes().stream()
+                .filter(entry -> checkedHosts.get(entry.id()) == HostAccess.AVAILABLE)
+                .toList();
+        List<UnfinishedOperation> operations = catalog.list(reachable).stream()
                 .filter(KnownOperation::isUnfinished)
                 .map(known -> UnfinishedOperation.of(
                         known, status, remedy(catalog, known, lostNodes(known, hostsOnly, findings))))

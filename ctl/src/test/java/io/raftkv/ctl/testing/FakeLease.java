@@ -30,6 +30,10 @@ public final class FakeLease {
         staleLooks = looks;
     }
 
+    public synchronized void expire() {
+        holder = null;
+    }
+
     public synchronized boolean isHeld() {
         return holder != null;
     }

@@ -25,6 +25,10 @@ public final class FakeRecords {
         records.put(name, new ClusterRecord<>(value, System.currentTimeMillis(), caller.name()));
     }
 
+    public Map<String, ClusterRecord<Object>> all() {
+        return records;
+    }
+
     boolean serves(String path) {
         return caller != null && (path.equals("/whoami") || path.equals("/admin/records"));
     }

@@ -398,12 +398,12 @@ public final class SimulatedNode implements ManagedNode, HostService, AgentInsta
 
     @Override
     public Optional<String> previous() {
-        throw new UnsupportedOperationException();
+        return Optional.empty();
     }
 
     @Override
-    public String stage(AgentPackage brought, Duration timeout) {
-        throw new UnsupportedOperationException();
+    public String stage(AgentPackage agentPackage, Duration timeout) {
+        return agentPackage.name();
     }
 
     @Override

@@ -16,6 +16,9 @@ import java.util.OptionalLong;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Holds the operation lease, which grants the right to change a cluster, until closed. A failed renewal is retried at
@@ -23,12 +26,14 @@ import java.util.concurrent.TimeUnit;
  */
 public final class HeldLease implements AutoCloseable {
     /** The time for which a lease outlives a killed raftkvctl process. */
-    static final Duration TTL = Duration.ofSeconds(30);
+    public static final Duration TTL = Duration.ofSeconds(30);
 
     private static final int RENEWALS_PER_TTL = 3;
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
-    /** The time within which a serving agent catches up with the leader. */
-    private static final Duration LAG_MAX = Duration.ofSeconds(10);
+    private static final int ACQUIRE_ATTEMPTS_MAX = 5;
+
+    /** Matches the leader's rejection in every released version. The groups are the holder, the number and the operation. */
+    private static final Pattern REJECTION = Pattern.compile("(.*?) holds lease (\\d{1,19}) for '(.*)'.*");
 
     private final AgentClient client;
     private final OptionalLong lease;
@@ -47,7 +52,7 @@ public final class HeldLease implements AutoCloseable {
      * @throws CtlException with exit code 9 if another operation holds the lease
      */
     public static HeldLease take(AgentClient client, String operation) {
-        return take(client, operation, false);
+        return take(client, operation, (holder, text) -> holder.equals(LeaseHolder.self()) && text.equals(operation));
     }
 
     /**
@@ -57,7 +62,17 @@ public final class HeldLease implements AutoCloseable {
      * @param operation the operation's description, including its ID
      */
     public static HeldLease reacquire(AgentClient client, String operation) {
-        return take(client, operation, true);
+        return take(
+                client, operation, (holder, text) -> LeaseHolder.isSameUserAndHost(holder) && text.equals(operation));
+    }
+
+    /**
+     * Acquires the lease for a journaled operation, taking it over from any machine that ran the same operation. The caller
+     * holds the {@link HostLeases}, so that machine has stopped. A cluster that a rollback restarts still has its lease.
+     */
+    public static HeldLease inherit(AgentClient client, String operation) {
+        return take(
+                client, operation, (holder, text) -> OperationClaim.idIn(text).equals(OperationClaim.idIn(operation)));
     }
 
     /**
@@ -68,7 +83,7 @@ public final class HeldLease implements AutoCloseable {
      */
     public static Optional<HeldLease> reclaim(AgentClient client, String operation) {
         try {
-            LeaseResponse existing = client.lease();
+            LeaseResponse existing = LeaseAdminClient.read(client);
             boolean ours = existing.held()
                     && operation.equals(existing.operation())
                     && LeaseHolder.isSameUserAndHost(existing.holder());
@@ -78,10 +93,10 @@ public final class HeldLease implements AutoCloseable {
         }
     }
 
-    private static HeldLease take(AgentClient client, String operation, boolean fromEarlierProcess) {
+    private static HeldLease take(AgentClient client, String operation, BiPredicate<String, String> isOurs) {
         OptionalLong lease;
         try {
-            lease = OptionalLong.of(acquire(client, operation, fromEarlierProcess));
+            lease = OptionalLong.of(acquire(client, operation, isOurs));
         } catch (AgentException e) {
             if (e.errorCode() != ErrorCode.UNKNOWN_PATH) {
                 throw e;
@@ -96,37 +111,33 @@ public final class HeldLease implements AutoCloseable {
     }
 
     /**
-     * Requests the lease. A rejection comes from the leader, but any agent may report the holder, and a newly started
-     * agent lags behind. Both requests are therefore retried while the reported holder does not explain the rejection.
+     * Requests the lease. The holder is taken from the leader's rejection, because an agent that is replaying its log or
+     * joining would report an earlier holder.
+     *
+     * @param isOurs tests the holder and the operation of a lease that may be taken over
      */
-    private static long acquire(AgentClient client, String operation, boolean fromEarlierProcess) {
+    private static long acquire(AgentClient client, String operation, BiPredicate<String, String> isOurs) {
         String self = LeaseHolder.self();
-        Deadline catchUpDeadline = Deadline.in(LAG_MAX);
         Long takeOver = null;
-        while (true) {
+        for (int attempt = 1; ; attempt++) {
             try {
                 return client.acquireLease(new LeaseRequest(self, operation, TTL.toMillis(), takeOver))
                         .lease();
             } catch (AgentException e) {
-                boolean refused = e.errorCode() == ErrorCode.LEASE_HELD;
-                if (!refused && e.errorCode() != ErrorCode.OUTCOME_UNKNOWN) {
+                Matcher held = REJECTION.matcher(e.errorCode() == ErrorCode.LEASE_HELD ? e.getMessage() : "");
+                // This process is the holder if an earlier attempt succeeded, but its response was lost.
+                boolean ours = held.matches() && isOurs.test(held.group(1), held.group(3));
+                if (attempt == ACQUIRE_ATTEMPTS_MAX || !(ours || e.errorCode() == ErrorCode.OUTCOME_UNKNOWN)) {
                     throw e;
                 }
-                LeaseResponse held = client.lease();
-                // This request may have succeeded even though its response was lost.
-                boolean ours = held.held()
-                        && operation.equals(held.operation())
-                        && (self.equals(held.holder())
-                                || (fromEarlierProcess && LeaseHolder.isSameUserAndHost(held.holder())));
-                if (!ours || takeOver != null) {
-                    if (!refused || (held.held() && !ours) || catchUpDeadline.isExpired()) {
-                        throw e;
-                    }
-                    catchUpDeadline.pause(RETRY_DELAY);
-                }
-                takeOver = ours ? Long.valueOf(held.lease()) : null;
+                takeOver = ours ? Long.valueOf(held.group(2)) : null;
             }
         }
+    }
+
+    /** Returns the lease's number, or empty if the agents do not support leases. */
+    public OptionalLong number() {
+        return lease;
     }
 
     /** Returns a client that sends this lease with every request. */

@@ -6,6 +6,7 @@ import io.raftkv.disk.Disk;
 import io.raftkv.disk.DiskFile;
 import io.raftkv.util.Check;
 import io.raftkv.util.Checksum;
+import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -32,14 +33,14 @@ final class JournalFile implements Closeable {
     }
 
     /** Creates the journal and fsyncs both the file and its directory. */
-    static JournalFile create(Disk disk, Path path, FilePermissionPolicy permissionPolicy, JournalRecord.Begun begun)
+    static JournalFile create(Disk disk, Path path, FilePermissionPolicy permissionPolicy, List<JournalRecord> records)
             throws IOException {
         DiskFile file = disk.create(path);
         try {
             permissionPolicy.restrict(path);
             JournalFile journal = new JournalFile(file, 0, null);
-            journal.write(begun);
-            journal.operation = Operation.of(java.util.List.of(begun));
+            journal.write(records);
+            journal.operation = Operation.of(records);
             disk.syncDirectory(path.getParent());
             return journal;
         } catch (IOException | RuntimeException e) {
@@ -120,17 +121,18 @@ final class JournalFile implements Closeable {
      */
     void append(JournalRecord record) throws IOException {
         Operation next = operation.with(record);
-        write(record);
+        write(List.of(record));
         operation = next;
     }
 
-    private void write(JournalRecord record) throws IOException {
+    private void write(List<JournalRecord> records) throws IOException {
         Check.state(!broken, "the journal cannot be appended to after a failed write");
         broken = true;
-        byte[] line = JournalCodec.encode(record);
-        file.write(ByteBuffer.wrap(line), sizeBytes);
+        ByteArrayOutputStream lines = new ByteArrayOutputStream();
+        records.forEach(record -> lines.writeBytes(JournalCodec.encode(record)));
+        file.write(ByteBuffer.wrap(lines.toByteArray()), sizeBytes);
         file.sync();
-        sizeBytes += line.length;
+        sizeBytes += lines.size();
         broken = false;
     }
 

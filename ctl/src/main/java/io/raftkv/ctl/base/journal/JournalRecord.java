@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * One line of an operation journal ({@code agent/docs/formats/operation.md}). Times are milliseconds since the Unix
@@ -33,6 +34,7 @@ public sealed interface JournalRecord {
      * @param descriptions the steps' display texts; empty in journals written before 1.3
      * @param parentCommand the command line that continues the larger procedure that started this operation, or
      *     {@code null}
+     * @param epoch the cluster's epoch when the operation began, or {@code null} if it is unknown
      */
     record Begun(
             int formatVersion,
@@ -48,11 +50,93 @@ public sealed interface JournalRecord {
             JsonNode parameters,
             List<String> steps,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> descriptions,
-            @JsonInclude(JsonInclude.Include.NON_NULL) String parentCommand)
+            @JsonInclude(JsonInclude.Include.NON_NULL) String parentCommand,
+            Long epoch)
             implements JournalRecord {
         public Begun {
             steps = List.copyOf(steps);
             descriptions = descriptions == null ? List.of() : List.copyOf(descriptions);
+        }
+
+        /** Creates the record without an epoch. */
+        public Begun(
+                int formatVersion,
+                String id,
+                String kind,
+                String title,
+                String subject,
+                String context,
+                String clusterId,
+                OperatorIdentity operator,
+                String program,
+                long atMillis,
+                JsonNode parameters,
+                List<String> steps,
+                List<String> descriptions,
+                String parentCommand) {
+            this(
+                    formatVersion,
+                    id,
+                    kind,
+                    title,
+                    subject,
+                    context,
+                    clusterId,
+                    operator,
+                    program,
+                    atMillis,
+                    parameters,
+                    steps,
+                    descriptions,
+                    parentCommand,
+                    null);
+        }
+
+        /** Returns the record for a procedure that begins now. */
+        public static Begun of(
+                Procedure procedure,
+                String id,
+                String context,
+                OperatorIdentity operator,
+                String program,
+                long atMillis,
+                Optional<String> parentCommand,
+                Optional<Long> epoch) {
+            return new Begun(
+                    FORMAT_VERSION,
+                    id,
+                    procedure.kind(),
+                    procedure.title(),
+                    procedure.subject(),
+                    context,
+                    procedure.clusterId().orElse(null),
+                    operator,
+                    program,
+                    atMillis,
+                    procedure.parameters(),
+                    procedure.stepNames(),
+                    procedure.stepDescriptions(),
+                    parentCommand.orElse(null),
+                    epoch.orElse(null));
+        }
+
+        Begun withParameters(JsonNode others) {
+            return new Begun(
+                    formatVersion,
+                    id,
+                    kind,
+                    title,
+                    subject,
+                    context,
+                    clusterId,
+                    operator,
+                    program,
+                    atMillis,
+                    others,
+                    steps,
+                    descriptions,
+                    parentCommand,
+                    epoch);
         }
 
         /** Returns a step's description, or its name if the journal has no description. */
@@ -95,6 +179,19 @@ public sealed interface JournalRecord {
      */
     record Undone(int step, boolean undone, String remark, long atMillis) implements JournalRecord {}
 
-    /** Records the end of the operation. This is always the last record. */
-    record Ended(OperationOutcome as, String remark, long atMillis) implements JournalRecord {}
+    /**
+     * Records the end of the operation. This is always the last record.
+     *
+     * @param elsewhere whether the outcome was copied from the shared record, because another machine ended the operation
+     */
+    record Ended(
+            OperationOutcome as,
+            String remark,
+            long atMillis,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean elsewhere)
+            implements JournalRecord {
+        public Ended(OperationOutcome as, String remark, long atMillis) {
+            this(as, remark, atMillis, false);
+        }
+    }
 }

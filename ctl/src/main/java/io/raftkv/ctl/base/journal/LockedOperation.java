@@ -29,6 +29,13 @@ public final class LockedOperation implements Closeable {
         }
     }
 
+    /** Appends the progress that another machine has made. */
+    public void catchUpWith(Operation shared) throws JournalWriteException {
+        for (JournalRecord record : operation().missingRecords(shared)) {
+            append(record);
+        }
+    }
+
     @Override
     public void close() throws IOException {
         try (lock) {

@@ -1,6 +1,7 @@
 package io.raftkv.ctl.base.journal;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.Json;
 import io.raftkv.ctl.base.journal.JournalRecord.AbortBegun;
 import io.raftkv.ctl.base.journal.JournalRecord.Begun;
 import io.raftkv.ctl.base.journal.JournalRecord.Done;
@@ -14,6 +15,8 @@ import io.raftkv.util.Check;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * An operation's state as recorded in its journal. Immutable: applying a record produces a new instance.
@@ -22,6 +25,8 @@ import java.util.Optional;
  * @param lastMillis the time of the last record
  */
 public record Operation(Begun begun, List<StepState> steps, boolean aborting, Optional<Ended> ended, long lastMillis) {
+    static final Pattern ID = Pattern.compile("[0-9a-f]{4,8}");
+
     public Operation {
         steps = List.copyOf(steps);
     }
@@ -37,7 +42,7 @@ public record Operation(Begun begun, List<StepState> steps, boolean aborting, Op
         return operation;
     }
 
-    private static Operation begin(Begun begun) {
+    public static Operation begin(Begun begun) {
         List<StepState> steps = new ArrayList<>();
         for (String name : begun.steps()) {
             int number = steps.size() + 1;
@@ -46,7 +51,7 @@ public record Operation(Begun begun, List<StepState> steps, boolean aborting, Op
         return new Operation(begun, steps, false, Optional.empty(), begun.atMillis());
     }
 
-    Operation with(JournalRecord record) {
+    public Operation with(JournalRecord record) {
         Check.argument(ended.isEmpty(), "no record may follow the 'ended' record");
         long at = record.atMillis();
         if (record instanceof Intended intended) {
@@ -66,6 +71,89 @@ public record Operation(Begun begun, List<StepState> steps, boolean aborting, Op
         }
         Check.argument(record instanceof Resumed, "the 'begun' record must be the first record");
         return new Operation(begun, steps, aborting, ended, at);
+    }
+
+    /** Returns whether both are copies of one operation. The short IDs of older versions are not unique by themselves. */
+    public boolean isSameAs(Operation other) {
+        return id().equals(other.id())
+                && begun.atMillis() == other.begun.atMillis()
+                && steps.size() == other.steps.size();
+    }
+
+    /**
+     * Returns the records that add another copy's progress to this copy. No progress is ever taken back, so an outdated
+     * copy adds nothing.
+     */
+    public List<JournalRecord> missingRecords(Operation other) {
+        List<JournalRecord> records = new ArrayList<>();
+        if (ended.isPresent()) {
+            return records;
+        }
+        if (other.aborting && !aborting) {
+            records.add(new AbortBegun(null, other.lastMillis));
+        }
+        steps.forEach(step -> records.addAll(step.missingRecords(other.step(step.number()))));
+        other.ended.ifPresent(end -> records.add(new Ended(end.as(), end.remark(), end.atMillis(), true)));
+        return records;
+    }
+
+    /** Returns this operation with the progress of another copy added. */
+    public Operation mergedWith(Operation other) {
+        Operation merged = this;
+        for (JournalRecord record : missingRecords(other)) {
+            merged = merged.with(record);
+        }
+        return merged.ended.isPresent()
+                ? merged
+                : new Operation(
+                        begun, merged.steps, merged.aborting, merged.ended, Math.max(lastMillis, other.lastMillis));
+    }
+
+    /** Returns the shortest journal that has this operation's progress. */
+    List<JournalRecord> toRecords() {
+        return Stream.concat(Stream.of(begun), begin(begun).missingRecords(this).stream())
+                .toList();
+    }
+
+    /** Returns a copy with other parameters, which are given as a record. */
+    public Operation withParameters(Object parameters) {
+        return new Operation(
+                begun.withParameters(Json.mapper().valueToTree(parameters)), steps, aborting, ended, lastMillis);
+    }
+
+    /**
+     * Returns this operation's progress under the procedure that another machine has rebuilt for it.
+     *
+     * @throws CtlException if the procedure has a different number of steps
+     */
+    public Operation adoptedAs(Procedure procedure, String context) {
+        Adoption.require(
+                procedure.steps().size() == steps.size(), this, "the steps that " + begun.program() + " planned");
+        return begin(Begun.of(
+                        procedure,
+                        id(),
+                        context,
+                        begun.operator(),
+                        begun.program(),
+                        begun.atMillis(),
+                        Optional.empty(),
+                        Optional.ofNullable(begun.epoch())))
+                .mergedWith(this);
+    }
+
+    /** @param running whether a process is running the operation */
+    public OperationState state(boolean running) {
+        if (ended.isPresent()) {
+            return switch (ended.get().as()) {
+                case DONE -> OperationState.DONE;
+                case ABORTED -> OperationState.ABORTED;
+                case FAILED -> OperationState.FAILED;
+            };
+        }
+        if (running) {
+            return OperationState.RUNNING;
+        }
+        return aborting ? OperationState.HALF_ABORTED : OperationState.INTERRUPTED;
     }
 
     private StepState step(int number) {
@@ -95,7 +183,10 @@ public record Operation(Begun begun, List<StepState> steps, boolean aborting, Op
     /** @throws CtlException if the operation has ended */
     public void requireOpen() {
         ended.ifPresent(end -> {
-            throw new CtlException(ExitCode.REFUSED, "operation " + id() + " has ended: " + end.as());
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "operation " + id() + " has ended: " + end.as()
+                            + (end.elsewhere() && end.remark() != null ? ", " + end.remark() : ""));
         });
     }
 

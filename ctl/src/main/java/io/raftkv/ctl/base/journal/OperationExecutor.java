@@ -166,7 +166,7 @@ public final class OperationExecutor {
 
     private void abortIfNoEffect(Exception failure) throws IOException {
         boolean early = procedure.steps().stream().anyMatch(Step::hasPriorEffect);
-        if (journal.operation().isWithoutEffect() && !early) {
+        if (journal.operation().ended().isEmpty() && journal.operation().isWithoutEffect() && !early) {
             String remark = "nothing was changed: " + ErrorMessages.of(failure);
             journal.append(new JournalRecord.Ended(OperationOutcome.ABORTED, remark, clock.millis()));
         }

@@ -1,6 +1,7 @@
 package io.raftkv.ctl.base.journal;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import java.util.List;
@@ -19,6 +20,31 @@ public interface OperationKind extends ProcedureKind {
     /** Returns advice on how to continue, if the operation was only one phase of its command. */
     default Optional<String> continuation(Operation done) {
         return Optional.empty();
+    }
+
+    /** Returns how another administrator takes an operation over, or empty if it can only be abandoned and run again. */
+    default Optional<Adoption> adoption() {
+        return Optional.empty();
+    }
+
+    /** Returns whether other administrators can see the operation. It must leave a cluster behind to hold its record. */
+    default boolean isShared(JsonNode parameters) {
+        return true;
+    }
+
+    /** Returns the nodes whose hosts also keep the record, because the cluster is down during some steps. */
+    default List<String> recordingNodes(JsonNode parameters) {
+        return List.of();
+    }
+
+    /** Returns the hosts that an operation uses before they are in the inventory. Call it only for this user's journal. */
+    default List<NodeEntry> newHosts(Operation operation) {
+        return List.of();
+    }
+
+    /** Returns whether the operation starts a new epoch, which supersedes the unfinished operations of the old epoch. */
+    default boolean startsEpoch() {
+        return false;
     }
 
     /** Returns which steps need the operation lease. By default, all do. */

@@ -27,15 +27,12 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Stores one user's operations in a directory, with an {@code <id>.journal} and an {@code <id>.lock} file for each. */
 public final class OperationStore {
     private static final String JOURNAL = ".journal";
     private static final String LOCK = ".lock";
-    private static final Pattern ID = Pattern.compile("[0-9a-f]{4,8}");
-    private static final int SHORT_ID_ATTEMPTS = 100;
 
     private final Disk disk;
     private final Path directory;
@@ -60,42 +57,24 @@ public final class OperationStore {
     public LockedOperation begin(
             Procedure procedure, String id, String context, OperatorIdentity operator, String program)
             throws IOException {
-        return begin(procedure, id, context, operator, program, Optional.empty());
+        return begin(Operation.begin(Begun.of(
+                procedure, id, context, operator, program, clock.millis(), Optional.empty(), Optional.empty())));
     }
 
-    /** Begins an operation that may be part of a larger procedure. See {@link Operation#parentCommand}. */
-    public LockedOperation begin(
-            Procedure procedure,
-            String id,
-            String context,
-            OperatorIdentity operator,
-            String program,
-            Optional<String> parentCommand)
-            throws IOException {
+    /** Creates the journal of a new operation, or of an operation that is taken over with its progress. */
+    public LockedOperation begin(Operation operation) throws IOException {
         try (OperationLock ignored = lockDirectory()) {
             List<StoredOperation> stored = list();
-            stored.forEach(other -> requireNoConflict(other, procedure.subject()));
+            stored.forEach(other -> requireNoConflict(other, operation.begun().subject()));
             prune(stored);
+            String id = operation.id();
             Path path = journal(id);
             OperationLock lock = OperationLock.acquire(lock(id), "operation " + id, message -> {});
             try {
-                Begun begun = new Begun(
-                        JournalRecord.FORMAT_VERSION,
-                        id,
-                        procedure.kind(),
-                        procedure.title(),
-                        procedure.subject(),
-                        context,
-                        procedure.clusterId().orElse(null),
-                        operator,
-                        program,
-                        clock.millis(),
-                        procedure.parameters(),
-                        procedure.stepNames(),
-                        procedure.stepDescriptions(),
-                        parentCommand.orElse(null));
                 return new LockedOperation(
-                        path, JournalFile.create(disk, path, FilePermissionPolicy.OWNER_ONLY, begun), lock);
+                        path,
+                        JournalFile.create(disk, path, FilePermissionPolicy.OWNER_ONLY, operation.toRecords()),
+                        lock);
             } catch (IOException | RuntimeException e) {
                 lock.close();
                 throw e;
@@ -103,11 +82,10 @@ public final class OperationStore {
         }
     }
 
-    /** Returns an unused ID that is short enough to type. */
+    /** Returns an unused ID, which is long enough not to collide with the IDs of other administrators. */
     public String newId() throws IOException {
-        for (int tried = 0; ; tried++) {
-            int digits = tried < SHORT_ID_ATTEMPTS ? 4 : 8;
-            String id = String.format(Locale.ROOT, "%08x", random.nextInt()).substring(8 - digits);
+        while (true) {
+            String id = String.format(Locale.ROOT, "%08x", random.nextInt());
             if (!disk.exists(journal(id)) && !disk.exists(lock(id))) {
                 return id;
             }
@@ -174,16 +152,14 @@ public final class OperationStore {
     }
 
     private void requireExisting(String id) throws IOException {
-        if (!ID.matcher(id).matches() || !disk.exists(journal(id))) {
+        if (!Operation.ID.matcher(id).matches() || !disk.exists(journal(id))) {
             throw notFound(id);
         }
     }
 
     private CtlException notFound(String id) {
         return new CtlException(
-                ExitCode.NOT_FOUND,
-                "there is no operation '" + id + "' in " + directory,
-                "run raftkvctl op list as the user who started the operation");
+                ExitCode.NOT_FOUND, "there is no operation '" + id + "' in " + directory, "raftkvctl op list");
     }
 
     /** Returns all operations, newest first. */
@@ -196,6 +172,10 @@ public final class OperationStore {
         return operations;
     }
 
+    public Path directory() {
+        return directory;
+    }
+
     /** Returns the operation IDs without reading the journals. */
     public List<String> ids() throws IOException {
         List<String> ids = new ArrayList<>();
@@ -203,7 +183,7 @@ public final class OperationStore {
             String name = file.getFileName().toString();
             if (name.endsWith(JOURNAL)) {
                 String id = name.substring(0, name.length() - JOURNAL.length());
-                if (ID.matcher(id).matches()) {
+                if (Operation.ID.matcher(id).matches()) {
                     ids.add(id);
                 }
             }

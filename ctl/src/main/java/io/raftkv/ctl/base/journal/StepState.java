@@ -1,5 +1,8 @@
 package io.raftkv.ctl.base.journal;
 
+import io.raftkv.api.ExitCode;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -40,6 +43,38 @@ public record StepState(
     /** Returns whether the step has been reached and not undone, even if it needed no action. */
     public boolean isBegun() {
         return progress != StepPhase.PENDING && progress != StepPhase.UNDONE;
+    }
+
+    /** Returns the records that add the progress of another copy of this step. */
+    List<JournalRecord> missingRecords(StepState other) {
+        List<JournalRecord> records = new ArrayList<>();
+        if (progress == StepPhase.UNDONE || progress == StepPhase.NOT_UNDONE) {
+            return records;
+        }
+        if (beganMillis.isEmpty()) {
+            other.beganMillis.ifPresent(at -> records.add(new JournalRecord.Intended(number, at)));
+        }
+        long at = other.endedMillis.orElse(0L);
+        boolean newer = !records.isEmpty()
+                || progress == StepPhase.PENDING
+                || at > endedMillis.or(() -> beganMillis).orElse(0L);
+        switch (other.progress) {
+            case UNDONE, NOT_UNDONE ->
+                records.add(new JournalRecord.Undone(
+                        number, other.progress == StepPhase.UNDONE, other.note.orElse(null), at));
+            case DONE -> {
+                if (newer) {
+                    records.add(new JournalRecord.Done(number, other.note.isPresent(), at));
+                }
+            }
+            case FAILED -> {
+                if (newer) {
+                    records.add(new JournalRecord.Failed(number, other.note.orElse(""), ExitCode.FAILURE.value(), at));
+                }
+            }
+            case PENDING, INTENDED -> {}
+        }
+        return records;
     }
 
     StepState intended(long atMillis) {

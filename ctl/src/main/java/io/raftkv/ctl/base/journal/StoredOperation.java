@@ -12,21 +12,7 @@ import java.util.Optional;
 public record StoredOperation(String id, Optional<Operation> operation, Optional<String> problem, Optional<Long> pid) {
 
     public OperationState state() {
-        if (operation.isEmpty()) {
-            return OperationState.DAMAGED;
-        }
-        Operation known = operation.get();
-        if (known.ended().isPresent()) {
-            return switch (known.ended().get().as()) {
-                case DONE -> OperationState.DONE;
-                case ABORTED -> OperationState.ABORTED;
-                case FAILED -> OperationState.FAILED;
-            };
-        }
-        if (pid.isPresent()) {
-            return OperationState.RUNNING;
-        }
-        return known.aborting() ? OperationState.HALF_ABORTED : OperationState.INTERRUPTED;
+        return operation.map(known -> known.state(pid.isPresent())).orElse(OperationState.DAMAGED);
     }
 
     public boolean isUnfinished() {

@@ -8,7 +8,7 @@ public final class TerminalEscaper {
     private TerminalEscaper() {}
 
     /** Escapes text that must stay on one line, such as a key or a table cell. */
-    static String escapeLine(String text) {
+    public static String escapeLine(String text) {
         return escape(text, "");
     }
 

@@ -11,7 +11,7 @@ import io.raftkv.ctl.base.journal.OperatorIdentity;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
-import io.raftkv.ctl.cli.OperationRunner;
+import io.raftkv.ctl.cli.OperationConflicts;
 import io.raftkv.ctl.service.credentials.SecurityMode;
 import java.io.IOException;
 import java.util.List;
@@ -53,8 +53,8 @@ record ClusterSecurity(ClusterStatus status, List<MemberSecurity> members, List<
      * @throws CtlException unless every member responds, runs a recent enough version and has a host in the context
      */
     static ClusterSecurity fetchForChange(Invocation invocation) throws IOException {
-        OperationRunner.store(invocation.environment())
-                .requireFree("context " + invocation.context().name());
+        new OperationConflicts(invocation)
+                .requireNoneOfThisUser("context " + invocation.context().name());
         ClusterSecurity cluster = fetch(invocation);
         if (!cluster.silent.isEmpty()) {
             String node = cluster.silent.get(0);

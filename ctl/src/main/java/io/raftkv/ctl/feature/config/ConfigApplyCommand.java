@@ -7,6 +7,7 @@ import io.raftkv.config.EffectiveSetting;
 import io.raftkv.config.SettingSource;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.journal.Adoption;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.journal.Procedure;
 import io.raftkv.ctl.base.output.CtlException;
@@ -15,15 +16,18 @@ import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.OperationRunner;
+import io.raftkv.ctl.cli.OperationTakeover;
 import io.raftkv.ctl.service.config.ConfigEdit;
 import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
 import io.raftkv.disk.TextFileReader;
+import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -72,6 +76,11 @@ final class ConfigApplyCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         ClusterStatus status = invocation.clusterProbe().collect();
+        ConfigApplyOperation kind = new ConfigApplyOperation(invocation);
+        Adoption adoption = kind.adoption(Optional.of(recorded -> isRequested(invocation, recorded)));
+        if (new OperationTakeover(invocation, change).finishUnfinished(kind, adoption)) {
+            return ExitCode.OK;
+        }
         List<String> ids =
                 RollingUpdatePlan.selectNodes(invocation.context().name(), invocation.output(), status, nodes);
         requireUp(status, ids);
@@ -87,13 +96,37 @@ final class ConfigApplyCommand extends CtlCommand {
                 invocation::hasToken,
                 status,
                 ids);
-        ConfigApplyOperation kind = new ConfigApplyOperation(invocation);
+
         Procedure procedure = kind.procedure(rolling, edits);
         if (!new ConfirmationPrompt(invocation, change).permitsRolling(Plan.of(procedure), rolling)) {
             return ExitCode.OK;
         }
         new OperationRunner(invocation).executeAndPrint(kind, procedure);
         return ExitCode.OK;
+    }
+
+    /** Returns whether this command line names each edit of an unfinished operation, and needs no other edit or node. */
+    private boolean isRequested(Invocation invocation, ConfigApplyParameters recorded) {
+        ClusterStatus status = invocation.clusterProbe().collect();
+        List<String> ids = recorded.rolling().ids();
+        boolean sameNodes = nodes.isEmpty()
+                ? status.members().stream().map(NodeStatus::id).allMatch(ids::contains)
+                : Set.copyOf(nodes).equals(Set.copyOf(ids));
+        try {
+            List<ConfigEdit> needed = edits(invocation, status, ids);
+            List<ConfigEdit> named = new ArrayList<>(needed);
+            if (file != null) {
+                fileSettings()
+                        .forEach(setting -> named.add(
+                                new ConfigEdit(setting.key(), setting.value().orElse(""))));
+            }
+            recorded.edits().forEach(edit -> validateEdit(edit, ids));
+            return sameNodes
+                    && named.containsAll(recorded.edits())
+                    && recorded.edits().containsAll(needed);
+        } catch (IOException e) {
+            throw new CtlException(CtlException.exitCodeOf(e), ErrorMessages.of(e), null, e);
+        }
     }
 
     private static void requireUp(ClusterStatus status, List<String> ids) {
@@ -164,9 +197,8 @@ final class ConfigApplyCommand extends CtlCommand {
         }
     }
 
-    /** Returns an edit for each setting in the file that differs on at least one node. */
-    private List<ConfigEdit> editsFromFile(Invocation invocation, ClusterStatus status, List<String> ids)
-            throws IOException {
+    /** Returns the settings that the file sets, except those that are node-specific. */
+    private List<EffectiveSetting> fileSettings() throws IOException {
         ConfigFile parsed = ConfigFile.read(file.toString(), TextFileReader.bytes(file));
         if (!parsed.problems().isEmpty()) {
             throw new CtlException(
@@ -175,16 +207,21 @@ final class ConfigApplyCommand extends CtlCommand {
                             + parsed.problems().get(0),
                     "raftkvctl config validate " + file);
         }
+        return parsed.settings().stream()
+                .filter(setting -> setting.source() == SettingSource.FILE && !setting.perNode())
+                .toList();
+    }
+
+    /** Returns an edit for each setting in the file that differs on at least one running node. */
+    private List<ConfigEdit> editsFromFile(Invocation invocation, ClusterStatus status, List<String> ids)
+            throws IOException {
         List<ConfigResponse> running = status.nodes().stream()
-                .filter(node -> ids.contains(node.id()))
+                .filter(node -> ids.contains(node.id()) && node.isUp())
                 .map(NodeStatus::http)
                 .map(http -> invocation.client().at(http).config())
                 .toList();
         List<ConfigEdit> edits = new ArrayList<>();
-        for (EffectiveSetting setting : parsed.settings()) {
-            if (setting.source() != SettingSource.FILE || setting.perNode()) {
-                continue;
-            }
+        for (EffectiveSetting setting : fileSettings()) {
             if (ConfigFile.isSecret(setting.key())) {
                 invocation.warn(setting.key() + " is a secret and is not changed on the nodes");
                 continue;

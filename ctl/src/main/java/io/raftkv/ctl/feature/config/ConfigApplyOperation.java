@@ -2,50 +2,35 @@ package io.raftkv.ctl.feature.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.journal.Adoption;
 import io.raftkv.ctl.base.journal.Procedure;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.service.config.ConfigEdit;
+import io.raftkv.ctl.service.config.NodeStartupConfig;
 import io.raftkv.ctl.service.rolling.FileRolloutOperation;
 import io.raftkv.ctl.service.rolling.NodeFile;
 import io.raftkv.ctl.service.rolling.NodeFileEdit;
 import io.raftkv.ctl.service.rolling.NodeUpdate;
 import io.raftkv.ctl.service.rolling.RollingUpdatePlan;
 import io.raftkv.ctl.service.rolling.RollingUpdateTarget;
-import io.raftkv.ctl.service.rolling.RolloutParameters;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * The {@code config apply} operation, which changes the same settings in several nodes' configuration files, one node
  * at a time.
  */
-public final class ConfigApplyOperation extends FileRolloutOperation<ConfigApplyOperation.Parameters> {
+public final class ConfigApplyOperation extends FileRolloutOperation<ConfigApplyParameters> {
     private final Invocation invocation;
 
     public ConfigApplyOperation(Invocation invocation) {
-        super("config", Parameters.class, invocation.cluster());
+        super("config", ConfigApplyParameters.class, invocation.cluster());
         this.invocation = invocation;
-    }
-
-    /** The operation's parameters, as stored in the journal. */
-    record Parameters(JsonNode nodes, List<ConfigEdit> edits, List<NodeFile> files) implements RolloutParameters {
-        Parameters {
-            edits = List.copyOf(edits);
-            files = List.copyOf(files);
-        }
-
-        @Override
-        public RollingUpdatePlan rolling() {
-            return RollingUpdatePlan.of(nodes);
-        }
-
-        String describe() {
-            return edits.stream().map(ConfigEdit::describe).collect(Collectors.joining(", "));
-        }
     }
 
     private record Applied(String cluster, List<String> nodes, List<ConfigEdit> changes) {}
@@ -63,24 +48,45 @@ public final class ConfigApplyOperation extends FileRolloutOperation<ConfigApply
                         node,
                         invocation.client().at(entry(node).http()).config().file()))
                 .toList();
-        Parameters parameters = new Parameters(rolling.toJson(), edits, files);
+        ConfigApplyParameters parameters = new ConfigApplyParameters(rolling.toJson(), edits, files);
         new ConfigFiles(parameters).requireValid(rolling.ids());
         return procedure(parameters);
     }
 
     @Override
-    protected String title(Parameters parameters) {
+    public Optional<Adoption> adoption() {
+        return Optional.of(adoption(Optional.empty()));
+    }
+
+    Adoption adoption(Optional<Predicate<ConfigApplyParameters>> isRequested) {
+        return new ConfigApplyAdoption(
+                invocation.context(),
+                invocation.cluster(),
+                node -> NodeStartupConfig.of(invocation.client(), invocation.hosts(), invocation.output(), node)
+                        .file(),
+                isRequested);
+    }
+
+    @Override
+    public List<String> recordingNodes(JsonNode parameters) {
+        return Procedure.readParameters(parameters, ConfigApplyParameters.class)
+                .rolling()
+                .recordingNodes();
+    }
+
+    @Override
+    protected String title(ConfigApplyParameters parameters) {
         RollingUpdatePlan rolling = parameters.rolling();
         return "Change the configuration of " + String.join(", ", rolling.ids()) + " of " + rolling.cluster();
     }
 
     @Override
-    protected NodeUpdate edit(Parameters parameters) {
+    protected NodeUpdate edit(ConfigApplyParameters parameters) {
         return new ConfigFiles(parameters);
     }
 
     @Override
-    protected List<String> consequences(Parameters parameters, List<String> restartConsequences) {
+    protected List<String> consequences(ConfigApplyParameters parameters, List<String> restartConsequences) {
         List<String> consequences = new ArrayList<>(
                 parameters.edits().stream().map(ConfigEdit::describe).toList());
         consequences.addAll(restartConsequences);
@@ -90,7 +96,7 @@ public final class ConfigApplyOperation extends FileRolloutOperation<ConfigApply
     }
 
     @Override
-    protected CommandReport result(Parameters parameters) {
+    protected CommandReport result(ConfigApplyParameters parameters) {
         RollingUpdatePlan rolling = parameters.rolling();
         return CommandReport.of("ConfigApplied", new Applied(rolling.cluster(), rolling.ids(), parameters.edits()))
                 .line(String.join(", ", rolling.ids()), " of ", rolling.cluster(), " run with: ", parameters.describe())
@@ -103,9 +109,9 @@ public final class ConfigApplyOperation extends FileRolloutOperation<ConfigApply
 
     /** Applies the same edits to every node's configuration file. */
     private final class ConfigFiles extends NodeFileEdit {
-        private final Parameters parameters;
+        private final ConfigApplyParameters parameters;
 
-        ConfigFiles(Parameters parameters) {
+        ConfigFiles(ConfigApplyParameters parameters) {
             super(invocation.hosts(), ConfigApplyOperation.this::entry, parameters.files());
             this.parameters = parameters;
         }

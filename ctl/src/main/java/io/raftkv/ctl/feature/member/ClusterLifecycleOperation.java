@@ -6,6 +6,7 @@ import io.raftkv.ctl.base.context.ClientTlsFiles;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.ContextFile;
 import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.journal.Adoption;
 import io.raftkv.ctl.base.journal.LeasePolicy;
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.Plan;
@@ -98,6 +99,16 @@ public final class ClusterLifecycleOperation extends MemberChangeOperation {
         return isCreation(Procedure.readParameters(parameters, MemberChangeParameters.class))
                 ? LeasePolicy.NONE
                 : new LeasePolicy(step -> step == 1, true, false);
+    }
+
+    @Override
+    public boolean isShared(JsonNode parameters) {
+        return isCreation(Procedure.readParameters(parameters, MemberChangeParameters.class));
+    }
+
+    @Override
+    public Optional<Adoption> adoption() {
+        return Optional.empty();
     }
 
     @Override

@@ -5,6 +5,8 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.cluster.ManagedNode;
+import io.raftkv.ctl.base.cluster.Parallel;
+import io.raftkv.ctl.base.cluster.RecordCheck;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.AgentInstaller;
 import io.raftkv.ctl.base.host.Host;
@@ -46,11 +48,45 @@ public record HostClusterProvisioner(Invocation invocation) implements ClusterPr
 
     @Override
     public JsonNode prepare(ProvisioningRequest request) throws IOException {
+        return parameters(request, joiningNodes(request, StartGuard.Purpose.RECOVERY));
+    }
+
+    @Override
+    public JsonNode adopt(ProvisioningRequest request, JsonNode recorded, RecordCheck check) {
+        List<JoiningNode> earlier =
+                Procedure.readParameters(recorded, MemberChangeParameters.class).arrivals();
+        List<JoiningNode> nodes = new ArrayList<>();
+        for (JoiningNode planned : Parallel.map(request.nodes(), node -> prepareNode(node, request))) {
+            JoiningNode first = earlier.get(nodes.size());
+            AgentInstallSpec spec = planned.outfit();
+            check.require(spec.mark().equals(first.outfit().mark()), "the package");
+            check.require((planned.instance() == null) == (first.instance() == null), "the bootstrap node");
+            nodes.add(new JoiningNode(
+                    planned.place(),
+                    planned.address(),
+                    check.word(first.instance()),
+                    null,
+                    false,
+                    false,
+                    false,
+                    0,
+                    new AgentInstallSpec(
+                            spec.mark(),
+                            spec.version(),
+                            check.word(first.outfit().before()),
+                            null,
+                            spec.file(),
+                            spec.edits())));
+        }
+        return parameters(request, nodes);
+    }
+
+    private static JsonNode parameters(ProvisioningRequest request, List<JoiningNode> nodes) {
         return Json.mapper()
                 .valueToTree(new MemberChangeParameters(
                         request.context(),
                         null,
-                        joiningNodes(request, StartGuard.Purpose.RECOVERY),
+                        nodes,
                         List.of(),
                         List.of(),
                         request.secure() ? new SecureBootstrapOptions(request.tlsNames()) : null));

@@ -123,6 +123,10 @@ public class JoinCommand extends CtlCommand {
     }
 
     private ExitCode install(Invocation invocation, ClusterStatus status, String address) throws IOException {
+        if (new MemberChangeOperation(invocation)
+                .finishUnfinished(MemberChangeRequest.join(machine.named(id, address, http)), change)) {
+            return ExitCode.OK;
+        }
         JoiningNode joiningNode = new MemberChangePlanner(invocation, status)
                 .planJoin(
                         machine.entry(id, address, http), address, nonvoter, machine.agentPackage(), Optional.empty());

@@ -3,6 +3,7 @@ package io.raftkv.ctl.feature.member;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.AgentInstaller;
+import io.raftkv.ctl.base.journal.Adoption;
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.OperationKind;
 import io.raftkv.ctl.base.journal.Plan;
@@ -14,6 +15,7 @@ import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.OperationRunner;
+import io.raftkv.ctl.cli.OperationTakeover;
 import io.raftkv.ctl.cli.UpdateInventoryStep;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -40,6 +42,31 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
     @Override
     public String name() {
         return "membership";
+    }
+
+    @Override
+    public Optional<Adoption> adoption() {
+        return Optional.of(adoption(Optional.empty()));
+    }
+
+    private Adoption adoption(Optional<MemberChangeRequest> request) {
+        return new MemberChangeAdoption(
+                invocation.context(),
+                invocation.cluster(),
+                request,
+                (host, replaced, checksum) -> new MemberChangePlanner(
+                                invocation, MemberChangePlanner.statusAfterElection(invocation))
+                        .replanInstallation(host, replaced, checksum));
+    }
+
+    /** See {@link OperationTakeover#finishUnfinished}. */
+    boolean finishUnfinished(MemberChangeRequest request, ChangeOptions options) throws IOException {
+        return new OperationTakeover(invocation, options).finishUnfinished(this, adoption(Optional.of(request)));
+    }
+
+    @Override
+    public List<NodeEntry> newHosts(Operation operation) {
+        return operation.parameters(MemberChangeParameters.class).newEntries();
     }
 
     /** Shows the plan, asks for confirmation, and runs the operation. */
@@ -175,8 +202,7 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
         }
         try {
             MemberChangeParameters change = operation.parameters(MemberChangeParameters.class);
-            return new LostNodeRemedy(operation, change, MemberChangePlanner.statusAfterElection(invocation))
-                    .without(lost);
+            return new LostNodeRemedy(operation, change, invocation.latestStatus()).without(lost);
         } catch (RuntimeException malformedRecord) {
             return OperationKind.super.remedyWithout(operation, lost);
         }

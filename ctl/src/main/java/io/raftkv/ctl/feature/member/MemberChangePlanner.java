@@ -155,7 +155,7 @@ final class MemberChangePlanner {
         }
         List<NodeStatus> peers = peers(replaced);
         TemplateNode template = template(peers);
-        NodeEntry complete = complete(entry, template);
+        NodeEntry complete = complete(entry, template.entry());
         List<ConfigEdit> edits = edits(complete, address, template, replaced);
         ConfigEdit.apply("the configuration of " + complete.id(), template.text(), edits);
         Host host = invocation.hosts().host(complete);
@@ -207,6 +207,26 @@ final class MemberChangePlanner {
                 bytes,
                 installation,
                 aside != null && !hasData(node));
+    }
+
+    /** Plans the installation for another administrator's join. A binary that the host already has is not copied again. */
+    AgentInstallSpec replanInstallation(NamedHost host, Optional<String> replaced, String recordedChecksum)
+            throws IOException {
+        NodeEntry entry = host.entry();
+        List<NodeStatus> others = peers(Optional.of(entry.id()));
+        TemplateNode template = template(preferRemaining(others, replaced));
+        List<ConfigEdit> edits = edits(entry, host.address(), template, replaced);
+        AgentInstaller software = invocation.cluster().node(entry).software();
+        if (host.agent().isEmpty() && status.member(entry.id()).isPresent() && software.isInstalled(recordedChecksum)) {
+            return new AgentInstallSpec(
+                    recordedChecksum,
+                    template.node().version(),
+                    null,
+                    template.entry().id(),
+                    template.file(),
+                    edits);
+        }
+        return installation(software, template, host.agent(), edits);
     }
 
     /** Returns the recorded host of a node that has left the cluster. */
@@ -289,7 +309,9 @@ final class MemberChangePlanner {
                             + "choose another ID");
         }
         Optional<NodeEntry> known = invocation.context().node(id);
-        NodeEntry complete = known.isPresent() ? known.get() : complete(entry, template(peers(replaced)));
+        NodeEntry complete = known.isPresent()
+                ? known.get()
+                : complete(entry, template(peers(replaced)).entry());
         ManagedNode node = invocation.cluster().node(complete);
         if (!node.hasMemberData()
                 && !node.files().view().exists(node.dataDirectory().resolve(HostNodeProvisioner.JOINING))) {
@@ -378,15 +400,15 @@ final class MemberChangePlanner {
     }
 
     /** Completes the entry with the template node's service, data directory and URL scheme. */
-    private static NodeEntry complete(NodeEntry entry, TemplateNode template) {
+    static NodeEntry complete(NodeEntry entry, NodeEntry template) {
         Endpoint own = Endpoint.parse(entry.http());
-        boolean secure = Endpoint.parse(template.entry().http()).secure();
+        boolean secure = Endpoint.parse(template.http()).secure();
         return new NodeEntry(
                 entry.id(),
                 new Endpoint(secure, own.host(), own.port()).toString(),
                 entry.ssh(),
-                template.entry().service(),
-                template.entry().dataDir(),
+                template.service(),
+                template.dataDir(),
                 entry.sudo());
     }
 

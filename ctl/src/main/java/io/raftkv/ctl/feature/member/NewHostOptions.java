@@ -43,6 +43,10 @@ final class NewHostOptions {
         return entry(id, Endpoint.parse(http == null ? host : http), target);
     }
 
+    NamedHost named(String id, String address, String http) throws IOException {
+        return new NamedHost(entry(id, address, http), address, agentPackage());
+    }
+
     /** Creates an inventory entry that uses sudo, which is skipped if the SSH user is root. */
     static NodeEntry entry(String id, Endpoint http, String ssh) {
         return OptionValueParser.parse(

@@ -105,6 +105,9 @@ public class RemoveCommand extends CtlCommand {
     }
 
     private ExitCode wipe(Invocation invocation, ClusterStatus status) throws IOException {
+        if (new MemberChangeOperation(invocation).finishUnfinished(MemberChangeRequest.wipe(id, deleteData), change)) {
+            return ExitCode.OK;
+        }
         if (invocation.context().node(id).isEmpty()) {
             MemberChangePlanner.member(status, id);
         }

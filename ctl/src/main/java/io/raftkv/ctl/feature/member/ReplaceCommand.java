@@ -76,12 +76,19 @@ public final class ReplaceCommand extends CtlCommand {
     protected ExitCode run(Invocation invocation) throws IOException {
         validateOptions();
         ClusterStatus status = MemberChangePlanner.statusAfterElection(invocation);
+        MemberChangeOperation kind = new MemberChangeOperation(invocation);
+        MemberChangeRequest request = newId == null
+                ? MemberChangeRequest.rebuild(id)
+                : MemberChangeRequest.replace(id, machine.named(newId, NewHostOptions.raftAddress(host), http), wipe);
+        if (kind.finishUnfinished(request, change)) {
+            return ExitCode.OK;
+        }
         MemberChangePlanner planner = new MemberChangePlanner(invocation, status);
         List<String> remarks = new ArrayList<>();
         MemberChangeParameters requested = newId == null
                 ? planRebuild(invocation.context(), status, planner, remarks)
                 : planReplacement(status, planner, remarks);
-        MemberChangeOperation kind = new MemberChangeOperation(invocation);
+
         return wipe ? kind.executeAndWipe(requested, change) : kind.execute(requested, change);
     }
 

@@ -145,9 +145,11 @@ final class SecureBootstrapSteps {
             return node.id() + ": issue a certificate";
         }
 
+        /** Also checks the issuer, because an administrator who takes a recovery over may have another CA. */
         @Override
         public boolean isComplete() {
-            return host().run(command(IS_NEW, "check the certificate")).isSuccess();
+            return host().run(command(IS_NEW, "check the certificate")).isSuccess()
+                    && certificates.hasValidCertificate(node);
         }
 
         /** Checks the installed package if it could not be checked earlier because the host had no Java. */

@@ -59,8 +59,8 @@ final class OperationFormatter {
             String parentCommand) {}
 
     /** @param emptyMessage the message to print if there are no operations */
-    static CommandReport list(List<StoredOperation> stored, String emptyMessage) {
-        List<Item> items = stored.stream().map(OperationFormatter::item).toList();
+    static CommandReport list(List<ListedOperation> listed, String emptyMessage) {
+        List<Item> items = listed.stream().map(OperationFormatter::item).toList();
         Table table = Table.of(
                 Column.left("ID"),
                 Column.left("KIND"),
@@ -90,9 +90,9 @@ final class OperationFormatter {
                 .names(items.stream().map(Item::id).toList());
     }
 
-    static CommandReport of(StoredOperation stored) {
-        Operation operation = stored.operation().orElseThrow();
-        Item item = item(stored);
+    static CommandReport of(ListedOperation listed) {
+        Operation operation = listed.stored().operation().orElseThrow();
+        Item item = item(listed);
         Begun begun = operation.begun();
         String remark = operation.ended().map(ended -> ended.remark()).orElse(null);
         List<StepItem> steps =
@@ -126,6 +126,9 @@ final class OperationFormatter {
                 .line("  last     ", formatTime(item.lastMillis()))
                 .name(item.id())
                 .table(table);
+        if (!listed.local()) {
+            return report;
+        }
         switch (item.state()) {
             case INTERRUPTED ->
                 report.line(
@@ -144,14 +147,15 @@ final class OperationFormatter {
     }
 
     /** Summarizes an operation. If its journal is corrupt, most fields other than the ID are {@code null}. */
-    private static Item item(StoredOperation stored) {
+    private static Item item(ListedOperation listed) {
+        StoredOperation stored = listed.stored();
         Optional<Operation> operation = stored.operation();
         Optional<Begun> begun = operation.map(Operation::begun);
         return new Item(
                 stored.id(),
                 begun.map(Begun::kind).orElse(null),
                 begun.map(Begun::title).orElse(null),
-                stored.state(),
+                listed.state(),
                 begun.map(Begun::context).orElse(null),
                 begun.map(Begun::clusterId).orElse(null),
                 begun.map(Begun::operator).orElse(null),

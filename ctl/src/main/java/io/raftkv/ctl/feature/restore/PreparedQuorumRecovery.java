@@ -7,6 +7,7 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.InterruptHook;
 import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.OperationConflicts;
 import io.raftkv.ctl.cli.OperationProgressPrinter;
 import io.raftkv.ctl.cli.OperationRunner;
 import io.raftkv.ctl.cli.RepositoryOption;
@@ -63,9 +64,13 @@ final class PreparedQuorumRecovery {
     static PreparedQuorumRecovery prepare(
             Invocation invocation, DataLossConsent consent, Optional<String> use, RepositoryOption repository)
             throws IOException {
-        new OperationRunner(invocation)
-                .store()
-                .requireFree("context " + invocation.context().name());
+        OperationConflicts conflicts = new OperationConflicts(invocation);
+        conflicts.requireNoneOfThisUser("context " + invocation.context().name());
+        conflicts.requireNoneOfOthers(
+                new RecoverOperation(invocation),
+                invocation.context().nodes().stream()
+                        .filter(node -> !consent.lost().contains(node.id()))
+                        .toList());
         SurvivorProbeResult observed = new SurvivorProbe(invocation).probe();
         RecoveryPlanner planner = new RecoveryPlanner(invocation, use, repository);
         planner.requireQuorumLost(observed);

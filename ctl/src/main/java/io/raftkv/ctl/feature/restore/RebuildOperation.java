@@ -6,6 +6,7 @@ import io.raftkv.backup.RestorePoint;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.HostService;
 import io.raftkv.ctl.base.host.StartGuard;
+import io.raftkv.ctl.base.journal.Adoption;
 import io.raftkv.ctl.base.journal.LeasePolicy;
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.OperationKind;
@@ -74,9 +75,30 @@ public final class RebuildOperation implements OperationKind {
     }
 
     @Override
+    public boolean startsEpoch() {
+        return true;
+    }
+
+    @Override
+    public Optional<Adoption> adoption() {
+        return Optional.of(new RebuildAdoption(invocation.context(), invocation.cluster(), Optional.empty(), false));
+    }
+
+    @Override
+    public List<String> recordingNodes(JsonNode parameters) {
+        return Procedure.readParameters(parameters, RebuildParameters.class)
+                .restore()
+                .nodes();
+    }
+
+    @Override
     public Procedure rebuild(Operation operation) throws IOException {
         RebuildParameters parameters = operation.parameters(RebuildParameters.class);
-        Procedure procedure = procedure(parameters, operation.id(), Optional.empty(), List.of());
+        Procedure procedure = procedure(
+                parameters,
+                operation.id(),
+                Optional.empty(),
+                List.of(RestoreOperation.describeKept(parameters.restore().point())));
         if (operation.ended().isEmpty()) {
             new HostStateCheck(invocation, operation.id(), parameters.restore().places()).requireRestorable();
         }

@@ -5,6 +5,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupManifest;
 import io.raftkv.backup.BackupVerifier;
 import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.client.RequestSender;
 import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.context.Context;
@@ -12,6 +13,7 @@ import io.raftkv.ctl.base.context.ContextFile;
 import io.raftkv.ctl.base.context.ContextStore;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.AgentPackage;
+import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.journal.Procedure;
 import io.raftkv.ctl.base.output.CtlException;
@@ -23,7 +25,9 @@ import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.InitialAccess;
 import io.raftkv.ctl.cli.InitialAccessCompletions;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.OperationConflicts;
 import io.raftkv.ctl.cli.OperationRunner;
+import io.raftkv.ctl.cli.OperationTakeover;
 import io.raftkv.ctl.cli.OptionValueParser;
 import io.raftkv.ctl.cli.PassphraseOption;
 import io.raftkv.ctl.cli.ProvisioningRequest;
@@ -148,20 +152,28 @@ final class RecoverClusterCommand extends CtlCommand {
         target.kit().ifPresent(kind::useKit);
         ProvisioningRequest.requireTlsNames(tlsNames, target.requiresTokens());
         adapter(target).ifPresent(adapter -> adapter.requireUsable(target.nodes()));
-        new OperationRunner(invocation).store().requireFree("context " + target.name());
-        target.previous().ifPresent(previous -> requireLost(invocation, previous));
+        invocation.useContext(target.previous().orElse(Context.LOCAL));
+        new OperationConflicts(invocation).requireNoneOfThisUser("context " + target.name());
 
         Optional<String> lostCluster = target.kit()
                 .map(RecoveryKit::clusterId)
                 .or(() -> target.previous().flatMap(Context::clusterId));
         invocation.useContext(OptionValueParser.parse(() -> target.context(
                 lostCluster, invocation.certificates(target.name()).caFile())));
+        Optional<Operation> unfinished = new OperationTakeover(invocation, change).findUnfinished(kind, target.nodes());
+        target.previous()
+                .ifPresent(previous ->
+                        requireLost(invocation, previous, unfinished.isPresent() ? target.nodes() : List.of()));
         RestoreSelection selection = RestoreSelection.of(
                 invocation,
                 point.withBackups(backups.isEmpty() ? List.of(Repository.LATEST) : backups),
                 Optional.empty());
         try (Closeable repositoryLock = PreparedRestore.lock(invocation, selection)) {
-            recover(invocation, kind, target, selection, agent);
+            if (unfinished.isPresent()) {
+                takeOver(invocation, kind, target, selection, agent, unfinished.get());
+            } else {
+                recover(invocation, kind, target, selection, agent);
+            }
         }
         return ExitCode.OK;
     }
@@ -216,11 +228,18 @@ final class RecoverClusterCommand extends CtlCommand {
         }
     }
 
-    /** Refuses to create a second cluster with the same ID, or to overwrite a running cluster's context. */
-    private static void requireLost(Invocation invocation, Context previous) {
-        List<String> urls = previous.nodes().isEmpty()
-                ? previous.endpoints()
-                : previous.nodes().stream().map(NodeEntry::http).toList();
+    /**
+     * Refuses to create a second cluster with the same ID, or to overwrite a running cluster's context.
+     *
+     * @param recovering the nodes that an unfinished recovery may have started
+     */
+    private static void requireLost(Invocation invocation, Context previous, List<NodeEntry> recovering) {
+        List<String> urls = new ArrayList<>(
+                previous.nodes().isEmpty()
+                        ? previous.endpoints()
+                        : previous.nodes().stream().map(NodeEntry::http).toList());
+        recovering.forEach(node -> urls.removeIf(url ->
+                Endpoint.parse(url).host().equals(Endpoint.parse(node.http()).host())));
         List<Boolean> running = Parallel.map(
                 urls,
                 url -> responds(
@@ -258,32 +277,12 @@ final class RecoverClusterCommand extends CtlCommand {
         OperationRunner runner = new OperationRunner(invocation);
         String id = runner.store().newId();
         RestorePreview preview = PreparedRestore.subject(invocation, selection, true);
-        Map<String, ConfigTemplate> templates = new HashMap<>();
-        adapter(target)
-                .ifPresent(adapter ->
-                        target.nodes().forEach(node -> templates.put(node.id(), adapter.template(node, id))));
-        JsonNode provisioning = kind.provisioner()
-                .prepare(new ProvisioningRequest(
-                        target.name(), target.nodes(), agent, target.securing(), tlsNames, templates));
+        JsonNode provisioning = kind.provisioner().prepare(provisioningRequest(target, agent, id));
         RebuildParameters parameters;
         boolean confirmed = false;
         try {
-            parameters = new RebuildParameters(
-                    RestoreParameters.of(
-                            selection,
-                            preview,
-                            Optional.empty(),
-                            target.name(),
-                            destinations(invocation, target),
-                            Optional.empty(),
-                            Optional.empty()),
-                    provisioning,
-                    kitReference(target).orElse(null),
-                    target.requiresTokens(),
-                    target.securing(),
-                    keptAdmins,
-                    target.clientChanges(invocation.certificates()),
-                    target.formerHosts(backedUpMembers(selection)));
+            parameters =
+                    parameters(invocation, target, selection, preview, destinations(invocation, target), provisioning);
             Procedure procedure = kind.procedure(
                     parameters, id, preview.verified(), notes(invocation, target, selection, parameters));
             confirmed = new ConfirmationPrompt(invocation, change)
@@ -305,6 +304,67 @@ final class RecoverClusterCommand extends CtlCommand {
             saveContext(invocation, target, preview.point().clusterId());
             invocation.print(kind.report(runner.execute(kind, procedure, id)));
         }
+    }
+
+    private void takeOver(
+            Invocation invocation,
+            RebuildOperation kind,
+            RebuildTarget target,
+            RestoreSelection selection,
+            AgentPackage agent,
+            Operation recorded)
+            throws IOException {
+        RestorePreview preview = PreparedRestore.subject(invocation, selection, true);
+        ProvisioningRequest request = provisioningRequest(target, agent, recorded.id());
+        RebuildAdoption.Planner planner = (places, provisioning, check) -> parameters(
+                invocation,
+                target,
+                selection,
+                preview,
+                places,
+                kind.provisioner().adopt(request, provisioning, check));
+        boolean pointNamed = !backups.isEmpty() || point.target().isPresent();
+        new OperationTakeover(invocation, change)
+                .finish(
+                        kind,
+                        recorded,
+                        new RebuildAdoption(
+                                invocation.context(), invocation.cluster(), Optional.of(planner), pointNamed),
+                        () -> saveContext(invocation, target, preview.point().clusterId()));
+    }
+
+    private ProvisioningRequest provisioningRequest(RebuildTarget target, AgentPackage agent, String id) {
+        Map<String, ConfigTemplate> templates = new HashMap<>();
+        adapter(target)
+                .ifPresent(adapter ->
+                        target.nodes().forEach(node -> templates.put(node.id(), adapter.template(node, id))));
+        return new ProvisioningRequest(target.name(), target.nodes(), agent, target.securing(), tlsNames, templates);
+    }
+
+    private RebuildParameters parameters(
+            Invocation invocation,
+            RebuildTarget target,
+            RestoreSelection selection,
+            RestorePreview preview,
+            List<RestoreDestination> places,
+            JsonNode provisioning)
+            throws IOException {
+        return new RebuildParameters(
+                RestoreParameters.of(
+                        selection,
+                        preview,
+                        Optional.empty(),
+                        target.name(),
+                        places,
+                        Optional.empty(),
+                        Optional.empty()),
+                provisioning,
+                kitReference(target).orElse(null),
+                target.requiresTokens(),
+                target.securing(),
+                keptAdmins,
+                target.clientChanges(invocation.certificates()),
+                target.formerHosts(backedUpMembers(selection)));
     }
 
     /** Returns the members in the full backup, if it is on this machine. Incremental backups list no members. */
@@ -376,5 +436,6 @@ final class RecoverClusterCommand extends CtlCommand {
         ContextFile file = invocation.contextStore().writable().with(target.context(pinned, certificates.caFile()));
         (file.contexts().size() == 1 ? file.withCurrent(target.name()) : file).save();
         invocation.requireContext(target.name());
+        invocation.reloadContext(); // An earlier client may have been created before the CA existed.
     }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Quorum;
 import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.journal.Adoption;
 import io.raftkv.ctl.base.journal.LeasePolicy;
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.OperationKind;
@@ -44,6 +45,21 @@ public final class RecoverOperation implements OperationKind {
     @Override
     public String name() {
         return "recover";
+    }
+
+    @Override
+    public boolean startsEpoch() {
+        return true;
+    }
+
+    @Override
+    public Optional<Adoption> adoption() {
+        return Optional.of(new RecoveryAdoption(invocation.context()));
+    }
+
+    @Override
+    public List<String> recordingNodes(JsonNode parameters) {
+        return Procedure.readParameters(parameters, RecoveryParameters.class).nodes();
     }
 
     @Override

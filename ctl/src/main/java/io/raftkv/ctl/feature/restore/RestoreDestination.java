@@ -1,9 +1,12 @@
 package io.raftkv.ctl.feature.restore;
 
+import io.raftkv.ctl.base.cluster.RecordCheck;
+import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.datadir.DataLocation;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -27,6 +30,17 @@ record RestoreDestination(String node, String data, String aside, boolean ran, H
                 aside,
                 ran,
                 HostState.read(invocation.hosts(), NodeArgument.entry(invocation.context(), node)));
+    }
+
+    /** Checks the destinations in another administrator's record against this user's inventory. */
+    static List<RestoreDestination> adopt(List<RestoreDestination> places, RecordCheck check) {
+        for (RestoreDestination place : places) {
+            NodeEntry entry = check.entry(place.node());
+            check.require(entry.dataDirectory().toString().equals(place.data()), "the directory " + place.data());
+            check.setAsidePath(entry, place.aside());
+            check.require(place.found() != null, "the state of " + entry.id());
+        }
+        return places;
     }
 
     public DataLocation forOperation(String operation) {

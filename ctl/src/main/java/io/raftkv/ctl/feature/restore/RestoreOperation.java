@@ -11,6 +11,7 @@ import io.raftkv.ctl.base.host.NodeFileAccess;
 import io.raftkv.ctl.base.host.OfflineAgentRunner;
 import io.raftkv.ctl.base.host.RemoteFile;
 import io.raftkv.ctl.base.host.StartGuard;
+import io.raftkv.ctl.base.journal.Adoption;
 import io.raftkv.ctl.base.journal.LeasePolicy;
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.OperationKind;
@@ -23,6 +24,7 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cli.RepositoryOption;
+import io.raftkv.ctl.service.config.NodeStartupConfig;
 import io.raftkv.ctl.service.repository.Repository;
 import io.raftkv.datadir.DataMove;
 import java.io.IOException;
@@ -55,6 +57,32 @@ public final class RestoreOperation implements OperationKind {
     @Override
     public String name() {
         return "restore";
+    }
+
+    @Override
+    public boolean startsEpoch() {
+        return true;
+    }
+
+    @Override
+    public Optional<Adoption> adoption() {
+        return Optional.of(new RestoreAdoption(
+                invocation.context(),
+                invocation.cluster(),
+                node -> NodeStartupConfig.of(invocation.client(), invocation.hosts(), invocation.output(), node)
+                        .file()));
+    }
+
+    @Override
+    public boolean isShared(JsonNode parameters) {
+        return Procedure.readParameters(parameters, RestoreParameters.class).cluster() != null;
+    }
+
+    @Override
+    public List<String> recordingNodes(JsonNode parameters) {
+        return isShared(parameters)
+                ? Procedure.readParameters(parameters, RestoreParameters.class).nodes()
+                : List.of();
     }
 
     @Override

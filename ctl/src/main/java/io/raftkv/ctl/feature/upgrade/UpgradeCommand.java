@@ -3,11 +3,12 @@ package io.raftkv.ctl.feature.upgrade;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.host.AgentPackage;
+import io.raftkv.ctl.base.journal.Adoption;
+import io.raftkv.ctl.base.journal.KnownOperation;
 import io.raftkv.ctl.base.journal.LockedOperation;
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.journal.Procedure;
-import io.raftkv.ctl.base.journal.StoredOperation;
 import io.raftkv.ctl.base.output.Column;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
@@ -17,7 +18,9 @@ import io.raftkv.ctl.cli.ConfirmationPrompt;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.OperationCatalog;
 import io.raftkv.ctl.cli.OperationRunner;
+import io.raftkv.ctl.cli.OperationTakeover;
 import io.raftkv.ctl.cli.RecentBackupOptions;
 import io.raftkv.ctl.cli.RequiredBackup;
 import io.raftkv.ctl.feature.upgrade.UpgradeCommand.UpgradePlanCommand;
@@ -134,6 +137,12 @@ public final class UpgradeCommand extends GroupCommand {
         protected ExitCode run(Invocation invocation) throws IOException {
             AgentPackage agent = subject.agent();
             ClusterStatus status = invocation.clusterProbe().collect();
+            Adoption adoption =
+                    new UpgradeAdoption(invocation.context(), invocation.cluster(), Optional.of(agent), subject.nodes);
+            if (new OperationTakeover(invocation, change)
+                    .finishUnfinished(new UpgradeOperation(invocation), adoption)) {
+                return ExitCode.OK;
+            }
             RollingUpdatePlan rolling = planRestarts(invocation, status, subject.nodes);
             Optional<RequiredBackup> need = backup.requiredBackup(invocation, status);
             UpgradePreflightResult upgradePreflightResult =
@@ -156,7 +165,7 @@ public final class UpgradeCommand extends GroupCommand {
             name = "rollback",
             description = {
                 "Roll the nodes back to their previous version, one at a time.",
-                "If an upgrade that you started on this machine is unfinished, the command rolls back every node"
+                "If an upgrade is unfinished, the command rolls back every node"
                         + " that the upgrade changed, as 'raftkvctl op abort' does. In that case, NODE arguments are"
                         + " rejected with exit code 6.",
                 "Exits with code 6 if the previous version cannot read the current data. Version 1.1"
@@ -176,11 +185,17 @@ public final class UpgradeCommand extends GroupCommand {
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
             OperationRunner operationRunner = new OperationRunner(invocation);
-            Optional<String> unfinished = unfinished(invocation, operationRunner);
+            Optional<String> unfinished = unfinished(invocation);
             if (unfinished.isPresent()) {
                 return abort(invocation, operationRunner, unfinished.get());
             }
             ClusterStatus status = invocation.clusterProbe().collect();
+            OperationTakeover takeover = new OperationTakeover(invocation, change);
+            Optional<Operation> shared = takeover.findUnfinished(
+                    new UpgradeOperation(invocation), invocation.context().nodes());
+            if (shared.isPresent()) {
+                return takeOver(invocation, takeover, shared.get());
+            }
             RollingUpdatePlan rolling = planRestarts(invocation, status, nodes);
             UpgradePreflight preflight = new UpgradePreflight(invocation, status);
             List<String> upgraded = nodes.isEmpty() ? preflight.upgradedNodes(rolling.ids()) : rolling.ids();
@@ -192,30 +207,46 @@ public final class UpgradeCommand extends GroupCommand {
             return runUpgrade(invocation, change, rolling, upgradePreflightResult, Optional.empty(), Optional.empty());
         }
 
-        private static Optional<String> unfinished(Invocation invocation, OperationRunner operationRunner)
-                throws IOException {
-            return operationRunner.store().list().stream()
-                    .filter(StoredOperation::isUnfinished)
-                    .filter(each -> each.operation()
-                            .filter(operation -> operation.begun().kind().equals(UpgradeOperation.NAME)
-                                    && operation
-                                            .begun()
-                                            .context()
-                                            .equals(invocation.context().name()))
-                            .isPresent())
-                    .map(StoredOperation::id)
-                    .findFirst();
+        /** Returns the ID of this user's unfinished upgrade. */
+        private static Optional<String> unfinished(Invocation invocation) {
+            return new OperationCatalog(invocation)
+                    .list().stream()
+                            .filter(known -> known.local()
+                                    && known.isUnfinished()
+                                    && known.operation().begun().kind().equals(UpgradeOperation.NAME))
+                            .map(KnownOperation::id)
+                            .findFirst();
         }
 
-        private ExitCode abort(Invocation invocation, OperationRunner operationRunner, String id) throws IOException {
+        /** Rolls back another administrator's upgrade, or finishes that administrator's rollback. */
+        private ExitCode takeOver(Invocation invocation, OperationTakeover takeover, Operation recorded)
+                throws IOException {
+            requireAllNodes(recorded.id());
+            if (UpgradeAdoption.isRollback(recorded)) {
+                takeover.resume(recorded)
+                        .map(new UpgradeOperation(invocation)::report)
+                        .ifPresent(invocation::print);
+            } else {
+                takeover.abort(recorded)
+                        .ifPresent(ended -> invocation.success("operation " + ended.id() + " was rolled back"));
+            }
+            return ExitCode.OK;
+        }
+
+        private void requireAllNodes(String id) {
             if (!nodes.isEmpty()) {
                 throw new CtlException(
                         ExitCode.REFUSED,
                         "the upgrade " + id + " is not finished, and can only be rolled back as a whole",
                         "raftkvctl upgrade rollback, or continue the upgrade: raftkvctl op resume " + id);
             }
+        }
+
+        private ExitCode abort(Invocation invocation, OperationRunner operationRunner, String id) throws IOException {
+            requireAllNodes(id);
             UpgradeOperation kind = new UpgradeOperation(invocation);
             try (LockedOperation open = operationRunner.store().open(id, invocation::warn)) {
+                new OperationTakeover(invocation, change).reclaim(open, true);
                 kind.requireRollbackPossible(open.operation());
                 Plan plan = new Plan(
                         "Roll back " + id + ": " + open.operation().begun().title(),

@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.api.node.VersionResponse;
-import io.raftkv.ctl.base.cluster.AgentVersions;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.AgentInstaller;
+import io.raftkv.ctl.base.journal.Adoption;
 import io.raftkv.ctl.base.journal.LeasePolicy;
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.OperationKind;
@@ -23,7 +23,6 @@ import io.raftkv.ctl.service.rolling.RollingUpdateTarget;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -35,10 +34,6 @@ public final class UpgradeOperation implements OperationKind {
     private static final Duration INSTALL_TIMEOUT = Duration.ofMinutes(10);
     /** The time to wait for the package manager. An unattended update of the whole host can take minutes. */
     private static final Duration PACKAGE_LOCK_TIMEOUT = Duration.ofMinutes(5);
-
-    private static final String ROLLBACK_WARNING = "rollback becomes impossible once %s. Before that happens,"
-            + " update the CLI on the hosts that create backups, because its version 1.1 cannot read the"
-            + " later backups";
 
     private final Invocation invocation;
 
@@ -52,51 +47,6 @@ public final class UpgradeOperation implements OperationKind {
     }
 
     /**
-     * The operation's parameters, as stored in the journal.
-     *
-     * @param rollback true if {@code upgrade rollback} started the operation, and absent otherwise
-     */
-    private record Parameters(
-            JsonNode nodes,
-            List<BinaryReplacement> exchanges,
-            String oneWay,
-            Map<String, Integer> onRequest,
-            Boolean rollback) {
-        Parameters {
-            onRequest = onRequest == null ? Map.of() : Map.copyOf(onRequest); // absent in journals from version 1.1
-            exchanges = List.copyOf(exchanges);
-        }
-
-        static Parameters of(JsonNode json) {
-            return Procedure.readParameters(json, Parameters.class);
-        }
-
-        Optional<String> rollbackWarning() {
-            return DowngradeBarrier.triggers(this::previousCanRead).map(ROLLBACK_WARNING::formatted);
-        }
-
-        boolean previousCanRead(String format, int version) {
-            return version < onRequest.getOrDefault(format, Integer.MAX_VALUE);
-        }
-
-        boolean isDowngrade() {
-            return Boolean.TRUE.equals(rollback)
-                    || exchanges.stream().anyMatch(each -> AgentVersions.isOlder(each.version(), each.running()));
-        }
-
-        RollingUpdatePlan rolling() {
-            return RollingUpdatePlan.of(nodes);
-        }
-
-        BinaryReplacement of(String node) {
-            return exchanges.stream()
-                    .filter(each -> each.node().equals(node))
-                    .findFirst()
-                    .orElseThrow();
-        }
-    }
-
-    /**
      * The result of an upgrade.
      *
      * @param wayBack a warning about client actions that will prevent a rollback, or {@code null} if there are none
@@ -105,7 +55,7 @@ public final class UpgradeOperation implements OperationKind {
             String cluster, List<String> nodes, String version, String revision, long durationMs, String wayBack) {}
 
     Procedure procedure(RollingUpdatePlan rolling, UpgradePreflightResult upgradePreflightResult) {
-        Parameters parameters = new Parameters(
+        UpgradeParameters parameters = new UpgradeParameters(
                 rolling.toJson(),
                 upgradePreflightResult.exchanges(),
                 upgradePreflightResult.oneWay().orElse(null),
@@ -119,7 +69,7 @@ public final class UpgradeOperation implements OperationKind {
      *
      * @param exceptions the exceptions to host policies to show in the confirmation prompt
      */
-    private Procedure procedure(Parameters parameters, List<String> exceptions) {
+    private Procedure procedure(UpgradeParameters parameters, List<String> exceptions) {
         RollingUpdatePlan rolling = parameters.rolling();
         NodeUpdate edit = new InstallBinary(parameters);
         List<String> consequences = new ArrayList<>(rolling.consequences(edit));
@@ -147,12 +97,23 @@ public final class UpgradeOperation implements OperationKind {
 
     @Override
     public Procedure rebuild(Operation operation) {
-        return procedure(Parameters.of(operation.begun().parameters()), List.of());
+        return procedure(UpgradeParameters.of(operation.begun().parameters()), List.of());
+    }
+
+    @Override
+    public Optional<Adoption> adoption() {
+        return Optional.of(
+                new UpgradeAdoption(invocation.context(), invocation.cluster(), Optional.empty(), List.of()));
+    }
+
+    @Override
+    public List<String> recordingNodes(JsonNode parameters) {
+        return UpgradeParameters.of(parameters).rolling().recordingNodes();
     }
 
     @Override
     public LeasePolicy lease(JsonNode parameters) {
-        return Parameters.of(parameters).rolling().lease();
+        return UpgradeParameters.of(parameters).rolling().lease();
     }
 
     /**
@@ -161,7 +122,7 @@ public final class UpgradeOperation implements OperationKind {
      */
     @Override
     public void requireRollbackPossible(Operation operation) {
-        Parameters parameters = Parameters.of(operation.begun().parameters());
+        UpgradeParameters parameters = UpgradeParameters.of(operation.begun().parameters());
         if (parameters.onRequest().isEmpty()) {
             return;
         }
@@ -178,14 +139,14 @@ public final class UpgradeOperation implements OperationKind {
 
     @Override
     public void cleanUp(Operation ended) {
-        Parameters.of(ended.begun().parameters())
+        UpgradeParameters.of(ended.begun().parameters())
                 .exchanges()
                 .forEach(each -> software(each.node()).prune());
     }
 
     @Override
     public CommandReport report(Operation done) {
-        Parameters parameters = Parameters.of(done.begun().parameters());
+        UpgradeParameters parameters = UpgradeParameters.of(done.begun().parameters());
         RollingUpdatePlan rolling = parameters.rolling();
         BinaryReplacement first = parameters.exchanges().get(0);
         long millis = Math.max(0, done.lastMillis() - done.begun().atMillis());
@@ -219,9 +180,9 @@ public final class UpgradeOperation implements OperationKind {
 
     /** Replaces each node's binary with the planned version. */
     private final class InstallBinary implements NodeUpdate {
-        private final Parameters parameters;
+        private final UpgradeParameters parameters;
 
-        InstallBinary(Parameters parameters) {
+        InstallBinary(UpgradeParameters parameters) {
             this.parameters = parameters;
         }
 

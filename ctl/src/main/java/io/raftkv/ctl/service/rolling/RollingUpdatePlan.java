@@ -10,6 +10,7 @@ import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ClusterVerdict;
 import io.raftkv.ctl.base.cluster.ContextDrift;
 import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.cluster.RecordCheck;
 import io.raftkv.ctl.base.journal.LeasePolicy;
 import io.raftkv.ctl.base.journal.Procedure;
 import io.raftkv.ctl.base.journal.Step;
@@ -155,6 +156,21 @@ public record RollingUpdatePlan(
     /** Parses the parameters stored in an operation journal. */
     public static RollingUpdatePlan of(JsonNode json) {
         return Procedure.readParameters(json, RollingUpdatePlan.class);
+    }
+
+    /** Returns another administrator's plan for this user's context. An outage is accepted only if it is unavoidable. */
+    public RollingUpdatePlan adopt(RecordCheck check, ClusterStatus status) {
+        ids().forEach(check::entry);
+        ids().forEach(status::requireCurrentHost);
+        int voters =
+                status.voters() > 0 ? status.voters() : check.context().nodes().size();
+        check.require(!outageAccepted || new Quorum(voters).faultTolerance() == 0, "an accepted outage");
+        return new RollingUpdatePlan(check.context().name(), check.word(clusterId), epoch, outageAccepted, nodes);
+    }
+
+    /** Returns the nodes whose hosts keep the record, because the update runs without the operation lease. */
+    public List<String> recordingNodes() {
+        return outageAccepted ? ids() : List.of();
     }
 
     public JsonNode toJson() {

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Whose lease is taken over, when the agent that is asked has only just started. */
+/** Tests the takeover of a lease while the responding agent lags behind the leader. */
 final class HeldLeaseTest {
     private static final String OPERATION = "Recover (operation 5af4)";
 
@@ -23,7 +23,7 @@ final class HeldLeaseTest {
                 AgentClient client = AgentClient.of(
                         Context.of("test", List.of(cluster.endpoints())), Optional.empty(), Duration.ofSeconds(30))) {
             cluster.lease().heldBy(LeaseHolder.self() + "0", OPERATION);
-            cluster.lease().lagFor(2);
+            cluster.lease().lagFor(Integer.MAX_VALUE);
             try (HeldLease lease = HeldLease.reacquire(client, OPERATION)) {
                 lease.requireValid();
                 assertThat(cluster.lease().holder().holder()).isEqualTo(LeaseHolder.self());

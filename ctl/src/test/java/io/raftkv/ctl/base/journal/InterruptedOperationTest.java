@@ -142,10 +142,10 @@ final class InterruptedOperationTest {
         private LockedOperation open() throws IOException {
             JournalFile journal;
             if (!disk.exists(JOURNAL)) {
-                journal = JournalFile.create(disk, JOURNAL, path -> {}, begun());
+                journal = JournalFile.create(disk, JOURNAL, path -> {}, List.of(begun()));
             } else if (JournalFile.read(disk, JOURNAL).isEmpty()) {
                 disk.delete(JOURNAL); // never began
-                journal = JournalFile.create(disk, JOURNAL, path -> {}, begun());
+                journal = JournalFile.create(disk, JOURNAL, path -> {}, List.of(begun()));
             } else {
                 journal = JournalFile.open(disk, JOURNAL);
             }

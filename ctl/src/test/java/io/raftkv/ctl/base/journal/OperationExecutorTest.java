@@ -262,7 +262,7 @@ final class OperationExecutorTest {
                 last.stepNames(),
                 List.of(),
                 null);
-        return new LockedOperation(JOURNAL, JournalFile.create(disk, JOURNAL, path -> {}, begun), () -> {});
+        return new LockedOperation(JOURNAL, JournalFile.create(disk, JOURNAL, path -> {}, List.of(begun)), () -> {});
     }
 
     private static Procedure procedure(Step... steps) {

@@ -67,7 +67,7 @@ final class OperationStoreTest {
             ids.add(open.operation().id());
             open.close();
         }
-        assertThat(ids).doesNotHaveDuplicates().allMatch(id -> id.matches("[0-9a-f]{4}"));
+        assertThat(ids).doesNotHaveDuplicates().allMatch(id -> id.matches("[0-9a-f]{8}"));
         assertThat(store.ids()).containsExactlyInAnyOrderElementsOf(ids);
     }
 

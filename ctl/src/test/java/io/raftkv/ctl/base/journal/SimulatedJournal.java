@@ -6,6 +6,7 @@ import io.raftkv.disk.SimulatedDisk.Survival;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.List;
 import java.util.Optional;
 
 /** The journal of one operation over many processes, on a disk that forgets what was not forced. */
@@ -31,7 +32,7 @@ public final class SimulatedJournal {
         }
         JournalFile journal = hasBegun()
                 ? JournalFile.open(disk, JOURNAL)
-                : JournalFile.create(disk, JOURNAL, path -> {}, begun(procedure));
+                : JournalFile.create(disk, JOURNAL, path -> {}, List.of(begun(procedure)));
         return new LockedOperation(JOURNAL, journal, () -> {});
     }
 

@@ -45,7 +45,7 @@ final class InterruptedMembershipTest {
         return new LeavingNode("node2", place("node2"), ASIDE, false, deletes);
     }
 
-    private record Setup(SimulatedCluster cluster, String id, Set<String> configured) implements NodeProvisioner {
+    record Setup(SimulatedCluster cluster, String id, Set<String> configured) implements NodeProvisioner {
         @Override
         public boolean isConfigured() {
             cluster.call(() -> {});

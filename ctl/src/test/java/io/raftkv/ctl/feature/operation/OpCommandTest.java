@@ -9,6 +9,7 @@ import io.raftkv.ctl.base.host.FreePortFinder;
 import io.raftkv.ctl.base.journal.JournalRecord;
 import io.raftkv.ctl.base.journal.JournalRetention;
 import io.raftkv.ctl.base.journal.LockedOperation;
+import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.OperationOutcome;
 import io.raftkv.ctl.base.journal.OperationStore;
 import io.raftkv.ctl.base.journal.OperatorIdentity;
@@ -189,7 +190,15 @@ final class OpCommandTest {
                 Map.of("turn", "ACCEPT", "files", List.of(), "rolling", Map.of("cluster", "prod", "nodes", List.of()));
         Procedure round = Procedure.ofContext(
                 "secret", "Rotate", "prod", null, parameters, List.of(new NoOpStep("restart")), List.of());
-        try (LockedOperation open = store.begin(round, id, "prod", EVA, "raftkvctl 1.3.0", parentCommand)) {
+        try (LockedOperation open = store.begin(Operation.begin(JournalRecord.Begun.of(
+                round,
+                id,
+                "prod",
+                EVA,
+                "raftkvctl 1.3.0",
+                System.currentTimeMillis(),
+                parentCommand,
+                Optional.empty())))) {
             open.append(new JournalRecord.Ended(OperationOutcome.DONE, null, System.currentTimeMillis()));
         }
         return run("op", "resume", id, "--timeout", "100ms").out();
@@ -255,7 +264,7 @@ final class OpCommandTest {
         CtlRun run = run("op", "abort", ID, "--as-it-stands", "--yes");
 
         assertThat(run.code()).isEqualTo(ExitCode.OK);
-        assertThat(run.out()).contains("failed, given up as it was, by ");
+        assertThat(run.out()).contains("failed, abandoned by ");
         assertThat(store.read(ID).isUnfinished()).isFalse();
         assertThat(run("op", "abort", ID, "--as-it-stands", "--yes").code())
                 .as("again")

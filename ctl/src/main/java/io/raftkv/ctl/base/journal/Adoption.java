@@ -1,0 +1,56 @@
+package io.raftkv.ctl.base.journal;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.TerminalEscaper;
+import java.io.IOException;
+import java.util.Optional;
+
+/**
+ * Turns the record of another administrator's operation into parameters that this machine may act on. Steps run as
+ * root, and any client can write an unsecured cluster's records. Hosts, paths, packages, edits and keys must therefore
+ * come from this user's inventory and command line, or be checked against them.
+ */
+public interface Adoption {
+    /**
+     * Returns the parameters, as the record type that the operation's kind journals.
+     *
+     * @throws CtlException if the record does not match the inventory or the command line
+     */
+    Object parameters(Operation recorded) throws IOException;
+
+    /**
+     * Returns what the administrator has to do instead, if the operation needs an input that was not named. Sends no
+     * requests. The result must contain no text from the record except the ID.
+     */
+    default Optional<String> missingInput(Operation recorded) {
+        return Optional.empty();
+    }
+
+    /** Returns the advice to repeat a command, whose arguments are placeholders. */
+    static Optional<String> repeat(String command, Operation recorded) {
+        return Optional.of("repeat the command that started it: raftkvctl " + command
+                + "   # its parameters: raftkvctl op show " + recorded.id() + " -o json");
+    }
+
+    /**
+     * Checks one value of a record.
+     *
+     * @param what names the value for the error
+     */
+    static void require(boolean valid, Operation recorded, String what) {
+        if (!valid) {
+            throw mismatch(recorded, what);
+        }
+    }
+
+    static CtlException mismatch(Operation recorded, String what) {
+        return new CtlException(
+                ExitCode.REFUSED,
+                "operation " + recorded.id() + " (" + recorded.begun().title()
+                        + ") is not finished, and its record does not match this command or this context: "
+                        + TerminalEscaper.escapeLine(what) + "; nothing was changed",
+                "compare them with raftkvctl op show " + recorded.id()
+                        + " -o json; to abandon the operation: raftkvctl op abort --as-it-stands " + recorded.id());
+    }
+}

@@ -1,0 +1,176 @@
+package io.raftkv.ctl.cli;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.cluster.Parallel;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.host.HostCommand;
+import io.raftkv.ctl.base.host.HostException;
+import io.raftkv.ctl.base.journal.KnownOperation;
+import io.raftkv.ctl.base.journal.Operation;
+import io.raftkv.ctl.base.journal.OperationKind;
+import io.raftkv.ctl.base.output.CtlException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Decides how an unfinished operation can continue, for errors and for {@code doctor}. */
+record OperationAdvice(Invocation invocation) {
+    /** @param unreachable the nodes whose hosts do not respond */
+    String remedy(KnownOperation known, List<String> unreachable) {
+        return withoutHosts(known, unreachable).orElseGet(() -> nextStep(known));
+    }
+
+    /** Returns the advice for an operation that cannot continue without some of these hosts. */
+    private Optional<String> withoutHosts(KnownOperation known, List<String> inInventory) {
+        List<NodeEntry> newHosts = invocation
+                .findKind(known.operation())
+                .filter(kind -> known.local())
+                .map(kind -> kind.newHosts(known.operation()))
+                .orElse(List.of());
+        List<String> unreachable = Stream.concat(
+                        inInventory.stream(),
+                        newHosts.stream()
+                                .filter(node -> !inInventory.contains(node.id()) && isUnreachable(node))
+                                .map(NodeEntry::id))
+                .toList();
+        if (unreachable.isEmpty()) {
+            return Optional.empty();
+        }
+        String lost = String.join(", ", unreachable) + (unreachable.size() == 1 ? " is" : " are");
+        return askKind(known, kind -> kind.remedyWithout(known.operation(), unreachable))
+                .map(remedy -> "if " + lost + " permanently lost: " + remedy
+                        + "; otherwise, bring the host back, and then: " + nextStep(known));
+    }
+
+    private String nextStep(KnownOperation known) {
+        Operation operation = known.operation();
+        String next = "raftkvctl op " + (operation.aborting() ? "abort " : "resume ") + known.id();
+        if (known.local()) {
+            return isSuperseded(operation) ? abandon(operation) : next;
+        }
+        return askKind(
+                        known,
+                        kind -> kind.adoption()
+                                .map(adoption ->
+                                        adoption.missingInput(operation).orElse(next)))
+                .orElseGet(() -> abandon(operation));
+    }
+
+    /** Returns empty if the kind is unknown, or if a shared record has parameters that the kind cannot interpret. */
+    private Optional<String> askKind(KnownOperation known, Function<OperationKind, Optional<String>> question) {
+        try {
+            return invocation.findKind(known.operation()).flatMap(question);
+        } catch (RuntimeException e) {
+            if (known.local()) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Returns whether the cluster has been restored or recovered since a transferable operation began. Its record is then
+     * lost, so another administrator may have finished it.
+     */
+    boolean isSuperseded(Operation operation) {
+        Long began = operation.begun().epoch();
+        if (began == null
+                || invocation
+                        .findKind(operation)
+                        .filter(kind -> kind.adoption().isPresent() && !kind.startsEpoch())
+                        .isEmpty()) {
+            return false;
+        }
+        Long current = invocation.latestStatus().epoch();
+        return current != null && current > began;
+    }
+
+    static String abandon(Operation operation) {
+        return "raftkvctl op abort --as-it-stands " + operation.id()
+                + ", then run the operation's command again if it is still needed";
+    }
+
+    /** Returns the error for a command that an unfinished operation prevents. */
+    CtlException conflict(KnownOperation other) {
+        Operation operation = other.operation();
+        String description = "operation " + other.id() + " ("
+                + operation.begun().title() + ")"
+                + (other.local() ? "" : " of " + operation.begun().operator().describe());
+        if (!other.isInterrupted()) {
+            return new CtlException(
+                    ExitCode.LOCKED, description + " is running; nothing was changed", "raftkvctl op list");
+        }
+        boolean reversible = other.local() && !operation.aborting() && !isSuperseded(operation);
+        return new CtlException(
+                ExitCode.REFUSED,
+                description + " was interrupted and is not finished; nothing was changed",
+                withoutHosts(other, unreachableHosts())
+                        .orElseGet(() -> nextStep(other)
+                                + (reversible
+                                        ? ", or raftkvctl op abort " + other.id()
+                                                + "; if both fail: raftkvctl runbook show interrupted"
+                                        : "")));
+    }
+
+    /** Returns a failure with another remedy if the operation needs an unreachable host, because a retry must then fail too. */
+    Optional<CtlException> explainLostHost(Operation operation, Exception failure) {
+        if (operation.ended().isPresent()
+                || !(failure instanceof CtlException known)
+                || known.exitCode() == ExitCode.INTERRUPTED
+                || known.exitCode() == ExitCode.LOCKED) {
+            return Optional.empty();
+        }
+        return withoutHosts(new KnownOperation(operation, operation.state(false), true), unreachableHosts())
+                .map(remedy -> new LostHostException(known, remedy));
+    }
+
+    private List<String> unreachableHosts() {
+        try {
+            List<NodeEntry> remote = invocation.context().nodes().stream()
+                    .filter(node -> node.ssh().isPresent())
+                    .toList();
+            if (remote.isEmpty()) {
+                return List.of();
+            }
+            ClusterStatus status = invocation.clusterProbe().collect();
+            List<NodeEntry> down = remote.stream()
+                    .filter(node -> !status.drift().isRemoved(node.id())
+                            && status.node(node.id()).filter(NodeStatus::isUp).isEmpty())
+                    .toList();
+            return Parallel.map(down, node -> Optional.of(node).filter(this::isUnreachable)).stream()
+                    .flatMap(Optional::stream)
+                    .map(NodeEntry::id)
+                    .toList();
+        } catch (CtlException contextUnusable) {
+            return List.of();
+        }
+    }
+
+    private boolean isUnreachable(NodeEntry node) {
+        try {
+            invocation.hosts().host(node).run(HostCommand.of("true"));
+            return false;
+        } catch (HostException e) {
+            return e.isUnreachable();
+        }
+    }
+
+    private static final class LostHostException extends CtlException {
+        private static final long serialVersionUID = 1L;
+
+        private final String code;
+
+        LostHostException(CtlException cause, String remedy) {
+            super(cause.exitCode(), cause.getMessage(), remedy, cause);
+            this.code = cause.code();
+        }
+
+        @Override
+        public String code() {
+            return code;
+        }
+    }
+}

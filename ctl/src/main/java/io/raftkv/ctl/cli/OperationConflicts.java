@@ -1,0 +1,79 @@
+package io.raftkv.ctl.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.ctl.base.cluster.SharedOperations;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.journal.KnownOperation;
+import io.raftkv.ctl.base.journal.LockedOperation;
+import io.raftkv.ctl.base.journal.Operation;
+import io.raftkv.ctl.base.journal.OperationKind;
+import io.raftkv.ctl.base.journal.OperationStore;
+import io.raftkv.ctl.base.journal.StoredOperation;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/** Keeps a command from starting while an earlier operation is unfinished. */
+public record OperationConflicts(Invocation invocation) {
+    /**
+     * Checks this user's journals, after closing those that another administrator has ended.
+     *
+     * @throws CtlException if an unfinished operation has this subject
+     */
+    public void requireNoneOfThisUser(String subject) throws IOException {
+        OperationStore store = OperationRunner.store(invocation.environment());
+        for (StoredOperation stored : store.list()) {
+            if (stored.isUnfinished()
+                    && stored.pid().isEmpty()
+                    && concerns(stored.operation().orElseThrow(), subject)) {
+                try (LockedOperation open = store.open(stored.id(), message -> {})) {
+                    boolean running = catchUp(open).isClaimed(stored.id(), true);
+                    if (open.operation().ended().isEmpty()) {
+                        throw new OperationAdvice(invocation)
+                                .conflict(new KnownOperation(
+                                        open.operation(), open.operation().state(running), true));
+                    }
+                }
+            }
+        }
+        store.requireFree(subject);
+    }
+
+    private boolean concerns(Operation operation, String subject) {
+        return operation.begun().subject().equals(subject)
+                && operation.begun().context().equals(invocation.context().name());
+    }
+
+    /** Adds the progress of other machines to a journal, and returns the records that were read. */
+    SharedOperations catchUp(LockedOperation open) throws IOException {
+        Operation operation = open.operation();
+        JsonNode parameters = operation.begun().parameters();
+        Optional<OperationKind> kind = invocation.findKind(operation).filter(known -> known.isShared(parameters));
+        if (operation.ended().isPresent() || kind.isEmpty()) {
+            return SharedOperations.NONE;
+        }
+        OperationCatalog catalog = new OperationCatalog(invocation);
+        SharedOperations shared = catalog.readShared(catalog.recordingHosts(kind.get(), parameters));
+        open.catchUpWith(shared.copyOf(operation).orElse(operation));
+        return shared;
+    }
+
+    /**
+     * Checks the shared records. Only the hosts' records can prevent a restore or recovery, because the cluster's records
+     * cannot be closed without a quorum.
+     *
+     * @throws CtlException if another administrator's operation is unfinished
+     */
+    public void requireNoneOfOthers(OperationKind kind, List<NodeEntry> hosts) {
+        OperationCatalog catalog = new OperationCatalog(invocation);
+        SharedOperations onHosts = catalog.readHosts(hosts);
+        for (KnownOperation other :
+                catalog.withJournals(onHosts.mergedWith(catalog.readCluster().orElse(SharedOperations.NONE)))) {
+            if (other.isUnfinished()
+                    && !other.local()
+                    && (!kind.startsEpoch() || onHosts.copyOf(other.operation()).isPresent())) {
+                throw new OperationAdvice(invocation).conflict(other);
+            }
+        }
+    }
+}

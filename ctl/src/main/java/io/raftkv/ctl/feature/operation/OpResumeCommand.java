@@ -1,0 +1,82 @@
+package io.raftkv.ctl.feature.operation;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.journal.LockedOperation;
+import io.raftkv.ctl.base.journal.Operation;
+import io.raftkv.ctl.base.journal.OperationKind;
+import io.raftkv.ctl.base.journal.OperationState;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CommandReport;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.ConfirmationPrompt;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.OperationCatalog;
+import io.raftkv.ctl.cli.OperationPlans;
+import io.raftkv.ctl.cli.OperationRunner;
+import io.raftkv.ctl.cli.OperationTakeover;
+import java.io.IOException;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** Implements {@code raftkvctl op resume}, which continues an interrupted operation. */
+@Command(
+        name = "resume",
+        description = {
+            "Resume an interrupted operation from its first incomplete step.",
+            "For another administrator's operation, the plan is rebuilt from your inventory and must be confirmed. If that"
+                    + " operation needs a new host, a package, settings or a recovery kit, repeat its command instead.",
+            "Exits with code 4 if there is no such operation, 6 if it was aborted, or 9 if a process is still"
+                    + " running it. Once resumed, the operation uses the exit codes of the command that started it."
+        },
+        footer = {"raftkvctl op resume 9f2c41d7"})
+final class OpResumeCommand extends SingleOperationCommand {
+    @Mixin
+    private ChangeOptions change;
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        (isLocal(invocation) ? resumeOwn(invocation) : resumeShared(invocation)).ifPresent(invocation::print);
+        return ExitCode.OK;
+    }
+
+    private Optional<CommandReport> resumeOwn(Invocation invocation) throws IOException {
+        OperationRunner runner = new OperationRunner(invocation);
+        try (LockedOperation open = runner.store().open(id, invocation::warn)) {
+            invocation.requireContext(open.operation().begun().context());
+            OperationKind kind = invocation.kindOf(open.operation());
+            new OperationTakeover(invocation, change).reclaim(open, true);
+            Operation operation = open.operation();
+            if (operation.ended().isEmpty()) {
+                Plan plan = runner.check(operation, () -> OperationPlans.resume(kind, operation));
+                if (!new ConfirmationPrompt(invocation, change).confirmIfProtected(plan)) {
+                    return Optional.empty();
+                }
+            }
+            return Optional.of(report(invocation, runner.resume(kind, open)));
+        }
+    }
+
+    private Optional<CommandReport> resumeShared(Invocation invocation) throws IOException {
+        OperationTakeover takeover = new OperationTakeover(invocation, change);
+        Operation recorded = takeover.awaitIdle(
+                new OperationCatalog(invocation).require(id),
+                invocation.context().nodes());
+        if (recorded.state(false) == OperationState.DONE) {
+            invocation.success("operation " + id + " is already done");
+            return Optional.of(OperationFormatter.of(ListedOperation.ended(recorded)));
+        }
+        recorded.requireOpen();
+        return takeover.resume(recorded).map(done -> report(invocation, done));
+    }
+
+    private static CommandReport report(Invocation invocation, Operation done) {
+        if (done.ended().orElseThrow().elsewhere()) {
+            return OperationFormatter.of(ListedOperation.ended(done));
+        }
+        OperationKind kind = invocation.kindOf(done);
+        CommandReport report = kind.report(done);
+        OperationFormatter.parentAdvice(done).or(() -> kind.continuation(done)).ifPresent(report::line);
+        return report;
+    }
+}

@@ -1,0 +1,50 @@
+package io.raftkv.ctl.feature.operation;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.journal.KnownOperation;
+import io.raftkv.ctl.base.journal.StoredOperation;
+import io.raftkv.ctl.base.output.CommandReport;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.OperationCatalog;
+import io.raftkv.ctl.cli.OperationRunner;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+
+/** Implements {@code raftkvctl op show}, which shows an operation and its steps. */
+@Command(
+        name = "show",
+        description = "Show who started an operation, the state of each step, and how to continue.",
+        footer = {"raftkvctl op show 9f2c41d7"})
+final class OpShowCommand extends SingleOperationCommand {
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        invocation.print(isLocal(invocation) ? showOwn(invocation) : showShared(invocation));
+        return ExitCode.OK;
+    }
+
+    private CommandReport showOwn(Invocation invocation) throws IOException {
+        StoredOperation stored = OperationRunner.store(invocation.environment()).read(id);
+        if (stored.operation().isEmpty()) {
+            throw new CtlException(ExitCode.DAMAGED, stored.problem().orElseThrow());
+        }
+        List<KnownOperation> shared =
+                stored.isUnfinished() && stored.pid().isEmpty() && OpListCommand.hasContext(invocation)
+                        ? new OperationCatalog(invocation)
+                                .listIncludingHosts().stream()
+                                        .filter(known -> known.id().equals(id))
+                                        .toList()
+                        : List.of();
+        return OperationFormatter.of(
+                ListedOperation.merge(List.of(stored), shared).get(0));
+    }
+
+    private CommandReport showShared(Invocation invocation) {
+        OperationCatalog catalog = new OperationCatalog(invocation);
+        KnownOperation known = catalog.require(id);
+        CommandReport report = OperationFormatter.of(ListedOperation.of(known, Optional.empty()));
+        return known.isInterrupted() ? report.line("  next: ", catalog.remedy(known, List.of())) : report;
+    }
+}

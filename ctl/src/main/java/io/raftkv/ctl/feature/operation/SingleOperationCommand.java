@@ -1,0 +1,35 @@
+package io.raftkv.ctl.feature.operation;
+
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.OperationRunner;
+import java.io.IOException;
+import java.util.Iterator;
+import java.util.List;
+import picocli.CommandLine.Parameters;
+
+/** The base class for commands that take an operation ID. */
+abstract class SingleOperationCommand extends CtlCommand {
+    @Parameters(
+            paramLabel = "ID",
+            completionCandidates = OperationIds.class,
+            description = "Operation ID, as shown by 'raftkvctl op list'.")
+    String id;
+
+    /** Returns whether this user has the operation's journal. */
+    boolean isLocal(Invocation invocation) throws IOException {
+        return OperationRunner.store(invocation.environment()).ids().contains(id);
+    }
+
+    /** Supplies operation IDs for shell completion. */
+    static final class OperationIds implements Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            try {
+                return OperationRunner.store(System.getenv()).ids().iterator();
+            } catch (IOException e) {
+                return List.<String>of().iterator(); // shell completion must not print errors
+            }
+        }
+    }
+}

@@ -1,0 +1,39 @@
+package io.raftkv.ctl.testing;
+
+import io.raftkv.ctl.base.journal.Adoption;
+import io.raftkv.ctl.base.journal.Operation;
+import io.raftkv.ctl.base.journal.OperationKind;
+import io.raftkv.ctl.base.journal.Procedure;
+import io.raftkv.ctl.base.journal.Step;
+import io.raftkv.ctl.base.output.CommandReport;
+import io.raftkv.ctl.cli.Invocation;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** A kind of operation whose steps act on a simulation, instead of the invocation's cluster. */
+public record SimulatedKind(Invocation invocation, Function<Operation, List<Step>> steps, Optional<Adoption> adoption)
+        implements OperationKind {
+    @Override
+    public String name() {
+        return "simulated";
+    }
+
+    @Override
+    public Procedure rebuild(Operation operation) {
+        return Procedure.ofContext(
+                name(),
+                "Change the cluster",
+                invocation.context().name(),
+                SimulatedCluster.ID,
+                operation.begun().parameters(),
+                steps.apply(operation),
+                List.of());
+    }
+
+    @Override
+    public CommandReport report(Operation done) {
+        return CommandReport.of("Changed", Map.of());
+    }
+}
