@@ -62,7 +62,7 @@ final class LabStartGuardIT {
 
             operator.killBehind("node3: write the configuration", "op", "resume", id);
             lab.require("crash", "node1");
-String failure = operator.ctl("op", "resume", id).output();
+            String failure = operator.ctl("op", "resume", id).output();
             run("op abort --yes --as-it-stands " + id);
             assertThat(lab.run("exec", "node3", "systemctl start raftkv").status())
                     .isNotZero();
@@ -75,7 +75,7 @@ String failure = operator.ctl("op", "resume", id).output();
             assertThat(operator.keys()).containsExactly("kept");
             assertThat(lab.require("exec", "node2", "systemctl cat raftkv; ls /var/lib/raftkv"))
                     .doesNotContain("start-guard", "restoring-");
-assertThat(failure).contains("op abort --as-it-stands " + id, "recover cluster node2 node3");
+            assertThat(failure).contains("op abort --as-it-stands " + id, "recover cluster node2 node3");
         }
     }
 
