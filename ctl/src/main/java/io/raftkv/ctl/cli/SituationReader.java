@@ -21,25 +21,34 @@ import java.util.stream.Stream;
 public record SituationReader(Invocation invocation, ClusterStatus status) {
     /** Diagnoses the status's own findings. This needs neither SSH nor an admin token. */
     public List<DiagnosedFinding> diagnoseStatus() {
-        return Diagnosis.of(read(Map.of(), status.findings(), Optional.empty()), status.findings());
+        return Diagnosis.of(
+                read(Map.of(), operations(Map.of()), status.findings(), Optional.empty()), status.findings());
+    }
+
+    /** Lists the operations, newest first. Only hosts that have just responded are read, so that none delays the command. */
+    public List<KnownOperation> operations(Map<String, HostAccess> checkedHosts) {
+        List<NodeEntry> reachable = invocation.context().nodes().stream()
+                .filter(entry -> checkedHosts.get(entry.id()) == HostAccess.AVAILABLE)
+                .toList();
+        return new OperationCatalog(invocation).list(reachable);
     }
 
     /**
-     * @param checkedHosts the results of the command's SSH connections; if there are none, this method makes none either
+     * @param checkedHosts the results of the command's SSH connections
      * @param lease the operation lease, if it is held
      */
     public Situation read(
-            Map<String, HostAccess> checkedHosts, List<ClusterFinding> findings, Optional<LeaseResponse> lease) {
+            Map<String, HostAccess> checkedHosts,
+            List<KnownOperation> knownOperations,
+            List<ClusterFinding> findings,
+            Optional<LeaseResponse> lease) {
         Map<String, HostAccess> hosts = new HashMap<>();
         invocation.context().nodes().stream()
                 .filter(entry -> entry.ssh().isPresent() || entry.isLocal())
                 .forEach(entry -> hosts.put(entry.id(), checkedHosts.getOrDefault(entry.id(), HostAccess.NOT_CHECKED)));
         Situation hostsOnly = new Situation(status, hosts, List.of());
         OperationCatalog catalog = new OperationCatalog(invocation);
-        List<NodeEntry> reachable = invocation.context().nodes().stream()
-                .filter(entry -> checkedHosts.get(entry.id()) == HostAccess.AVAILABLE)
-                .toList();
-        List<UnfinishedOperation> operations = catalog.list(reachable).stream()
+        List<UnfinishedOperation> operations = knownOperations.stream()
                 .filter(KnownOperation::isUnfinished)
                 .map(known -> UnfinishedOperation.of(
                         known, status, remedy(catalog, known, lostNodes(known, hostsOnly, findings))))

@@ -7,9 +7,13 @@ import io.raftkv.ctl.base.client.MetricsSample;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.cluster.Parallel;
+import io.raftkv.ctl.base.journal.KnownOperation;
+import io.raftkv.ctl.base.journal.OperationState;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.SituationReader;
 import io.raftkv.ctl.service.diagnosis.HostAccess;
+import io.raftkv.ctl.service.diagnosis.UnfinishedOperation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,13 +31,15 @@ import java.util.stream.Stream;
  * @param work the lease of the operation that is changing the cluster
  * @param silences the reasons that checks were skipped
  * @param hosts the inspected hosts, by node ID
+ * @param operations the finished and unfinished operations, newest first
  */
 record ClusterFacts(
         ClusterStatus status,
         List<NodeFacts> nodes,
         Optional<LeaseResponse> work,
         List<String> silences,
-        Map<String, HostInspection> hosts) {
+        Map<String, HostInspection> hosts,
+        List<KnownOperation> operations) {
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
 
     Optional<NodeFacts> node(String id) {
@@ -47,7 +53,8 @@ record ClusterFacts(
                 nodes,
                 work,
                 Stream.concat(silences.stream(), more.stream()).toList(),
-                hosts);
+                hosts,
+                operations);
     }
 
     /** Returns observations that are not problems but help to explain the findings. */
@@ -87,15 +94,30 @@ record ClusterFacts(
         inspected.forEach((id, host) -> host.failure()
                 .ifPresent(e -> silences.add(
                         id + ": host checks were skipped: " + e.getMessage().replace(id + ": ", ""))));
-        if (only.isEmpty() && clusterStatus.hasLeader() && clusterStatus.voters() % 2 == 0) {
-            // The missing voter may have been removed for a rebuild that never finished.
-            Parallel.map(clusterStatus.drift().removed(), former -> inspectHost.apply(former.node()));
-        }
+        List<KnownOperation> operations = new SituationReader(invocation, clusterStatus).operations(access(inspected));
+        Parallel.map(
+                clusterStatus.drift().removed().stream()
+                        .filter(former -> only.isEmpty() && awaitsRebuild(former.id(), operations))
+                        .toList(),
+                former -> inspectHost.apply(former.node()));
         Optional<LeaseResponse> work = tryGet(invocation.client()::lease).filter(LeaseResponse::held);
-        return new ClusterFacts(clusterStatus, facts, work, List.copyOf(silences), inspected);
+        return new ClusterFacts(clusterStatus, facts, work, List.copyOf(silences), inspected, operations);
+    }
+
+    /** Returns whether the node was removed only for a rebuild, which has not been completed. */
+    private static boolean awaitsRebuild(String node, List<KnownOperation> operations) {
+        return operations.stream()
+                .filter(known -> UnfinishedOperation.replacesDataOf(known, node))
+                .limit(1)
+                .anyMatch(known -> known.state() != OperationState.DONE
+                        && known.operation().begun().title().startsWith("Rebuild " + node + " "));
     }
 
     Map<String, HostAccess> hostAccess() {
+        return access(hosts);
+    }
+
+    private static Map<String, HostAccess> access(Map<String, HostInspection> hosts) {
         return hosts.entrySet().stream()
                 .collect(Collectors.toMap(
                         Map.Entry::getKey, host -> host.getValue().access()));

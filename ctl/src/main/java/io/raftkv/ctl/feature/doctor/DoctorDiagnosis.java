@@ -26,8 +26,8 @@ record DoctorDiagnosis(List<DoctorFinding> findings, List<DoctorFinding> problem
     static DoctorDiagnosis of(Invocation invocation, ClusterFacts facts, List<DoctorFinding> checked) {
         List<ClusterFinding> reported =
                 checked.stream().map(DoctorFinding::finding).toList();
-        Situation situation =
-                new SituationReader(invocation, facts.status()).read(facts.hostAccess(), reported, facts.work());
+        Situation situation = new SituationReader(invocation, facts.status())
+                .read(facts.hostAccess(), facts.operations(), reported, facts.work());
         List<DoctorFinding> findings = new ArrayList<>();
         List<DoctorFinding> problems = new ArrayList<>();
         for (DiagnosedFinding diagnosed : Diagnosis.of(situation, reported)) {

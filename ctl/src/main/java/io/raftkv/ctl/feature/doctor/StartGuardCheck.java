@@ -27,12 +27,12 @@ final class StartGuardCheck {
                 id,
                 "the host is " + guard.description(),
                 "the service cannot start until the node's data is in place, because it could bootstrap an empty cluster",
-                canRejoin ? "raftkvctl replace " + id : clusterRemedy(guard, situation.unreachableHosts()),
+                canRejoin ? "raftkvctl replace " + id : clusterRemedy(guard, facts, situation.unreachableHosts()),
                 "health")));
         return findings;
     }
 
-    private static String clusterRemedy(StartGuard guard, List<String> unreachable) {
+    private static String clusterRemedy(StartGuard guard, ClusterFacts facts, List<String> unreachable) {
         String lost = String.join(",", unreachable);
         String restore = "raftkvctl restore run latest";
         return switch (guard.purpose()) {
@@ -43,7 +43,11 @@ final class StartGuardCheck {
                                         + "; otherwise, bring the host back and omit --without")
                         + "   # or name the backup that was being restored";
             case RECOVERY ->
-                "raftkvctl recover cluster HOST... --kit FILE --package FILE; after a quorum recovery instead: raftkvctl recover quorum --dry-run";
+                facts.operations().stream()
+                                .anyMatch(known -> known.id().equals(guard.operation())
+                                        && known.operation().begun().kind().equals("recover"))
+                        ? "repeat the recovery: raftkvctl recover quorum --dry-run; to use data that was set aside, see the quorum-loss runbook"
+                        : "raftkvctl recover cluster HOST... --kit FILE --package FILE";
             case JOIN -> "raftkvctl recover quorum --dry-run";
             case CREATE -> "raftkvctl cluster create HOST... --name NAME --package FILE";
         };

@@ -223,7 +223,7 @@ final class DoctorChecksTest {
         NodeFacts busy = node(true, slow, Map.of("load", "9"), ServiceState.RUNNING);
 
         assertThat(AgentChecks.of(null, busy)).isEmpty();
-        assertThat(new ClusterFacts(null, List.of(busy), Optional.empty(), List.of(), Map.of()).remarks())
+        assertThat(new ClusterFacts(null, List.of(busy), Optional.empty(), List.of(), Map.of(), List.of()).remarks())
                 .hasSize(1);
     }
 

@@ -12,6 +12,8 @@ import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.host.StartGuard;
 import io.raftkv.ctl.base.journal.JournalRecord;
 import io.raftkv.ctl.base.journal.LockedOperation;
+import io.raftkv.ctl.base.journal.OperationOutcome;
+import io.raftkv.ctl.base.journal.OperationStore;
 import io.raftkv.ctl.base.journal.OperatorIdentity;
 import io.raftkv.ctl.base.journal.Procedure;
 import io.raftkv.ctl.base.journal.Step;
@@ -227,6 +229,21 @@ final class FirstAdviceTest {
         assertThat(remedies("doctor").get(0)).contains("restore run latest --without node2");
     }
 
+    @Test
+    void shouldReportRemovedHostOnlyIfItsRebuildWasAbandoned() throws IOException {
+        createCluster(3);
+        succeed("remove node3 --yes");
+        succeed("context set" + inventoryOption(3));
+        guard(3);
+        assertThat(run("doctor -o name").outLines()).containsExactly("EVEN_VOTERS");
+
+        interrupt("membership", "Rebuild node3 of prod", "node3: join");
+        try (LockedOperation operation = journals().open(OPERATION, message -> {})) {
+            operation.append(new JournalRecord.Ended(OperationOutcome.FAILED, null, System.currentTimeMillis()));
+        }
+        assertThat(remedies("doctor")).containsOnly("raftkvctl replace node3");
+    }
+
     private String inventoryOption(int n) {
         return " --node id=node" + n + ",http=" + cluster.node(n).url() + ",ssh=host" + n + ",data_dir="
                 + hosts.data(n);
@@ -266,11 +283,15 @@ final class FirstAdviceTest {
                 Map.of(),
                 Stream.of(steps).<Step>map(NoOpStep::new).toList(),
                 List.of());
-        try (LockedOperation operation = OperationRunner.store(
-                        Map.of("XDG_STATE_HOME", home.resolve("state").toString()))
-                .begin(procedure, OPERATION, "prod", OperatorIdentity.of(Map.of()), "test")) {
+        try (LockedOperation operation =
+                journals().begin(procedure, OPERATION, "prod", OperatorIdentity.of(Map.of()), "test")) {
             operation.append(new JournalRecord.Intended(1, System.currentTimeMillis()));
         }
+    }
+
+    private OperationStore journals() {
+        return OperationRunner.store(
+                Map.of("XDG_STATE_HOME", home.resolve("state").toString()));
     }
 
     private List<String> remedies(String command) throws IOException {

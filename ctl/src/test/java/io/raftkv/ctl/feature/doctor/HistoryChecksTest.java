@@ -272,7 +272,7 @@ class HistoryChecksTest {
                         Optional.empty()))
                 .toList();
         HistoryCheckResult result = HistoryChecks.of(
-                new ClusterFacts(SyntheticCluster.STATUS, nodes, Optional.empty(), List.of(), Map.of()),
+                new ClusterFacts(SyntheticCluster.STATUS, nodes, Optional.empty(), List.of(), Map.of(), List.of()),
                 new NodeHistories(pasts, List.of(NodeHistory.of("node2", hours, List.of())), NOW),
                 List.of(found),
                 ZoneOffset.UTC);
