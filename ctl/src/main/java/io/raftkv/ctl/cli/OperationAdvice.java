@@ -54,8 +54,9 @@ record OperationAdvice(Invocation invocation) {
         return askKind(
                         known,
                         kind -> kind.adoption()
-                                .map(adoption ->
-                                        adoption.missingInput(operation).orElse(next)))
+                                .map(adoption -> adoption.missingInput(operation)
+                                        .map(remedy -> operation.aborting() ? abandon(operation) : remedy)
+                                        .orElse(next)))
                 .orElseGet(() -> abandon(operation));
     }
 

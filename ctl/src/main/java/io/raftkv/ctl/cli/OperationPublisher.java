@@ -156,7 +156,7 @@ final class OperationPublisher implements AutoCloseable {
             return onHosts;
         }
         if (operation.ended().isPresent()) {
-            maintainRecords();
+            maintainRecords(operation.id());
         }
         return true;
     }
@@ -191,13 +191,18 @@ final class OperationPublisher implements AutoCloseable {
         inCluster = true;
     }
 
-    /** Adds the records that a restore has rewound, and applies the retention limit. */
-    private void maintainRecords() {
+    /** Adds the outcomes that a restore has rewound or that this user could not publish, and applies the retention limit. */
+    private void maintainRecords(String currentId) {
         try {
             List<Operation> preserved = startsEpoch ? hosts.preserved() : List.of();
             onCluster(records -> {
+                List<Operation> recorded = records.list();
+                recorded.stream()
+                        .filter(other -> other.ended().isEmpty() && !other.id().equals(currentId))
+                        .flatMap(other -> endedJournal(other).stream())
+                        .forEach(records::put);
                 Set<String> present =
-                        records.list().stream().map(Operation::id).collect(Collectors.toCollection(HashSet::new));
+                        recorded.stream().map(Operation::id).collect(Collectors.toCollection(HashSet::new));
                 Optional<String> clusterId = records.client().cluster().map(ClusterTag::clusterId);
                 for (Operation earlier : preserved) {
                     if (clusterId.equals(Optional.ofNullable(earlier.begun().clusterId()))
@@ -209,6 +214,18 @@ final class OperationPublisher implements AutoCloseable {
             });
         } catch (CtlException e) {
             invocation.output().verbose("the records of earlier operations were not updated: " + e.getMessage());
+        }
+    }
+
+    private Optional<Operation> endedJournal(Operation recorded) {
+        try {
+            return OperationRunner.store(invocation.environment())
+                    .read(recorded.id())
+                    .operation()
+                    .filter(journal ->
+                            journal.isSameAs(recorded) && journal.ended().isPresent());
+        } catch (IOException | CtlException noJournal) {
+            return Optional.empty();
         }
     }
 

@@ -174,14 +174,10 @@ public record OperationTakeover(Invocation invocation, ChangeOptions options) {
      */
     public void finish(OperationKind kind, Operation recorded, Adoption adoption, Runnable onConfirmed)
             throws IOException {
-        Optional<Operation> ended = takeOver(recorded, adoption, onConfirmed);
-        if (ended.isPresent() && ended.get().aborting()) {
-            throw new CtlException(
-                    ExitCode.ROLLED_BACK,
-                    "operation " + recorded.id() + " was being rolled back, and the rollback is now complete",
-                    "run this command again to start a new operation");
+        if (recorded.aborting()) {
+            throw conflict(recorded);
         }
-        ended.map(kind::report).ifPresent(invocation::print);
+        takeOver(recorded, adoption, onConfirmed).map(kind::report).ifPresent(invocation::print);
     }
 
     /** Resumes an operation with only the inventory as input. Returns empty after a dry run. */

@@ -157,6 +157,26 @@ final class OperationTakeoverTest {
     }
 
     @Test
+    void shouldPublishAMissedOutcomeWithTheNextOperation() {
+        Object unfinished = team.agents.records().all().get("operation/" + ID).value();
+        team.continueAsFirst(true);
+        team.agents.records().put("operation/" + ID, unfinished);
+
+        team.run(FIRST, Map.of(), "aaaa");
+
+        assertThat(ctl("op", "list").out()).containsPattern(ID + " .* aborted");
+    }
+
+    @Test
+    void shouldNotLetARecordTurnARepeatedCommandIntoARollback() throws IOException {
+        team.alterRecord("\"type\":\"done\"", "\"type\":\"abort_begun\"");
+
+        assertThatThrownBy(() -> team.repeatAsSecond(invocation -> adoption.orElseThrow()))
+                .hasMessageContaining("nothing was changed");
+        assertThat(actions).isEmpty();
+    }
+
+    @Test
     void shouldNotReviveAnOperationInANewEpoch() {
         IntStream.rangeClosed(1, 3).forEach(node -> team.agents.node(node).epoch(2));
 

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.operation;
 
+import io.raftkv.ctl.base.output.CommandReport;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.SharedOperations;
 import io.raftkv.ctl.base.journal.KnownOperation;
@@ -49,16 +51,17 @@ final class OpListCommand extends CtlCommand {
                 .filter(each ->
                         !unfinishedOnly || each.stored().isUnfinished() || each.state() == OperationState.DAMAGED)
                 .toList();
-        invocation.print(OperationFormatter.list(
+        CommandReport report = OperationFormatter.list(
                 listed,
                 (unfinishedOnly ? "there is no unfinished operation" : "no operation was started") + " on this machine"
-                        + (cluster.isPresent() ? " or recorded in the cluster" : "")));
-        journals.forEach(each -> each.problem().ifPresent(invocation::warn));
+                        + (cluster.isPresent() ? " or recorded in the cluster" : ""));
         if (!localOnly && cluster.isEmpty() && !listed.isEmpty()) {
-            invocation.info(
+            report.line(
                     "the cluster's records could not be read, so other administrators' operations may be missing");
         }
-        return journals.stream().allMatch(each -> each.operation().isPresent()) ? ExitCode.OK : ExitCode.DAMAGED;
+        invocation.print(report);
+journals.forEach(each -> each.problem().ifPresent(invocation::warn));
+return journals.stream().allMatch(each -> each.operation().isPresent()) ? ExitCode.OK : ExitCode.DAMAGED;
     }
 
     /** Returns false if no usable context is selected, in which case the journals are still shown. */
