@@ -101,3 +101,4 @@ final class LabStartGuardIT {
         return line.split(" ", -1);
     }
 }
+

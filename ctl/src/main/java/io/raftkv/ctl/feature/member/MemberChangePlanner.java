@@ -658,7 +658,7 @@ final class MemberChangePlanner {
         new JoinAddressEditor(invocation.hosts(), next.node())
                 .requireCanJoin(
                         next,
-                        peers(Optional.of(id)).stream().map(NodeStatus::http).toList());
+                        peers(Optional.of(id)).stream().map(NodeStatus::http).toList(), invocation.context().nodes());
         configurationProblems(node, next).stream().findFirst().ifPresent(problem -> {
             throw new CtlException(
                     ExitCode.REFUSED,

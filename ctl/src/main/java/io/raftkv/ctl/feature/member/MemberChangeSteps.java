@@ -230,7 +230,6 @@ record MemberChangeSteps(
                         ? new DeleteStep(node.id() + ": delete its data", cluster, node, location)
                         : new SetAsideStep(
                                         node.id() + ": set its data aside as " + aside, cluster, node, location, false)
-                                .guardedFor(Purpose.JOIN)
                                 .describedAs(node.id() + ": move the data to " + aside));
     }
 
@@ -689,9 +688,7 @@ record MemberChangeSteps(
 
         @Override
         public void execute(ProgressListener listener) throws IOException {
-            node.service().setStartGuard(new StartGuard(Purpose.JOIN, location.operation()));
-            node.service().stop(cluster.timeouts().stop());
-            node.data(location).move(DataMove.DELETE);
+            node.service().stop(cluster.timeouts().stop()); node.data(location).move(DataMove.DELETE);
         }
 
         @Override

@@ -1,5 +1,8 @@
 package io.raftkv.ctl.service.config;
 
+import io.raftkv.ctl.base.host.HostCommand;
+import io.raftkv.ctl.base.client.Endpoint;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.Host;
@@ -26,7 +29,7 @@ public record JoinAddressEditor(HostConnector hosts, NodeEntry node) {
      * @param members the URLs of the members that will be running when the node starts
      * @throws CtlException if the setting cannot be edited and is known to list none of the members
      */
-    public void requireCanJoin(NodeStartupConfig startup, List<String> members) {
+    public void requireCanJoin(NodeStartupConfig startup, List<String> members, List<NodeEntry> inventory) {
         List<String> others = others(members);
         List<String> configured = startup.joiner().asks();
         Optional<String> obstacle = obstacle(startup);
@@ -40,7 +43,7 @@ public record JoinAddressEditor(HostConnector hosts, NodeEntry node) {
             edited(others); // fails if the file's structure prevents the edit
         } else if (configured != null
                 && !others.isEmpty()
-                && configured.stream().noneMatch(others::contains)) {
+                && configured.stream().noneMatch(url -> others.contains(url) || mayBeAlias(url, inventory))) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     node.id() + " would be unable to rejoin the cluster: its " + KEY
@@ -51,7 +54,14 @@ public record JoinAddressEditor(HostConnector hosts, NodeEntry node) {
         }
     }
 
-    private Optional<String> obstacle(NodeStartupConfig startup) {
+    /** An address outside the inventory that accepts the node's connections may be a load balancer or a member's alias. */
+private boolean mayBeAlias(String url, List<NodeEntry> inventory) {
+ if (inventory.stream().map(NodeStartupConfig::url).anyMatch(url::equals)) { return false; }
+ Endpoint endpoint = Endpoint.parse(url);
+ return hosts.host(node).run(HostCommand.of("timeout", "3", "bash", "-c", "exec 3<>\"/dev/tcp/$0/$1\"", endpoint.host().replaceAll("[\\[\\]]", ""), Integer.toString(endpoint.port()))).isSuccess();
+}
+
+private Optional<String> obstacle(NodeStartupConfig startup) {
         if (!startup.file().equals(file().path())) {
             return Optional.of("the agent reads " + startup.file() + " instead of " + file().path());
         }

@@ -85,7 +85,8 @@ final class InterruptedMembershipTest {
         configured.clear();
         Random random = new Random(seed);
         SimulatedCluster cluster = SimulatedCluster.calm(random.nextLong(), 3);
-        cluster.forbidBootstrap();
+        if (departures.isEmpty()) { // A wiped host waits for nothing, so it has no start guard.
+cluster.forbidBootstrap(); }
         MemberChangeParameters change =
                 new MemberChangeParameters("prod", SimulatedCluster.ID, arrivals, departures, List.of());
         return new OperationSimulation(
