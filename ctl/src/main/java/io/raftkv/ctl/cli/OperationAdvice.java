@@ -17,26 +17,15 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Decides how an unfinished operation can continue, for errors and for {@code doctor}. */
-record OperationAdvice(Invocation invocation) {
+public record OperationAdvice(Invocation invocation) {
     /** @param unreachable the nodes whose hosts do not respond */
     String remedy(KnownOperation known, List<String> unreachable) {
         return withoutHosts(known, unreachable).orElseGet(() -> nextStep(known));
     }
 
     /** Returns the advice for an operation that cannot continue without some of these hosts. */
-    private Optional<String> withoutHosts(KnownOperation known, List<String> inInventory) {
-        List<NodeEntry> newHosts = invocation
-                .findKind(known.operation())
-                .filter(kind -> known.local())
-                .map(kind -> kind.newHosts(known.operation()))
-                .orElse(List.of());
-        List<String> unreachable = Stream.concat(
-                        inInventory.stream(),
-                        newHosts.stream()
-                                .filter(node -> !inInventory.contains(node.id()) && isUnreachable(node))
-                                .map(NodeEntry::id))
-                .toList();
-        if (unreachable.isEmpty()) {
+    private Optional<String> withoutHosts(KnownOperation known, List<String> unreachable) {
+if (unreachable.isEmpty()) {
             return Optional.empty();
         }
         String lost = String.join(", ", unreachable) + (unreachable.size() == 1 ? " is" : " are");
@@ -45,7 +34,8 @@ record OperationAdvice(Invocation invocation) {
                         + "; otherwise, bring the host back, and then: " + nextStep(known));
     }
 
-    private String nextStep(KnownOperation known) {
+    /** Returns the next step for an interrupted operation, if all hosts are reachable. */
+public String nextStep(KnownOperation known) {
         Operation operation = known.operation();
         String next = "raftkvctl op " + (operation.aborting() ? "abort " : "resume ") + known.id();
         if (known.local()) {
@@ -108,7 +98,7 @@ record OperationAdvice(Invocation invocation) {
         return new CtlException(
                 ExitCode.REFUSED,
                 description + " was interrupted and is not finished; nothing was changed",
-                withoutHosts(other, unreachableHosts())
+                withoutHosts(other, unreachableHosts(other))
                         .orElseGet(() -> nextStep(other)
                                 + (reversible
                                         ? ", or raftkvctl op abort " + other.id()
@@ -124,11 +114,21 @@ record OperationAdvice(Invocation invocation) {
                 || known.exitCode() == ExitCode.LOCKED) {
             return Optional.empty();
         }
-        return withoutHosts(new KnownOperation(operation, operation.state(false), true), unreachableHosts())
+        KnownOperation own = new KnownOperation(operation, operation.state(false), true);
+return withoutHosts(own, unreachableHosts(own))
                 .map(remedy -> new LostHostException(known, remedy));
     }
 
-    private List<String> unreachableHosts() {
+    private List<String> unreachableHosts(KnownOperation known) {
+ return Stream.concat(unreachableInventoryHosts().stream(), unreachableNewHosts(known).stream()).distinct().toList();
+}
+
+/** Connects to the hosts that this user's operation is adding. The hosts in a shared record are never contacted. */
+List<String> unreachableNewHosts(KnownOperation known) {
+ return invocation.findKind(known.operation()).filter(kind -> known.local()).stream().flatMap(kind -> kind.newHosts(known.operation()).stream()).filter(this::isUnreachable).map(NodeEntry::id).toList();
+}
+
+private List<String> unreachableInventoryHosts() {
         try {
             List<NodeEntry> remote = invocation.context().nodes().stream()
                     .filter(node -> node.ssh().isPresent())

@@ -75,15 +75,6 @@ public record OperationCatalog(Invocation invocation) {
         return readHosts(hosts).mergedWith(readCluster().orElse(SharedOperations.NONE));
     }
 
-    /**
-     * Returns the next step for an interrupted operation.
-     *
-     * @param unreachable the nodes whose hosts do not respond
-     */
-    public String remedy(KnownOperation known, List<String> unreachable) {
-        return new OperationAdvice(invocation).remedy(known, unreachable);
-    }
-
     /** Returns the cluster's records, or empty if no member responds or the caller is not an administrator. */
     public Optional<SharedOperations> readCluster() {
         try {

@@ -47,11 +47,11 @@ public record SituationReader(Invocation invocation, ClusterStatus status) {
                 .filter(entry -> entry.ssh().isPresent() || entry.isLocal())
                 .forEach(entry -> hosts.put(entry.id(), checkedHosts.getOrDefault(entry.id(), HostAccess.NOT_CHECKED)));
         Situation hostsOnly = new Situation(status, hosts, List.of());
-        OperationCatalog catalog = new OperationCatalog(invocation);
+        
         List<UnfinishedOperation> operations = knownOperations.stream()
                 .filter(KnownOperation::isUnfinished)
                 .map(known -> UnfinishedOperation.of(
-                        known, status, remedy(catalog, known, lostNodes(known, hostsOnly, findings))))
+                        known, status, remedy(known, lostNodes(known, hostsOnly, findings), checkedHosts.containsValue(HostAccess.AVAILABLE))))
                 .toList();
         return new Situation(
                 status,
@@ -74,11 +74,9 @@ public record SituationReader(Invocation invocation, ClusterStatus status) {
                 .toList();
     }
 
-    private static String remedy(OperationCatalog catalog, KnownOperation known, List<String> lost) {
-        try {
-            return catalog.remedy(known, lost);
-        } catch (CtlException unsupportedKind) {
-            return "raftkvctl op show " + known.id() + "; continue with the version that started the operation";
-        }
-    }
+private String remedy(KnownOperation known, List<String> lost, boolean usesSsh) {
+ OperationAdvice advice = new OperationAdvice(invocation);
+ List<String> newHosts = usesSsh ? advice.unreachableNewHosts(known) : List.of();
+ return advice.remedy(known, Stream.concat(lost.stream(), newHosts.stream()).distinct().toList());
+}
 }

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.operation;
 
+import io.raftkv.ctl.cli.OperationAdvice;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.journal.KnownOperation;
 import io.raftkv.ctl.base.journal.StoredOperation;
@@ -42,9 +44,8 @@ final class OpShowCommand extends SingleOperationCommand {
     }
 
     private CommandReport showShared(Invocation invocation) {
-        OperationCatalog catalog = new OperationCatalog(invocation);
-        KnownOperation known = catalog.require(id);
+        KnownOperation known = new OperationCatalog(invocation).require(id);
         CommandReport report = OperationFormatter.of(ListedOperation.of(known, Optional.empty()));
-        return known.isInterrupted() ? report.line("  next: ", catalog.remedy(known, List.of())) : report;
+        return known.isInterrupted() ? report.line("  next: ", new OperationAdvice(invocation).nextStep(known)) : report;
     }
 }
