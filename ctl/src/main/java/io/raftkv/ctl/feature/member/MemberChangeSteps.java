@@ -688,7 +688,8 @@ record MemberChangeSteps(
 
         @Override
         public void execute(ProgressListener listener) throws IOException {
-            node.service().stop(cluster.timeouts().stop()); node.data(location).move(DataMove.DELETE);
+            node.service().stop(cluster.timeouts().stop());
+            node.data(location).move(DataMove.DELETE);
         }
 
         @Override

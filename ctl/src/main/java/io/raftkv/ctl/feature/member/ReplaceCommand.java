@@ -86,7 +86,7 @@ public final class ReplaceCommand extends CtlCommand {
         MemberChangePlanner planner = new MemberChangePlanner(invocation, status);
         List<String> remarks = new ArrayList<>();
         MemberChangeParameters requested = newId == null
-                ? planRebuild(invocation.context(), status, planner, remarks)
+                ? planRebuild(invocation, status, planner, remarks)
                 : planReplacement(status, planner, remarks);
 
         return wipe ? kind.executeAndWipe(requested, change) : kind.execute(requested, change);
@@ -115,14 +115,15 @@ public final class ReplaceCommand extends CtlCommand {
     }
 
     private MemberChangeParameters planRebuild(
-            Context context, ClusterStatus status, MemberChangePlanner planner, List<String> remarks)
+            Invocation invocation, ClusterStatus status, MemberChangePlanner planner, List<String> remarks)
             throws IOException {
+        Context context = invocation.context();
         if (status.hasLeader()
                 && status.member(id).isEmpty()
                 && context.node(id).isEmpty()) {
             return planReturn(context, status, planner, remarks);
         }
-        JoiningNode joiningNode = planner.planRejoin(id);
+        JoiningNode joiningNode = new RebuildPlanner(invocation, status, planner).plan(id);
         boolean voter = status.node(id).filter(NodeStatus::isVoter).isPresent();
         remarks.add(
                 voter

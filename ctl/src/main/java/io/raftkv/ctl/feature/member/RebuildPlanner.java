@@ -1,0 +1,200 @@
+package io.raftkv.ctl.feature.member;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.HealthProblem;
+import io.raftkv.api.Quorum;
+import io.raftkv.ctl.base.client.Endpoint;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.ManagedNode;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.host.HostException;
+import io.raftkv.ctl.base.host.HostProblem;
+import io.raftkv.ctl.base.host.RemoteFile;
+import io.raftkv.ctl.base.host.ServiceState;
+import io.raftkv.ctl.base.host.ServiceStatus;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument;
+import io.raftkv.ctl.service.config.JoinAddressEditor;
+import io.raftkv.ctl.service.config.NodeStartupConfig;
+import io.raftkv.datadir.FileView;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/** Plans {@code replace ID}, and checks before the irreversible removal that the node will be able to rejoin. */
+record RebuildPlanner(Invocation invocation, ClusterStatus status, MemberChangePlanner members) {
+    /** Plans the rejoin of a node on the same host, with the same ID and an empty data directory. */
+    JoiningNode plan(String id) throws IOException {
+        status.requireCurrentHost(id);
+        NodeEntry entry = NodeArgument.entry(invocation.context(), id);
+        Optional<NodeStatus> member = status.member(id);
+        member.ifPresent(each -> MemberChangePlanner.requireQuorum(status, each));
+        member.ifPresent(this::requireQuorumWhileStopped);
+        ManagedNode node = invocation.cluster().node(entry);
+        Optional<ServiceStatus> service = requireUsableHost(entry, node);
+        if (service.isEmpty()) {
+            return planReinstallation(entry);
+        }
+        boolean ran = service.get().state() == ServiceState.RUNNING;
+        NodeStartupConfig next =
+                NodeStartupConfig.of(invocation.client(), invocation.hosts(), invocation.output(), entry);
+        if (isUnconfigured(node, next)) {
+            return planReinstallation(entry);
+        }
+        requireCanRejoin(node, next);
+        long bytes = MemberChangePlanner.usedBytes(node);
+        String aside = MemberChangePlanner.setAsidePath(node).orElse(null);
+        return new JoiningNode(
+                MemberLocation.of(entry),
+                address(next, entry, member),
+                UUID.randomUUID().toString(),
+                aside,
+                ran,
+                member.filter(members::staysNonvoter).isPresent(),
+                true,
+                bytes,
+                null,
+                aside != null && !MemberChangePlanner.hasData(node));
+    }
+
+    /**
+     * Rejects a rebuild that would remove the node and then fail because of its host.
+     *
+     * @return the status of the node's service, or empty if no agent is installed
+     */
+    private Optional<ServiceStatus> requireUsableHost(NodeEntry entry, ManagedNode node) {
+        String id = entry.id();
+        String newHost = "; or, to use a new host: raftkvctl "
+                + (status.member(id).isPresent() ? "replace " + id + " NEW_ID HOST" : "join NEW_ID HOST --install");
+        if (members.reports(id, HealthProblem.DISK_STALLED)) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    id + " cannot be rebuilt on its host, because its disk is stalled",
+                    "repair the disk" + newHost);
+        }
+        if (status.node(id).filter(NodeStatus::isBelowDiskReserve).isPresent()) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    id + " cannot be rebuilt on its host, because its disk is full and a rebuild keeps the old data",
+                    "free disk space" + newHost);
+        }
+        try {
+            ServiceStatus service = node.service().status();
+            if (status.hasLeader()
+                    && status.node(id).filter(NodeStatus::replicates).isEmpty()) {
+                new HostPreflightChecks(invocation.hosts().host(entry))
+                        .requireConnectivityTo(MemberChangePlanner.addresses(members.peers(Optional.of(id))));
+            }
+            return Optional.of(service);
+        } catch (HostException e) {
+            if (e.problem() == HostProblem.SERVICE_UNKNOWN
+                    && !isUp(id)
+                    && node.software().installed().isEmpty()) {
+                return Optional.empty();
+            }
+            throw e.isUnreachable()
+                    ? new HostException(e.problem(), e.getMessage(), e.remedy().orElse("check the host") + newHost)
+                    : e;
+        }
+    }
+
+    /** A rebuild stops the node before removing it, so the other voters must be a quorum of the current membership. */
+    private void requireQuorumWhileStopped(NodeStatus node) {
+        String id = node.id();
+        Quorum quorum = new Quorum(status.voters());
+        if (node.isAnsweringVoter() && !quorum.isReachedBy(status.others(id, NodeStatus::isAnsweringVoter))) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "the cluster would lose quorum while " + id + " is stopped: it needs " + quorum.majority()
+                            + " of its " + quorum.voters() + " voters",
+                    "remove the node while it is running: raftkvctl remove " + id + "; then: raftkvctl replace " + id);
+        }
+    }
+
+    private boolean isUp(String id) {
+        return status.node(id).filter(NodeStatus::isUp).isPresent();
+    }
+
+    /** Returns whether the host has only the packaged configuration, with which the agent runs standalone. */
+    private static boolean isUnconfigured(ManagedNode node, NodeStartupConfig next) {
+        return next.isTrue("raft.enabled").equals(Optional.of(false))
+                && node.software()
+                        .settings(next.file()) // includes the service's environment
+                        .flatMap(settings -> settings.value("raft.enabled"))
+                        .equals(Optional.of("false"));
+    }
+
+    /** Sets up a reinstalled or half-installed host like a new host. */
+    private JoiningNode planReinstallation(NodeEntry entry) throws IOException {
+        String id = entry.id();
+        if (status.member(id).isPresent()) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    id + " cannot be rebuilt, because its host has no agent that is configured for this cluster",
+                    "raftkvctl remove " + id + "; then: raftkvctl replace " + id);
+        }
+        String address = NewHostOptions.raftAddress(Endpoint.parse(entry.http()).host());
+        return members.planJoin(entry, address, false, Optional.empty(), Optional.empty());
+    }
+
+    /** Checks, before the irreversible removal, that the node will start, find the cluster and have space for its data. */
+    private void requireCanRejoin(ManagedNode node, NodeStartupConfig next) throws IOException {
+        String id = node.id();
+        new JoinAddressEditor(invocation.hosts(), next.node())
+                .requireCanJoin(
+                        next,
+                        members.peers(Optional.of(id)).stream()
+                                .map(NodeStatus::http)
+                                .toList(),
+                        invocation.context().nodes());
+        configurationProblems(node, next).stream().findFirst().ifPresent(problem -> {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    id + " would not start with its configuration: " + problem,
+                    "correct " + next.file() + " on its host, then: raftkvctl doctor");
+        });
+        // The old data is kept, and the new copy needs at least as much space as the old state.
+        FileView files = node.files().view();
+        Path state = node.dataDirectory().resolve("state");
+        new HostPreflightChecks(invocation.hosts().host(next.node()))
+                .requireDiskSpace(
+                        files.usableBytes(node.dataDirectory()),
+                        files.exists(state) ? files.usedBytes(state) : 0,
+                        status.node(id).map(NodeStatus::diskReserveBytes).orElse(0L));
+    }
+
+    private List<String> configurationProblems(ManagedNode node, NodeStartupConfig next) {
+        try {
+            boolean readable = new RemoteFile(invocation.hosts().host(next.node()), next.file())
+                    .bytesIfExists()
+                    .isPresent();
+            return readable && node.software().installed().isPresent()
+                    ? node.software().validate(next.file())
+                    : List.of();
+        } catch (HostException e) {
+            if (e.isUnreachable()) {
+                throw e;
+            }
+            invocation.warn(node.id() + "'s agent did not validate its configuration: " + e.getMessage());
+            return List.of();
+        }
+    }
+
+    /**
+     * Returns the Raft address for the node's next start. Its configuration takes precedence over the cluster's record,
+     * because the node may have moved.
+     */
+    private static String address(NodeStartupConfig next, NodeEntry entry, Optional<NodeStatus> member) {
+        String listenAddress = next.next().value("raft.raft_addr").orElse(":7000");
+        return next.next()
+                .value("raft.advertise_addr")
+                .filter(text -> !text.isBlank())
+                .or(() -> Optional.of(listenAddress).filter(text -> !MemberChangePlanner.isWildcard(text)))
+                .or(() -> member.map(NodeStatus::address))
+                .orElseGet(() -> Endpoint.parse(entry.http()).host() + MemberChangePlanner.port(listenAddress));
+    }
+}
