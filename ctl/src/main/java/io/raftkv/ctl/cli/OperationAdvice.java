@@ -25,7 +25,7 @@ public record OperationAdvice(Invocation invocation) {
 
     /** Returns the advice for an operation that cannot continue without some of these hosts. */
     private Optional<String> withoutHosts(KnownOperation known, List<String> unreachable) {
-if (unreachable.isEmpty()) {
+        if (unreachable.isEmpty()) {
             return Optional.empty();
         }
         String lost = String.join(", ", unreachable) + (unreachable.size() == 1 ? " is" : " are");
@@ -35,7 +35,7 @@ if (unreachable.isEmpty()) {
     }
 
     /** Returns the next step for an interrupted operation, if all hosts are reachable. */
-public String nextStep(KnownOperation known) {
+    public String nextStep(KnownOperation known) {
         Operation operation = known.operation();
         String next = "raftkvctl op " + (operation.aborting() ? "abort " : "resume ") + known.id();
         if (known.local()) {
@@ -115,20 +115,25 @@ public String nextStep(KnownOperation known) {
             return Optional.empty();
         }
         KnownOperation own = new KnownOperation(operation, operation.state(false), true);
-return withoutHosts(own, unreachableHosts(own))
-                .map(remedy -> new LostHostException(known, remedy));
+        return withoutHosts(own, unreachableHosts(own)).map(remedy -> new LostHostException(known, remedy));
     }
 
     private List<String> unreachableHosts(KnownOperation known) {
- return Stream.concat(unreachableInventoryHosts().stream(), unreachableNewHosts(known).stream()).distinct().toList();
-}
+        return Stream.concat(unreachableInventoryHosts().stream(), unreachableNewHosts(known).stream())
+                .distinct()
+                .toList();
+    }
 
-/** Connects to the hosts that this user's operation is adding. The hosts in a shared record are never contacted. */
-List<String> unreachableNewHosts(KnownOperation known) {
- return invocation.findKind(known.operation()).filter(kind -> known.local()).stream().flatMap(kind -> kind.newHosts(known.operation()).stream()).filter(this::isUnreachable).map(NodeEntry::id).toList();
-}
+    /** Connects to the hosts that this user's operation is adding. The hosts in a shared record are never contacted. */
+    List<String> unreachableNewHosts(KnownOperation known) {
+        return invocation.findKind(known.operation()).filter(kind -> known.local()).stream()
+                .flatMap(kind -> kind.newHosts(known.operation()).stream())
+                .filter(this::isUnreachable)
+                .map(NodeEntry::id)
+                .toList();
+    }
 
-private List<String> unreachableInventoryHosts() {
+    private List<String> unreachableInventoryHosts() {
         try {
             List<NodeEntry> remote = invocation.context().nodes().stream()
                     .filter(node -> node.ssh().isPresent())

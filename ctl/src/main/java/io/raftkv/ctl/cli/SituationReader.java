@@ -5,7 +5,6 @@ import io.raftkv.ctl.base.cluster.ClusterFinding;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.journal.KnownOperation;
-import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.service.diagnosis.DiagnosedFinding;
 import io.raftkv.ctl.service.diagnosis.Diagnosis;
 import io.raftkv.ctl.service.diagnosis.HostAccess;
@@ -47,11 +46,16 @@ public record SituationReader(Invocation invocation, ClusterStatus status) {
                 .filter(entry -> entry.ssh().isPresent() || entry.isLocal())
                 .forEach(entry -> hosts.put(entry.id(), checkedHosts.getOrDefault(entry.id(), HostAccess.NOT_CHECKED)));
         Situation hostsOnly = new Situation(status, hosts, List.of());
-        
+
         List<UnfinishedOperation> operations = knownOperations.stream()
                 .filter(KnownOperation::isUnfinished)
                 .map(known -> UnfinishedOperation.of(
-                        known, status, remedy(known, lostNodes(known, hostsOnly, findings), checkedHosts.containsValue(HostAccess.AVAILABLE))))
+                        known,
+                        status,
+                        remedy(
+                                known,
+                                lostNodes(known, hostsOnly, findings),
+                                checkedHosts.containsValue(HostAccess.AVAILABLE))))
                 .toList();
         return new Situation(
                 status,
@@ -74,9 +78,11 @@ public record SituationReader(Invocation invocation, ClusterStatus status) {
                 .toList();
     }
 
-private String remedy(KnownOperation known, List<String> lost, boolean usesSsh) {
- OperationAdvice advice = new OperationAdvice(invocation);
- List<String> newHosts = usesSsh ? advice.unreachableNewHosts(known) : List.of();
- return advice.remedy(known, Stream.concat(lost.stream(), newHosts.stream()).distinct().toList());
-}
+    private String remedy(KnownOperation known, List<String> lost, boolean usesSsh) {
+        OperationAdvice advice = new OperationAdvice(invocation);
+        List<String> newHosts = usesSsh ? advice.unreachableNewHosts(known) : List.of();
+        return advice.remedy(
+                known,
+                Stream.concat(lost.stream(), newHosts.stream()).distinct().toList());
+    }
 }

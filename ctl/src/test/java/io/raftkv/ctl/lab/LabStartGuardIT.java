@@ -101,4 +101,3 @@ final class LabStartGuardIT {
         return line.split(" ", -1);
     }
 }
-

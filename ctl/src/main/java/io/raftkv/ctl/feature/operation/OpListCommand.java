@@ -1,12 +1,11 @@
 package io.raftkv.ctl.feature.operation;
 
-import io.raftkv.ctl.base.output.CommandReport;
-
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.SharedOperations;
 import io.raftkv.ctl.base.journal.KnownOperation;
 import io.raftkv.ctl.base.journal.OperationState;
 import io.raftkv.ctl.base.journal.StoredOperation;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
@@ -56,12 +55,11 @@ final class OpListCommand extends CtlCommand {
                 (unfinishedOnly ? "there is no unfinished operation" : "no operation was started") + " on this machine"
                         + (cluster.isPresent() ? " or recorded in the cluster" : ""));
         if (!localOnly && cluster.isEmpty() && !listed.isEmpty()) {
-            report.line(
-                    "the cluster's records could not be read, so other administrators' operations may be missing");
+            report.line("the cluster's records could not be read, so other administrators' operations may be missing");
         }
         invocation.print(report);
-journals.forEach(each -> each.problem().ifPresent(invocation::warn));
-return journals.stream().allMatch(each -> each.operation().isPresent()) ? ExitCode.OK : ExitCode.DAMAGED;
+        journals.forEach(each -> each.problem().ifPresent(invocation::warn));
+        return journals.stream().allMatch(each -> each.operation().isPresent()) ? ExitCode.OK : ExitCode.DAMAGED;
     }
 
     /** Returns false if no usable context is selected, in which case the journals are still shown. */

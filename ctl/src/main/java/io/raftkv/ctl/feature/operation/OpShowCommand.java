@@ -1,13 +1,12 @@
 package io.raftkv.ctl.feature.operation;
 
-import io.raftkv.ctl.cli.OperationAdvice;
-
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.journal.KnownOperation;
 import io.raftkv.ctl.base.journal.StoredOperation;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.OperationAdvice;
 import io.raftkv.ctl.cli.OperationCatalog;
 import io.raftkv.ctl.cli.OperationRunner;
 import java.io.IOException;
@@ -46,6 +45,8 @@ final class OpShowCommand extends SingleOperationCommand {
     private CommandReport showShared(Invocation invocation) {
         KnownOperation known = new OperationCatalog(invocation).require(id);
         CommandReport report = OperationFormatter.of(ListedOperation.of(known, Optional.empty()));
-        return known.isInterrupted() ? report.line("  next: ", new OperationAdvice(invocation).nextStep(known)) : report;
+        return known.isInterrupted()
+                ? report.line("  next: ", new OperationAdvice(invocation).nextStep(known))
+                : report;
     }
 }

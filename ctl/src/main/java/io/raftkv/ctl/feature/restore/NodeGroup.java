@@ -66,7 +66,8 @@ record NodeGroup(Cluster cluster, List<ManagedNode> all) {
     static void requireCanJoin(Invocation invocation, NodeEntry bootstrapNode, List<NodeStartupConfig> joiners) {
         List<String> running = new ArrayList<>(List.of(bootstrapNode.http()));
         for (NodeStartupConfig joiner : joiners) {
-            new JoinAddressEditor(invocation.hosts(), joiner.node()).requireCanJoin(joiner, running, invocation.context().nodes());
+            new JoinAddressEditor(invocation.hosts(), joiner.node())
+                    .requireCanJoin(joiner, running, invocation.context().nodes());
             running.add(joiner.node().http());
         }
     }

@@ -330,7 +330,8 @@ public final class RestoreOperation implements OperationKind {
         List<String> consequences = new ArrayList<>(List.of(describeKept(point)));
         consequences.addAll(notes);
         if (parameters.cluster() != null) {
-            consequences.add("DOWNTIME: the cluster is unavailable from the moment its nodes stop until " + parameters.nodes().get(0) + " has started");
+            consequences.add("DOWNTIME: the cluster is unavailable from the moment its nodes stop until "
+                    + parameters.nodes().get(0) + " has started");
         }
         consequences.add("nothing is deleted: the current data is set aside, with everything written after that point");
         consequences.addAll(point.warnings());

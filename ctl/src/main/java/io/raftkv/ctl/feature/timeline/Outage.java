@@ -217,7 +217,7 @@ final class Outage {
             return entry.append(
                             departure.isRemoval()
                                     ? "; it was removed from the cluster"
-                                    : "; the cluster was recovered without it")
+                                    : "; the cluster was recovered without its data")
                     .withEnd(until);
         }
         if (until == null && !down) {

@@ -1,11 +1,10 @@
 package io.raftkv.ctl.service.config;
 
-import io.raftkv.ctl.base.host.HostCommand;
-import io.raftkv.ctl.base.client.Endpoint;
-
 import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.Host;
+import io.raftkv.ctl.base.host.HostCommand;
 import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.host.RemoteFile;
 import io.raftkv.ctl.base.host.ServiceEnvFile;
@@ -55,13 +54,24 @@ public record JoinAddressEditor(HostConnector hosts, NodeEntry node) {
     }
 
     /** An address outside the inventory that accepts the node's connections may be a load balancer or a member's alias. */
-private boolean mayBeAlias(String url, List<NodeEntry> inventory) {
- if (inventory.stream().map(NodeStartupConfig::url).anyMatch(url::equals)) { return false; }
- Endpoint endpoint = Endpoint.parse(url);
- return hosts.host(node).run(HostCommand.of("timeout", "3", "bash", "-c", "exec 3<>\"/dev/tcp/$0/$1\"", endpoint.host().replaceAll("[\\[\\]]", ""), Integer.toString(endpoint.port()))).isSuccess();
-}
+    private boolean mayBeAlias(String url, List<NodeEntry> inventory) {
+        if (inventory.stream().map(NodeStartupConfig::url).anyMatch(url::equals)) {
+            return false;
+        }
+        Endpoint endpoint = Endpoint.parse(url);
+        return hosts.host(node)
+                .run(HostCommand.of(
+                        "timeout",
+                        "3",
+                        "bash",
+                        "-c",
+                        "exec 3<>\"/dev/tcp/$0/$1\"",
+                        endpoint.host().replaceAll("[\\[\\]]", ""),
+                        Integer.toString(endpoint.port())))
+                .isSuccess();
+    }
 
-private Optional<String> obstacle(NodeStartupConfig startup) {
+    private Optional<String> obstacle(NodeStartupConfig startup) {
         if (!startup.file().equals(file().path())) {
             return Optional.of("the agent reads " + startup.file() + " instead of " + file().path());
         }

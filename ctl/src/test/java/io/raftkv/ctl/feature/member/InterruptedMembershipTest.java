@@ -86,7 +86,8 @@ final class InterruptedMembershipTest {
         Random random = new Random(seed);
         SimulatedCluster cluster = SimulatedCluster.calm(random.nextLong(), 3);
         if (departures.isEmpty()) { // A wiped host waits for nothing, so it has no start guard.
-cluster.forbidBootstrap(); }
+            cluster.forbidBootstrap();
+        }
         MemberChangeParameters change =
                 new MemberChangeParameters("prod", SimulatedCluster.ID, arrivals, departures, List.of());
         return new OperationSimulation(

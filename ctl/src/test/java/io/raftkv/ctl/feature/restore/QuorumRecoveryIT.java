@@ -236,7 +236,8 @@ final class QuorumRecoveryIT {
         List<Path> kept = new ArrayList<>();
         for (String node : nodes) {
             try (Stream<Path> files = Files.list(data(node).getParent())) {
-                files.filter(file -> file.getFileName().toString().startsWith("data.") && !file.endsWith("data.operations"))
+                files.filter(file ->
+                                file.getFileName().toString().startsWith("data.") && !file.endsWith("data.operations"))
                         .forEach(kept::add);
             }
         }

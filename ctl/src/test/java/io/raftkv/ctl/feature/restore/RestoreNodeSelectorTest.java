@@ -174,16 +174,16 @@ final class RestoreNodeSelectorTest {
     }
 
     @Test
-void shouldAcceptAnUneditableJoinAddressOutsideTheInventoryOnlyIfItResponds() throws Exception {
- String archive = archiveOf(DataDirectoryFixture.CLUSTER).toString();
- try (FakeCluster loadBalancer = FakeCluster.of(1)) {
-  cluster.node(1).configure("raft.join_addr", loadBalancer.endpoints(), "flag", true);
-  assertThat(run("restore", "plan", archive).code()).isEqualTo(ExitCode.OK);
- }
- assertRefused(ExitCode.REFUSED, "node1 would be unable to rejoin", "set raft.join_addr");
-}
+    void shouldAcceptAnUneditableJoinAddressOutsideTheInventoryOnlyIfItResponds() throws Exception {
+        String archive = archiveOf(DataDirectoryFixture.CLUSTER).toString();
+        try (FakeCluster loadBalancer = FakeCluster.of(1)) {
+            cluster.node(1).configure("raft.join_addr", loadBalancer.endpoints(), "flag", true);
+            assertThat(run("restore", "plan", archive).code()).isEqualTo(ExitCode.OK);
+        }
+        assertRefused(ExitCode.REFUSED, "node1 would be unable to rejoin", "set raft.join_addr");
+    }
 
-@Test
+    @Test
     void shouldNotRestoreADirectoryThatItsNodeDoesNotUse() throws Exception {
         Path file = home.resolve("host3/config.yaml");
         Files.writeString(file, Files.readString(file).replace("data_dir: ", "data_dir: /srv"));
