@@ -78,6 +78,12 @@ final class CliTrainingRun {
             {"node": {"id": "node1", "version": "1.1.0", "epoch": 1, "uptime_seconds": 1}, "store": {}, "cache": {"hit_rate": 0.5},
               "wal": {"size_bytes": 1048576}, "raft": {"state": "Leader", "leader": "node1", "term": 1, "voters": 1},
               "snapshot": {}, "disk": {"free_bytes": 100000000000, "total_bytes": 200000000000}}""",
+            "/whoami",
+            """
+            {"name": "rehearsal", "kind": "none", "grants": []}""",
+            "/admin/records",
+            """
+            {"records": {}}""",
             "/metrics",
             "raftkv_keys{node=\"node1\"} 1.0\n");
 
