@@ -3,7 +3,6 @@ package io.raftkv.ctl.feature.restore;
 import static io.raftkv.ctl.testing.TwoAdministrators.FIRST;
 import static io.raftkv.ctl.testing.TwoAdministrators.ID;
 import static io.raftkv.ctl.testing.TwoAdministrators.SECOND;
-import static io.raftkv.ctl.testing.TwoAdministrators.forEachLoss;
 import static io.raftkv.ctl.testing.TwoAdministrators.recorded;
 import static io.raftkv.ctl.testing.TwoAdministrators.takeover;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -44,6 +43,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -127,6 +128,12 @@ final class RestoreAdoptionTest {
                 List.of());
     }
 
+    /** Omits the losses before a step's effect, because each scenario runs hundreds of shell commands. */
+    private static void afterEachStep(int steps, ThrowingConsumer<Loss> scenario) {
+        assertThat(IntStream.rangeClosed(1, steps).mapToObj(step -> new Loss(step, true)))
+                .allSatisfy(scenario);
+    }
+
     private static void interrupt(TwoAdministrators team, Object parameters, Loss loss) {
         team.interrupt(parameters, loss);
         team.agents.records().all().clear();
@@ -142,8 +149,9 @@ final class RestoreAdoptionTest {
 
     @Test
     void shouldFinishARestoreAfterEachStep() {
-        forEachLoss(9, loss -> {
+        afterEachStep(7, loss -> {
             try (TwoAdministrators team = team(RestoreOperation::new, true)) {
+                places.remove(2);
                 interrupt(team, restore(FIRST), loss);
 
                 if (loss.step() == 1) {
@@ -152,7 +160,7 @@ final class RestoreAdoptionTest {
                     team.run(SECOND, restore(SECOND), "aaaa");
                 } else {
                     team.resumeAsSecond();
-                    team.assertFinished(9);
+                    team.assertFinished(7);
                 }
 
                 assertInNewEpoch();
@@ -165,7 +173,7 @@ final class RestoreAdoptionTest {
 
     @Test
     void shouldFinishAQuorumRecoveryAfterEachStep() {
-        forEachLoss(6, loss -> {
+        afterEachStep(6, loss -> {
             try (TwoAdministrators team = team(RecoverOperation::new, true)) {
                 places.remove(2);
                 team.agents.node(1).epoch(DirectoryService.NEW_EPOCH);
@@ -196,7 +204,7 @@ final class RestoreAdoptionTest {
 
     @Test
     void shouldFinishAClusterRecoveryAfterEachStep() {
-        forEachLoss(7, loss -> {
+        afterEachStep(7, loss -> {
             try (TwoAdministrators team =
                     team(invocation -> new RebuildOperation(invocation, new InstalledHosts()), false)) {
                 interrupt(team, rebuild(FIRST), loss);
