@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Reads and writes the cluster's {@link OperationRecord}s, which are named {@code operation/<id>}. Agents before 1.3
+ * Reads and writes the cluster's {@link OperationRecord}s, which are named {@code operation/<id>}. Agents before 1.2
  * store no records, so reads are empty and writes have no effect.
  */
 public record ClusterOperationRecords(AgentClient client) {
