@@ -40,7 +40,7 @@ final class StartGuardCheck {
                 (unreachable.isEmpty()
                                 ? restore
                                 : "if " + lost + " is permanently lost: " + restore + " --without " + lost
-                                        + "; otherwise, bring the host back and omit --without")
+                                        + "; otherwise, bring the host back and run raftkvctl doctor again")
                         + "   # or name the backup that was being restored";
             case RECOVERY ->
                 facts.operations().stream()
