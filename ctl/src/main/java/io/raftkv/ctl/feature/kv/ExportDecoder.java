@@ -137,17 +137,17 @@ public final class ExportDecoder {
     /**
      * Checks the file after its last record.
      *
-     * @throws CtlException if the format is ambiguous
+     * @throws CtlException if the values are missing or the format is ambiguous
      */
     void finish() {
-        if (options.store().isPresent() || (withValue == 0 && !fromEtcd)) {
-            return;
-        }
-        if (withValue == 0) {
+        if (fromEtcd && withValue == 0 && !options.allowEmptyValues()) {
             throw new CtlException(
                     ExitCode.USAGE,
                     name + ": no key has a value; the export may have been created with etcdctl get --keys-only",
-                    "export the keys with their values; if all of them are empty, add --from=etcd");
+                    SourceStoreKind.ETCD.exportAdvice() + "; if all values really are empty, add --allow-empty-values");
+        }
+        if (options.store().isPresent() || (withValue == 0 && !fromEtcd)) {
+            return;
         }
         for (SourceStoreKind other : candidateFormats) {
             throw new CtlException(

@@ -56,19 +56,26 @@ interface ImportRecordReader {
             text.mark(1);
             first = text.read();
         }
+        Optional<SourceStoreKind> from = options.store().filter(store -> store != SourceStoreKind.RAFTKV);
         if (first < 0) {
+            // Only RaftKV exports zero keys as an empty file.
+            if (from.isPresent()) {
+                throw new CtlException(
+                        ExitCode.USAGE,
+                        name + " is empty, so the export from " + from.get() + " probably failed",
+                        from.get().exportAdvice());
+            }
             return () -> null;
         }
         text.reset();
         if (first == '{' || first == '[') {
             return new JsonRecordReader(name, text, linesBefore, new ExportDecoder(name, options));
         }
-        Optional<SourceStoreKind> from = options.store();
-        if (from.isPresent() && from.get() != SourceStoreKind.RAFTKV) {
+        if (from.isPresent()) {
             throw new CtlException(
                     ExitCode.USAGE,
                     name + " is not JSON, so it cannot be an export from " + from.get(),
-                    "etcdctl get \"\" --prefix --write-out=json, or consul kv export");
+                    from.get().exportAdvice());
         }
         if (!options.leased().equals(KeyTtl.PERMANENT)) {
             throw new CtlException(

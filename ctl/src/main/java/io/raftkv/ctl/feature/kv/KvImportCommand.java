@@ -103,6 +103,12 @@ final class KvImportCommand extends CtlCommand {
     @Option(names = "--skip-existing", description = "Skip keys that already exist, e.g. after an interruption.")
     private boolean skipExisting;
 
+    @Option(
+            names = "--allow-empty-values",
+            description = "Accept an etcd export in which every value is empty. By default, such a file is refused,"
+                    + " because 'etcdctl get --keys-only' produces the same output.")
+    private boolean allowEmptyValues;
+
     @Mixin
     private ChangeOptions change;
 
@@ -211,7 +217,10 @@ final class KvImportCommand extends CtlCommand {
             throw new CtlException(ExitCode.USAGE, "--prefix and --include need --dir");
         }
         ImportFileOptions fileOptions = new ImportFileOptions(
-                Optional.ofNullable(from), TtlSupportCheck.parseTtlOption("--lease-ttl", leaseTtl), stripPrefix);
+                Optional.ofNullable(from),
+                TtlSupportCheck.parseTtlOption("--lease-ttl", leaseTtl),
+                stripPrefix,
+                allowEmptyValues);
         if (file == null || file.equals("-")) {
             if (file == null && invocation.output().console().inTerminal()) {
                 throw new CtlException(

@@ -19,6 +19,15 @@ public enum SourceStoreKind {
         return name().toLowerCase(Locale.ROOT);
     }
 
+    /** Returns the remedy for a file that is not a usable export from this store. */
+    String exportAdvice() {
+        return switch (this) {
+            case RAFTKV -> "export the keys from a running cluster: raftkvctl kv export export.json";
+            case ETCD -> "export the keys from a running etcd: etcdctl get \"\" --prefix --write-out=json >export.json";
+            case CONSUL -> "export the keys from a running Consul: consul kv export >export.json";
+        };
+    }
+
     KeyRecord read(JsonNode record) {
         return switch (this) {
             case RAFTKV -> KeyRecord.parse(record);

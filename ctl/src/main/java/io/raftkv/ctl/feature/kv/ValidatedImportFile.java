@@ -6,8 +6,6 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.disk.TextEncodingException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -24,11 +22,6 @@ import java.util.Map;
  * once, such as a pipe, is spooled to an unlinked temporary file, which disappears when this process exits.
  */
 final class ValidatedImportFile implements RecordSource {
-    /** An etcd snapshot is a bbolt database, which has this magic number after its first page header. */
-    private static final int BBOLT_MAGIC = 0xED0CDAED;
-
-    private static final int BBOLT_MAGIC_OFFSET = 16;
-
     private final FileChannel file;
     private final ImportRecordReader records;
     private final long count;
@@ -88,7 +81,7 @@ final class ValidatedImportFile implements RecordSource {
     private static ValidatedImportFile validate(String name, FileChannel file, ImportFileOptions options)
             throws IOException {
         try {
-            rejectEtcdSnapshot(name, file);
+            SnapshotFileCheck.reject(name, file);
             long count = 0;
             long bytes = 0;
             long flaggedKeys = 0;
@@ -112,16 +105,6 @@ final class ValidatedImportFile implements RecordSource {
         } catch (IOException | CtlException e) {
             file.close();
             throw e;
-        }
-    }
-
-    private static void rejectEtcdSnapshot(String name, FileChannel file) throws IOException {
-        ByteBuffer magic = ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN);
-        if (file.read(magic, BBOLT_MAGIC_OFFSET) == Integer.BYTES && magic.getInt(0) == BBOLT_MAGIC) {
-            throw new CtlException(
-                    ExitCode.USAGE,
-                    name + " is an etcd snapshot (a bbolt database), which cannot be imported",
-                    "export the keys from a running etcd: etcdctl get \"\" --prefix --write-out=json >export.json");
         }
     }
 

@@ -379,4 +379,42 @@ final class ImportedFileTest {
         assertThat(given("{\"key\":" + "[".repeat(2000), "kv", "import").err())
                 .contains("stdin:1: the record is too large");
     }
+
+    @Test
+    void shouldImportOnlyEmptyValuesOnlyWithConsent() {
+        String export = "{\"header\":{},\"kvs\":[{\"key\":\"YQ==\",\"mod_revision\":2}],\"count\":1}";
+
+        CtlRun refused = given(export, "kv", "import", "--from=etcd");
+
+        assertThat(refused.code()).isEqualTo(ExitCode.USAGE);
+        assertThat(refused.err()).contains("--keys-only", "add --allow-empty-values");
+        assertThat(cluster.keyCount()).isZero();
+        assertThat(given(export, "kv", "import", "--allow-empty-values").code()).isEqualTo(ExitCode.OK);
+        assertThat(cluster.value("a")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"etcd, etcdctl get", "consul, consul kv export"})
+    void shouldRefuseTheEmptyFileOfAFailedExport(String store, String advice) {
+        CtlRun run = given("", "kv", "import", "--from", store);
+
+        assertThat(run.code()).isEqualTo(ExitCode.USAGE);
+        assertThat(run.err()).contains("stdin is empty", advice);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"meta.json, -czf, consul kv export", "meta.json, -cf, consul kv export", "other, -czf, restore keys"})
+    void shouldRecognizeSnapshotArchives(String firstFile, String tarOptions, String advice) throws Exception {
+        Files.writeString(home.resolve(firstFile), "{}");
+        Process tar = new ProcessBuilder("tar", tarOptions, "backup.snap", firstFile)
+                .directory(home.toFile())
+                .start();
+        assertThat(tar.waitFor()).isZero();
+
+        CtlRun run =
+                run("kv", "import", "--from=consul", home.resolve("backup.snap").toString());
+
+        assertThat(run.code()).isEqualTo(ExitCode.USAGE);
+        assertThat(run.err()).contains(advice);
+    }
 }
