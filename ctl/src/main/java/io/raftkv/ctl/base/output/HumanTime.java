@@ -2,73 +2,105 @@ package io.raftkv.ctl.base.output;
 
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.LocalDateTime;
-import java.time.LocalTime;
-import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Parses human-readable times, such as {@code 2026-12-17T02:00:00Z}, {@code 2026-12-17 03:00}, {@code 2h ago} and
- * {@code 14:30}.
+ * Parses human-readable times, such as {@code 2026-12-17T02:00:00Z}, {@code 2026-12-17 03:00}, {@code 2h ago},
+ * {@code 14:30 UTC} and {@code today}. A dotted date is read as day first in every locale.
  */
 public final class HumanTime {
     /** Matches a relative time. The word "ago" is optional because all requested times are in the past. */
     private static final Pattern AGE = Pattern.compile("(\\d+\\s*[A-Za-z].*?)(?i: +ago)?");
 
-    private static final Pattern TIME_OF_DAY =
-            Pattern.compile("(?:(?i:(today|yesterday)) +)?((?:[01]?\\d|2[0-3]):[0-5]\\d(?::[0-5]\\d)?)");
-    private static final Pattern DOTTED_DATE = Pattern.compile("^(\\d\\d)\\.(\\d\\d)\\.(\\d{4}),? +(\\d\\d:)");
+    private static final Pattern DATE = Pattern.compile("\\d{4}-\\d\\d?-\\d\\d?|\\d\\d?\\.\\d\\d?\\.\\d{4}");
 
-    /** Matches a single-digit day, month or hour. */
-    private static final Pattern SINGLE_DIGIT =
-            Pattern.compile("(?<![\\d:+-])\\d(?=\\.\\d\\d?\\.\\d{4}|\\.\\d{4},? |:\\d\\d)");
+    private static final Pattern DAY_AND_TIME =
+            Pattern.compile("(?i)(today|yesterday|" + DATE.pattern() + ")(?:t|,? +)(.+)");
 
-    private static final Pattern DATE_AND_TIME = Pattern.compile("(\\d{4}-\\d\\d-\\d\\d)(?:[Tt]| +)(\\d\\d:[\\d:.]+)"
-            + " *((?i:|z|utc|gmt)|[+-]\\d\\d(?::?\\d\\d(?::\\d\\d)?)?)");
+    /** The day, minute or second that a text names. Both ends are inclusive, and they are equal for an age. */
+    private record Span(Instant first, Instant last) {}
 
     private HumanTime() {}
 
     /**
+     * Returns the start of the day, minute or second that was typed. A time of day means its most recent occurrence.
+     *
      * @param zone the zone to use if the text specifies none
      * @return the instant; relative times are truncated to milliseconds
      * @throws IllegalArgumentException if the format is not supported, or the local time is ambiguous or nonexistent in
      *     the zone
      */
     public static Instant parse(String text, Instant now, ZoneId zone) {
-        String input = text.strip();
+        return span(text.strip(), now, zone).first();
+    }
+
+    /** Like {@link #parse}, but returns the last millisecond of the day, minute or second that was typed. */
+    public static Instant parseInclusiveEnd(String text, Instant now, ZoneId zone) {
+        Span span = span(text.strip(), now, zone);
+        return Collections.max(List.of(span.first(), span.last().truncatedTo(ChronoUnit.MILLIS)));
+    }
+
+    private static Span span(String input, Instant now, ZoneId zone) {
+        if (input.equalsIgnoreCase("now")) {
+            return new Span(now, now);
+        }
+        Optional<LocalDate> day = day(input, now, zone);
+        if (day.isPresent()) {
+            return new Span(
+                    day.get().atStartOfDay(zone).toInstant(),
+                    day.get().plusDays(1).atStartOfDay(zone).toInstant().minusNanos(1));
+        }
+        Matcher dated = DAY_AND_TIME.matcher(input);
+        boolean hasDay = dated.matches();
+        Optional<TimeOfDay> time = TimeOfDay.parse(hasDay ? dated.group(2) : input, zone);
+        if (time.isPresent()) {
+            LocalDate date = hasDay
+                    ? day(dated.group(1), now, time.get().zone()).orElseThrow()
+                    : time.get().latestAtOrBefore(now).toLocalDate();
+            Instant first = unambiguous(
+                    input, date.atTime(time.get().time()), time.get().zone());
+            return new Span(first, first.plus(time.get().precision()).minusNanos(1));
+        }
         Matcher age = AGE.matcher(input);
         if (age.matches()) {
-            return subtractAge(now, age.group(1));
+            Instant instant = subtractAge(now, age.group(1));
+            return new Span(instant, instant);
         }
-        String iso =
-                iso(resolveDate(SINGLE_DIGIT.matcher(input).replaceAll("0$0"), LocalDateTime.ofInstant(now, zone)));
-        try {
-            return OffsetDateTime.parse(iso).toInstant();
-        } catch (DateTimeException withoutZone) {
-            return parseLocal(input, iso, zone);
-        }
+        throw new IllegalArgumentException("'" + input
+                + "' is not a time; use a value such as 2026-12-17T02:00:00Z, \"2026-12-17 03:00\" or \"2h ago\"");
     }
 
     static boolean isAge(String text) {
         return AGE.matcher(text.strip()).matches();
     }
 
-    /** Resolves a time of day to its most recent occurrence. A dotted date is read as day first in every locale. */
-    private static String resolveDate(String input, LocalDateTime now) {
-        Matcher day = TIME_OF_DAY.matcher(input);
-        if (day.matches()) {
-            LocalTime time = LocalTime.parse(day.group(2));
-            boolean yesterday = "yesterday".equalsIgnoreCase(day.group(1))
-                    || day.group(1) == null && time.isAfter(now.toLocalTime());
-            return now.toLocalDate().minusDays(yesterday ? 1 : 0) + "T" + time;
+    /** Returns empty unless the text names a whole day. */
+    static Optional<LocalDate> day(String text, Instant now, ZoneId zone) {
+        String input = text.strip().toLowerCase(Locale.ROOT);
+        if (input.equals("today") || input.equals("yesterday")) {
+            return Optional.of(LocalDate.ofInstant(now, zone).minusDays(input.equals("today") ? 0 : 1));
         }
-        return DOTTED_DATE.matcher(input).replaceFirst("$3-$2-$1 $4");
+        if (!DATE.matcher(input).matches()) {
+            return Optional.empty();
+        }
+        String[] parts = input.split("[-.]");
+        int year = input.contains("-") ? 0 : 2;
+        try {
+            return Optional.of(LocalDate.of(
+                    Integer.parseInt(parts[year]), Integer.parseInt(parts[1]), Integer.parseInt(parts[2 - year])));
+        } catch (DateTimeException e) {
+            throw new IllegalArgumentException("'" + input + "' is not a valid date", e);
+        }
     }
 
     private static Instant subtractAge(Instant now, String age) {
@@ -79,33 +111,7 @@ public final class HumanTime {
         }
     }
 
-    /**
-     * Normalizes to ISO 8601, with a T before the time, no space after it, and either Z or an offset such as +01:00.
-     */
-    private static String iso(String input) {
-        Matcher parts = DATE_AND_TIME.matcher(input);
-        if (!parts.matches()) {
-            return input;
-        }
-        String zone = parts.group(3).toUpperCase(Locale.ROOT);
-        if (zone.equals("UTC") || zone.equals("GMT")) {
-            zone = "Z";
-        }
-        return parts.group(1) + "T" + parts.group(2)
-                + zone.replaceFirst("^([+-]\\d\\d)$", "$1:00").replaceFirst("^([+-]\\d\\d)(\\d\\d)$", "$1:$2");
-    }
-
-    private static Instant parseLocal(String input, String iso, ZoneId zone) {
-        LocalDateTime time;
-        try {
-            time = LocalDateTime.parse(iso);
-        } catch (DateTimeException e) {
-            throw new IllegalArgumentException(
-                    "'" + input
-                            + "' is not a time; use a value such as 2026-12-17T02:00:00Z, \"2026-12-17 03:00\" or"
-                            + " \"2h ago\"",
-                    e);
-        }
+    private static Instant unambiguous(String input, LocalDateTime time, ZoneId zone) {
         List<ZoneOffset> offsets = zone.getRules().getValidOffsets(time);
         if (offsets.size() != 1) {
             throw new IllegalArgumentException(

@@ -1,24 +1,18 @@
 package io.raftkv.ctl.base.output;
 
 import io.raftkv.api.ExitCode;
-import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
-import java.time.LocalTime;
 import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
- * The time range given by {@code --since} and {@code --until}. Each bound is a {@link HumanTime}, {@code now} or a
- * whole day. A time of day is resolved relative to the other bound, so {@code --since 23:00 --until 01:00} spans one
+ * The time range given by {@code --since} and {@code --until}. Each bound is a {@link HumanTime}.
+ * A time of day is resolved relative to the other bound, so {@code --since 23:00 --until 01:00} spans one
  * night.
  *
  * @param until the exclusive end
@@ -30,8 +24,6 @@ public record TimeRange(Instant since, Instant until) {
 
     /** Times of day that are further apart than this across midnight were probably given in the wrong order. */
     private static final Duration MAX_OVERNIGHT_LENGTH = Duration.ofHours(18);
-
-    private static final Pattern DATE = Pattern.compile("\\d{4}-\\d\\d?-\\d\\d?|\\d\\d?\\.\\d\\d?\\.\\d{4}");
 
     /**
      * @param since the option's value, or {@code null} to start {@code defaultLength} before the end
@@ -61,9 +53,7 @@ public record TimeRange(Instant since, Instant until) {
                 "--since",
                 () -> TimeOfDay.parse(since, zone)
                         .map(time -> time.latestAtOrBefore(now).toInstant())
-                        .or(() -> day(since, now, zone)
-                                .map(day -> day.atStartOfDay(zone).toInstant()))
-                        .orElseGet(() -> moment(since, now, zone)));
+                        .orElseGet(() -> HumanTime.parse(since, now, zone)));
     }
 
     private static Instant end(String until, Instant now, ZoneId zone) {
@@ -71,9 +61,9 @@ public record TimeRange(Instant since, Instant until) {
                 "--until",
                 () -> TimeOfDay.parse(until, zone)
                         .map(time -> laterOffsetInstant(time.latestAtOrBefore(now)))
-                        .or(() -> day(until, now, zone)
+                        .or(() -> HumanTime.day(until, now, zone)
                                 .map(day -> day.plusDays(1).atStartOfDay(zone).toInstant()))
-                        .orElseGet(() -> moment(until, now, zone)));
+                        .orElseGet(() -> HumanTime.parse(until, now, zone)));
     }
 
     private static TimeRange parseBounded(
@@ -119,28 +109,6 @@ public record TimeRange(Instant since, Instant until) {
         return end.withLaterOffsetAtOverlap().toInstant();
     }
 
-    private static Optional<LocalDate> day(String text, Instant now, ZoneId zone) {
-        String input = text.strip().toLowerCase(Locale.ROOT);
-        if (input.equals("today") || input.equals("yesterday")) {
-            return Optional.of(LocalDate.ofInstant(now, zone).minusDays(input.equals("today") ? 0 : 1));
-        }
-        if (!DATE.matcher(input).matches()) {
-            return Optional.empty();
-        }
-        String[] parts = input.split("[-.]");
-        int year = input.contains("-") ? 0 : 2;
-        try {
-            return Optional.of(LocalDate.of(
-                    Integer.parseInt(parts[year]), Integer.parseInt(parts[1]), Integer.parseInt(parts[2 - year])));
-        } catch (DateTimeException e) {
-            throw new IllegalArgumentException("'" + input + "' is not a valid date", e);
-        }
-    }
-
-    private static Instant moment(String text, Instant now, ZoneId zone) {
-        return text.strip().equalsIgnoreCase("now") ? now : HumanTime.parse(text, now, zone);
-    }
-
     private static Instant parseOption(String option, Supplier<Instant> parser) {
         try {
             return parser.get();
@@ -159,51 +127,5 @@ public record TimeRange(Instant since, Instant until) {
 
     public boolean contains(Instant time) {
         return !time.isBefore(since) && time.isBefore(until);
-    }
-
-    /** A time without a date, such as {@code 02:00}, {@code 2am} or {@code 02:00 UTC}. */
-    private record TimeOfDay(LocalTime time, ZoneId zone) {
-        private static final Pattern FORM = Pattern.compile(
-                "(?i)([01]?\\d|2[0-3])(?::([0-5]\\d)(?::([0-5]\\d))?)? *(?:([ap])\\.?m\\.?)? *(z|utc|gmt)?");
-
-        static Optional<TimeOfDay> parse(String text, ZoneId zone) {
-            Matcher parts = FORM.matcher(text.strip());
-            if (!parts.matches() || (parts.group(2) == null && parts.group(4) == null)) {
-                return Optional.empty();
-            }
-            int hour = Integer.parseInt(parts.group(1));
-            if (parts.group(4) != null) {
-                hour = hour % 12 + (parts.group(4).equalsIgnoreCase("p") ? 12 : 0);
-            }
-            LocalTime time = LocalTime.of(hour, number(parts.group(2)), number(parts.group(3)));
-            return Optional.of(new TimeOfDay(time, parts.group(5) == null ? zone : ZoneOffset.UTC));
-        }
-
-        private static int number(String digits) {
-            return digits == null ? 0 : Integer.parseInt(digits);
-        }
-
-        ZonedDateTime on(LocalDate day) {
-            ZonedDateTime moment = ZonedDateTime.of(day, time, zone);
-            boolean skipped = !moment.toLocalTime().equals(time);
-            // A time in a DST gap resolves to the instant of the transition.
-            return skipped
-                    ? zone.getRules()
-                            .getTransition(day.atTime(time))
-                            .getInstant()
-                            .atZone(zone)
-                    : moment;
-        }
-
-        ZonedDateTime latestAtOrBefore(Instant limit) {
-            LocalDate day = LocalDate.ofInstant(limit, zone);
-            return on(day).toInstant().isAfter(limit) ? on(day.minusDays(1)) : on(day);
-        }
-
-        ZonedDateTime firstAfter(Instant limit) {
-            LocalDate day = LocalDate.ofInstant(limit, zone);
-            boolean later = time.isAfter(LocalTime.ofInstant(limit, zone));
-            return on(later ? day : day.plusDays(1));
-        }
     }
 }

@@ -58,7 +58,10 @@ final class KvHistoryCommand extends CtlCommand {
                     + " 1d). A longer period requires reading more backups.")
     private String since;
 
-    @Option(names = "--until", paramLabel = "TIME", description = "Show changes up to this time (default: now).")
+    @Option(
+            names = "--until",
+            paramLabel = "TIME",
+            description = "Show changes up to and including this second, minute or day (default: now).")
     private String until;
 
     @Option(
@@ -90,12 +93,12 @@ final class KvHistoryCommand extends CtlCommand {
         }
         Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
         Instant from = PeriodOptions.time("--since", since, now);
-        Instant to = until == null ? now : PeriodOptions.time("--until", until, now);
+        Instant to = PeriodOptions.inclusiveEnd(until, now);
         if (from.isAfter(to)) {
             throw new CtlException(ExitCode.USAGE, "--since is after --until");
         }
         KeyHistoryQuery query = new KeyHistoryQuery(
-                selection, valueBytes(invocation.output().format()), from, OptionalLong.empty(), to, until == null);
+                selection, valueBytes(invocation.output().format()), from, OptionalLong.empty(), to, to.equals(now));
         KeyHistorySources sources = options.sources(invocation);
         KeyHistoryBuffer buffer = new KeyHistoryBuffer(limit);
         boolean complete;

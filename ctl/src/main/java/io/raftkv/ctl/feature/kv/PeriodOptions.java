@@ -6,6 +6,7 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanTime;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.function.Supplier;
 import picocli.CommandLine.Option;
 
 /** The options of {@code kv diff} and {@code kv undo} that select a period. Both ends are inclusive. */
@@ -22,7 +23,11 @@ final class PeriodOptions {
             description = "First log entry of the period, as shown by 'raftkvctl kv history -o wide'.")
     private Long sinceIndex;
 
-    @Option(names = "--until", paramLabel = "TIME", description = "End of the period (default: now).")
+    @Option(
+            names = "--until",
+            paramLabel = "TIME",
+            description =
+                    "End of the period, including the whole second, minute or day that you specify (default: now).")
     private String until;
 
     @Option(names = "--until-index", paramLabel = "N", description = "Last log entry of the period.")
@@ -39,7 +44,10 @@ final class PeriodOptions {
                 "--since-index is after --until-index");
         Instant now = Instant.now();
         Instant from = since == null ? Instant.EPOCH : pastTime("--since", since, now);
-        Instant to = until == null ? now : pastTime("--until", until, now);
+        if (until != null) {
+            pastTime("--until", until, now);
+        }
+        Instant to = inclusiveEnd(until, now);
         require(!from.isAfter(to), "--since is after --until");
         RestoreTarget before = since == null
                 ? new RestoreTarget.AtIndex(sinceIndex - 1)
@@ -47,7 +55,7 @@ final class PeriodOptions {
         if (untilIndex != null) {
             return new PeriodBounds(before, new RestoreTarget.AtIndex(untilIndex));
         }
-        return new PeriodBounds(before, until == null ? RestoreTarget.LATEST : new RestoreTarget.AtTime(to));
+        return new PeriodBounds(before, to.equals(now) ? RestoreTarget.LATEST : new RestoreTarget.AtTime(to));
     }
 
     private static Instant pastTime(String option, String text, Instant now) {
@@ -61,8 +69,25 @@ final class PeriodOptions {
     }
 
     static Instant time(String option, String text, Instant now) {
+        return parse(option, () -> HumanTime.parse(text, now, ZoneId.systemDefault()));
+    }
+
+    /**
+     * Returns the last instant that {@code --until} covers. A day, minute or second that is still in progress ends now.
+     *
+     * @param until the option's value, or {@code null} for now
+     */
+    static Instant inclusiveEnd(String until, Instant now) {
+        if (until == null) {
+            return now;
+        }
+        Instant end = parse("--until", () -> HumanTime.parseInclusiveEnd(until, now, ZoneId.systemDefault()));
+        return end.isAfter(now) && !time("--until", until, now).isAfter(now) ? now : end;
+    }
+
+    private static Instant parse(String option, Supplier<Instant> parser) {
         try {
-            return HumanTime.parse(text, now, ZoneId.systemDefault());
+            return parser.get();
         } catch (IllegalArgumentException e) {
             throw new CtlException(ExitCode.USAGE, option + ": " + e.getMessage(), null, e);
         }

@@ -31,6 +31,13 @@ final class HumanTimeTest {
         "2026-12-21 15:00 UTC, 2026-12-21T15:00:00Z",
         "2026-12-21t15:00:00z, 2026-12-21T15:00:00Z",
         "2h, 2026-12-17T10:00:00Z",
+        "now, 2026-12-17T12:00:00Z",
+        "Today, 2026-12-16T23:00:00Z",
+        "2026-12-01, 2026-11-30T23:00:00Z",
+        "01:25:20 UTC, 2026-12-17T01:25:20Z",
+        "01:25:20.25+02:00, 2026-12-16T23:25:20.250Z",
+        "2am, 2026-12-17T01:00:00Z",
+        "yesterday 3pm UTC, 2026-12-16T15:00:00Z",
         "1 h 30 min, 2026-12-17T10:30:00Z",
         "4W, 2026-11-19T12:00:00Z",
         "9:05, 2026-12-17T08:05:00Z",
@@ -43,15 +50,29 @@ final class HumanTimeTest {
     })
     void shouldParseCommonTimeFormats(String text, Instant expected) {
         assertThat(HumanTime.parse(text, NOW, BERLIN)).isEqualTo(expected);
+        assertThat(TimeRange.start(text, NOW, BERLIN)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "01:26:37, 2026-12-17T00:26:37.999Z",
+        "01:26 UTC, 2026-12-17T01:26:59.999Z",
+        "2026-12-17T02:00+02:00, 2026-12-17T00:00:59.999Z",
+        "2026-12-17T02:00:00.120Z, 2026-12-17T02:00:00.120Z",
+        "2026-10-25, 2026-10-25T22:59:59.999Z",
+        "2h, 2026-12-17T10:00:00Z"
+    })
+    void shouldIncludeTheWholeTypedUnitInAnEnd(String text, Instant expected) {
+        assertThat(HumanTime.parseInclusiveEnd(text, NOW, BERLIN)).isEqualTo(expected);
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {
                 "",
-                "yesterday",
                 "25:00",
-                "2026-12-17",
+                "2026-12-17 3",
+                "03:00 +25",
                 "2026-13-01T00:00Z",
                 "2 years ago",
                 "1766000000",

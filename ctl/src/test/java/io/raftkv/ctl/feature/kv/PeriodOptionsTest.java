@@ -3,12 +3,16 @@ package io.raftkv.ctl.feature.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.backup.RestoreTarget;
 import io.raftkv.ctl.testing.CtlRun;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
 
 final class PeriodOptionsTest {
     @ParameterizedTest
@@ -30,5 +34,19 @@ final class PeriodOptionsTest {
             assertThat(run.code()).isEqualTo(ExitCode.USAGE);
             assertThat(run.err()).contains(message);
         }
+    }
+
+    @Test
+    void shouldCoverTheWholeSecondOrDay() {
+        assertThat(bounds("2020-01-02T01:26:37Z"))
+                .isEqualTo(new PeriodBounds(
+                        new RestoreTarget.AtTime(Instant.parse("2020-01-02T01:26:36.999Z")),
+                        new RestoreTarget.AtTime(Instant.parse("2020-01-02T01:26:37.999Z"))));
+        assertThat(bounds("today").after()).isEqualTo(RestoreTarget.LATEST);
+    }
+
+    private static PeriodBounds bounds(String time) {
+        return CommandLine.populateCommand(new PeriodOptions(), "--since", time, "--until", time)
+                .bounds();
     }
 }
