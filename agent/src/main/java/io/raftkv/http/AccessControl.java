@@ -13,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.function.BooleanSupplier;
+import org.eclipse.jetty.http.HttpFields;
 
 /**
  * Authenticates a request and authorizes it for its route. {@link AuthorizingKvService} handles per-key authorization.
@@ -43,6 +44,16 @@ public final class AccessControl {
         this.anonymousAdmin = anonymousAdmin;
         this.originCheck = originCheck;
         this.failureLimiter = failureLimiter;
+    }
+
+    /**
+     * Returns whether a member forwarded a request. Proof is required unless anonymous clients are administrators
+     * anyway: during an access migration, a member may lack the cluster token, or may not send it yet.
+     */
+    boolean isForwarded(HttpFields headers) {
+        return authenticator.enabled() && !anonymousAdmin
+                ? mark.isVerifiedIn(headers)
+                : ForwardingAuthenticator.isPresentIn(headers);
     }
 
     /**

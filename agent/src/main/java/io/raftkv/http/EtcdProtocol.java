@@ -35,8 +35,7 @@ enum EtcdProtocol implements ApiProtocol {
     @Override
     public boolean isServedTo(Exchange exchange) {
         return exchange.connection().isMultiplexed()
-                || (ForwardingAuthenticator.isPresentIn(exchange.request().getHeaders())
-                        && !exchange.target().path().equals(RoutePaths.ETCD_AUTHENTICATE));
+                || (exchange.isForwarded() && !exchange.target().path().equals(RoutePaths.ETCD_AUTHENTICATE));
     }
 
     @Override

@@ -55,6 +55,7 @@ public final class Exchange {
     private Route route;
     private Caller caller = Caller.ANONYMOUS;
     private boolean fromMember;
+    private boolean forwarded;
     private String authorization;
     private BooleanSupplier authRecheck;
     private QueryParameters parameters;
@@ -181,6 +182,15 @@ public final class Exchange {
      */
     public boolean isFromMember() {
         return fromMember;
+    }
+
+    /** See {@link AccessControl#isForwarded}. */
+    boolean isForwarded() {
+        return forwarded;
+    }
+
+    void forwarded(boolean byMember) {
+        forwarded = byMember;
     }
 
     void fromMember(boolean proven) {

@@ -45,7 +45,7 @@ public final class ForwardingAuthenticator {
         return canVerify() ? proofs.get(0) : UNVERIFIED;
     }
 
-    /** Returns whether the headers claim that the request was forwarded. */
+    /** Returns whether the headers claim that the request was forwarded. The claim alone must grant nothing. */
     static boolean isPresentIn(HttpFields headers) {
         return headers.contains(HEADER);
     }

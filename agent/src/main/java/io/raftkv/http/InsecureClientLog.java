@@ -1,5 +1,6 @@
 package io.raftkv.http;
 
+import io.raftkv.api.Role;
 import io.raftkv.api.access.InsecureRequestSummary;
 import io.raftkv.api.access.SecurityGap;
 import io.raftkv.api.event.EventRecords;
@@ -95,8 +96,10 @@ public final class InsecureClientLog implements SslHandshakeListener {
         boolean plain = tlsMigrating && !exchange.connection().isEncrypted();
         Caller caller = exchange.caller();
         boolean anonymous = caller.kind() == CallerKind.TOLERATED;
-        if (!(plain || anonymous)
-                || ForwardingAuthenticator.isPresentIn(exchange.request().getHeaders())) {
+        // A member opens idle connections without proof.
+        boolean preconnect = exchange.route().role() == Role.PUBLIC
+                && ForwardingAuthenticator.isPresentIn(exchange.request().getHeaders());
+        if (!(plain || anonymous) || exchange.isForwarded() || preconnect) {
             return;
         }
         boolean named = caller.kind() == CallerKind.TOKEN || caller.kind() == CallerKind.JWT;

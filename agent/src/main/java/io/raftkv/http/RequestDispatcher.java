@@ -98,6 +98,7 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking {
         String requestId = requestIdGenerator.resolve(request.getHeaders().get(Exchange.REQUEST_ID));
         Exchange exchange = new Exchange(
                 context.forConnection(request.getConnectionMetaData()), request, response, callback, requestId);
+        exchange.forwarded(access.isForwarded(request.getHeaders()));
         context.recorder().onStarted(exchange);
         try {
             dispatch(exchange);

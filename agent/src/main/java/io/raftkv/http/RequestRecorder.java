@@ -88,8 +88,7 @@ public final class RequestRecorder {
                     exchange.body().length,
                     exchange.response().bytes());
         }
-        if (exchange.response().nativeStatus() >= 400
-                && !ForwardingAuthenticator.isPresentIn(exchange.request().getHeaders())) {
+        if (exchange.response().nativeStatus() >= 400 && !exchange.isForwarded()) {
             usage.recordResponse(
                     exchange.response().nativeStatus(),
                     exchange.route() != null && exchange.route().isData());

@@ -40,6 +40,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /** A real server on a free loopback port, over fakes; built by changing what a test cares about. */
 public final class TestServer implements AutoCloseable {
@@ -63,6 +64,7 @@ public final class TestServer implements AutoCloseable {
     public Authenticator authenticator = Authenticator.disabled(List.of());
     boolean anonymousAdmin;
     Optional<String> clusterToken = Optional.empty();
+    Optional<String> secondClusterToken = Optional.empty();
     List<EffectiveSetting> settings = List.of();
     List<String> names = List.of();
     /** And metrics. */
@@ -150,7 +152,9 @@ public final class TestServer implements AutoCloseable {
                         anonymousAdmin,
                         List.of(),
                         Optional.empty(),
-                        clusterToken.map(Secret::new).stream().toList(),
+                        Stream.concat(clusterToken.stream(), secondClusterToken.stream())
+                                .map(Secret::new)
+                                .toList(),
                         publicStats,
                         publicStats),
                 tls,

@@ -302,7 +302,7 @@ final class EtcdApiIT {
                                         "X-Raftkv-Identity",
                                         identity)
                                 .status())
-                        .isEqualTo(401);
+                        .isEqualTo(404);
                 assertError(
                         Code.INVALID_ARGUMENT,
                         "user name is empty",
