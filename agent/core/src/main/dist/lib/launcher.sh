@@ -6,6 +6,15 @@
 # missing, and Java would replace all non-ASCII characters. LANGUAGE would override LC_ALL and translate error messages.
 export LC_ALL=C.UTF-8 LANGUAGE=C
 
+# Java ignores TMPDIR. An unusable value, such as another user's directory after su, falls back to /tmp.
+temporary_directory=/tmp
+[ ! -d "${TMPDIR:-}" ] || [ ! -w "$TMPDIR" ] || temporary_directory=$TMPDIR
+# The command line would override the property in these variables.
+case "${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" in
+    *-Djava.io.tmpdir=*) tmpdir_option= ;;
+    *) tmpdir_option=-Djava.io.tmpdir=$temporary_directory ;;
+esac
+
 colors=
 [ "${TERM:-}" != dumb ] || colors=-Dpicocli.ansi=false
 

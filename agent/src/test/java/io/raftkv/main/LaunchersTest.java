@@ -51,6 +51,25 @@ final class LaunchersTest {
         assertThat(start(launcher, "TERM", "xterm")).doesNotContain("picocli.ansi");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"src/main/dist/bin/raftkv-agent", "../ctl/src/main/dist/bin/raftkvctl"})
+    void shouldKeepTemporaryFilesInTmpdirIfItIsUsable(Path launcher) throws Exception {
+        Path temporary = directory.resolve("with space");
+        assertThat(start(launcher, "TMPDIR", temporary.toString())).contains(" -Djava.io.tmpdir=/tmp ");
+
+        Files.createDirectory(temporary);
+
+        assertThat(start(
+                        launcher,
+                        Map.of("TMPDIR", temporary.toString()),
+                        "#!/bin/sh\nprintf '<%s>' \"$@\"\n",
+                        List.of(),
+                        0))
+                .contains("<-Djava.io.tmpdir=" + temporary + ">");
+        assertThat(start(launcher, "JAVA_TOOL_OPTIONS", "-Djava.io.tmpdir=/chosen"))
+                .doesNotContain("java.io.tmpdir");
+    }
+
     /** RHEL 8 has Java 8 as the usual one. */
     @ParameterizedTest
     @ValueSource(strings = {"src/main/dist/bin/raftkv-agent", "../ctl/src/main/dist/bin/raftkvctl"})

@@ -10,7 +10,6 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -31,8 +30,6 @@ final class SshConnectionPool implements AutoCloseable {
     /** Matches paths that ssh neither expands nor splits. */
     private static final Pattern PLAIN_PATH = Pattern.compile("/[A-Za-z0-9_./-]*");
 
-    private static final Path FALLBACK_DIRECTORY = Path.of("/tmp");
-
     private final String program;
     private final Path directory;
     private final Thread hook = new Thread(this::disconnect, "close ssh connections");
@@ -50,12 +47,11 @@ final class SshConnectionPool implements AutoCloseable {
         // Files.createTempDirectory generates names that are too long for a socket path in a login session's directory.
         String name = "raftkvctl-ssh-" + ProcessHandle.current().pid() + "-"
                 + Integer.toHexString(new SecureRandom().nextInt());
-        Path base = Optional.ofNullable(environment.get("XDG_RUNTIME_DIR"))
-                .filter(text -> PLAIN_PATH.matcher(text).matches())
+        Path base = Stream.of(environment.getOrDefault("XDG_RUNTIME_DIR", ""), "/tmp")
                 .map(Path::of)
-                .filter(path -> socketBytes(path.resolve(name)) <= SOCKET_BYTES_MAX)
-                .filter(Files::isWritable)
-                .orElse(FALLBACK_DIRECTORY);
+                .filter(path -> canHoldSockets(path.resolve(name)) && Files.isWritable(path))
+                .findFirst()
+                .orElseGet(() -> Path.of(System.getProperty("java.io.tmpdir")));
         removeStaleDirectories(base);
         try {
             Path directory = Files.createDirectory(
@@ -69,9 +65,10 @@ final class SshConnectionPool implements AutoCloseable {
         }
     }
 
-    /** Returns the maximum length of a socket path in the directory. */
-    private static int socketBytes(Path directory) {
-        return directory.toString().length() + "/".length() + HASH_BYTES + TEMP_SUFFIX_BYTES;
+    private static boolean canHoldSockets(Path directory) {
+        String path = directory.toString();
+        return PLAIN_PATH.matcher(path).matches()
+                && path.length() + "/".length() + HASH_BYTES + TEMP_SUFFIX_BYTES <= SOCKET_BYTES_MAX;
     }
 
     String program() {
@@ -80,7 +77,8 @@ final class SshConnectionPool implements AutoCloseable {
 
     /** Returns the ControlPath. {@code %C} is a hash of the user, host and port, so the name has a fixed length. */
     String controlPath() {
-        return directory.resolve("%C").toString();
+        // Without a usable socket path, each command opens its own connection.
+        return canHoldSockets(directory) ? directory.resolve("%C").toString() : "none";
     }
 
     @Override
