@@ -2942,7 +2942,17 @@ components:
         duration_ms: {type: integer, format: int64}
         warning:
           type: string
-          description: Names files that may still hold deleted values.
+          description: Describes `retained`, unless it is empty.
+        retained:
+          type: array
+          description: The files that may still hold deleted values.
+          items:
+            type: object
+            required: [paths, reason, remedy]
+            properties:
+              paths: {type: array, items: {type: string}}
+              reason: {type: string}
+              remedy: {type: string}
 
     StateHash:
       type: object

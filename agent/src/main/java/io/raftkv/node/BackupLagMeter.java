@@ -94,11 +94,13 @@ final class BackupLagMeter {
                 && !CommandCodec.decode(entry.payload()).commands().stream().allMatch(BackupLagMeter::isBookkeeping);
     }
 
-    private static boolean isBookkeeping(Command command) {
+    static boolean isBookkeeping(Command command) {
         if (command instanceof Command.Write write && write.space() == KeyNamespace.SYSTEM) {
-            return write.mutations().stream()
-                    .map(Mutation::key)
-                    .allMatch(key -> key.equals(MatchIndexCache.KEY) || POSITION_KEYS.contains(key));
+            // A compaction's empty write counts as a change, so that backups move past the segments to be deleted.
+            return !write.mutations().isEmpty()
+                    && write.mutations().stream()
+                            .map(Mutation::key)
+                            .allMatch(key -> key.equals(MatchIndexCache.KEY) || POSITION_KEYS.contains(key));
         }
         return command.equals(Command.Expire.TICK)
                 || command instanceof Command.Prune

@@ -46,7 +46,7 @@ final class BackupLogRetention implements AutoCloseable {
             Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory("raftkv-wal-retention"));
     private LogHold hold;
     private volatile long heldIndex = NOTHING;
-    private volatile boolean suspended;
+    private volatile long purgedIndex;
     private volatile List<BackupPositionStatus> recentStatus = List.of();
 
     /** Call before the engine starts, because the engine compacts the log when it loads a snapshot. */
@@ -78,14 +78,12 @@ final class BackupLogRetention implements AutoCloseable {
 
     /** Moves the hold to the earliest position that is within the limits. */
     synchronized void update() {
-        if (replaying.getAsBoolean() && mayRetain()) {
+        if (replaying.getAsBoolean() && reserve.hasHeadroom()) {
             return;
         }
         try {
             holdFrom(positions().stream()
-                    .filter(this::isOfThisEpoch)
-                    .flatMapToLong(position -> LongStream.of(position.index(), position.keepIndex()))
-                    .filter(this::isWithinLimits)
+                    .flatMapToLong(this::retainedIndexes)
                     .min()
                     .orElse(NOTHING));
             List<BackupPositionStatus> status = status();
@@ -97,10 +95,28 @@ final class BackupLogRetention implements AutoCloseable {
         }
     }
 
-    /** Releases all retained WAL while a compaction runs, which must remove every deleted value from the disk. */
-    void setSuspended(boolean suspended) {
-        this.suspended = suspended;
+    /**
+     * Stops retaining entries up to an index for merges, because a compaction must delete them. The backups that would
+     * have been merged stay restorable.
+     */
+    void releaseMergeBasesUpTo(long index) {
+        purgedIndex = index;
         update();
+    }
+
+    /** Returns the positions for which an entry up to this index is retained. */
+    List<BackupPositionStatus> retainingUpTo(long index) {
+        return positions().stream()
+                .filter(position -> retainedIndexes(position).anyMatch(retained -> retained <= index))
+                .map(this::statusOf)
+                .toList();
+    }
+
+    /** A {@code keepIndex} behind the position is a merge's base. Otherwise, it is the start of a running full backup. */
+    private LongStream retainedIndexes(BackupPosition position) {
+        return LongStream.of(position.index(), position.keepIndex())
+                .filter(index -> index >= position.index() || index > purgedIndex)
+                .filter(index -> isOfThisEpoch(position) && isWithinLimits(index));
     }
 
     List<BackupPositionStatus> recentStatus() {
@@ -117,7 +133,7 @@ final class BackupLogRetention implements AutoCloseable {
         return bytes == 0
                 ? Optional.empty()
                 : Optional.of("up to " + Math.max(1, bytes >> 20)
-                        + " MiB of log are retained for incremental backups; raftkvctl compact frees them");
+                        + " MiB of log are retained for incremental backups; see raftkvctl backup release");
     }
 
     private BackupPositionStatus statusOf(BackupPosition position) {
@@ -143,14 +159,10 @@ final class BackupLogRetention implements AutoCloseable {
         return position.epoch() == self.epoch();
     }
 
-    private boolean mayRetain() {
-        return !suspended && reserve.hasHeadroom();
-    }
-
     /** The comparison with the free space also protects a node that has no disk reserve. */
     private boolean isWithinLimits(long index) {
         long bytes = wal.bytesAfter(index - 1);
-        return mayRetain()
+        return reserve.hasHeadroom()
                 && bytes <= config.backupMaxBytes()
                 && bytes <= SEGMENTS_MAX * config.segmentSizeBytes()
                 && bytes <= reserve.freeBytes()

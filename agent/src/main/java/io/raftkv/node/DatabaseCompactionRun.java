@@ -3,7 +3,9 @@ package io.raftkv.node;
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.node.CompactResponse;
+import io.raftkv.api.node.RetainedFiles;
 import io.raftkv.raft.RaftEngine;
+import io.raftkv.rocks.RebuildableKeySpace;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotFileEntry;
 import io.raftkv.snapshot.SnapshotHold;
@@ -11,11 +13,16 @@ import io.raftkv.snapshot.SnapshotVerificationLevel;
 import io.raftkv.statemachine.RevisionsRecord;
 import io.raftkv.wal.Wal;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 
 /**
  * One run that frees the disk space of deleted values. Snapshots are hard links to the database's tables, so compacting
@@ -26,17 +33,28 @@ final class DatabaseCompactionRun {
     private static final int ROUNDS_WITHOUT_GAIN_MAX = 3;
     private static final long GAIN_BYTES_MIN = 1 << 20;
     private static final Duration ENTRY_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration BACKUP_INTERVAL_MAX = Duration.ofMinutes(1);
     private static final Duration POLL = Duration.ofMillis(50);
 
     private final NodeResources parts;
     private final RaftEngine engine;
     private final DiskReserveGuard reserve;
+    private final BackupLogRetention backupRetention;
+    private final Duration releaseTimeout;
     private final Wal wal;
     private final Set<SnapshotFileEntry> verified = new HashSet<>();
     private volatile Optional<Long> purgeRevision = Optional.empty();
     private long startRevision;
 
-    DatabaseCompactionRun(NodeResources parts, RaftEngine engine, DiskReserveGuard reserve) {
+    /** @param releaseTimeout how long to wait for a reader or a backup to release old data; zero if space is urgent */
+    DatabaseCompactionRun(
+            NodeResources parts,
+            RaftEngine engine,
+            DiskReserveGuard reserve,
+            BackupLogRetention backupRetention,
+            Duration releaseTimeout) {
+        this.backupRetention = backupRetention;
+        this.releaseTimeout = releaseTimeout;
         this.parts = parts;
         this.engine = engine;
         this.reserve = reserve;
@@ -53,14 +71,87 @@ final class DatabaseCompactionRun {
         new ReadBarrier(engine, ENTRY_TIMEOUT).await().join();
         awaitHistoryPruned();
         startRevision = parts.state().header().revision();
-        long lastOldIndex = appliedIndex();
-        compactInRounds();
+        List<RetainedFiles> retained = purge();
         return new CompactResponse(
                 parts.self().nodeId(),
                 freeBefore,
                 freeBytes(),
                 TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos),
-                describeRetainedData(lastOldIndex).orElse(null));
+                retained.isEmpty()
+                        ? null
+                        : retained.stream().map(RetainedFiles::describe).collect(Collectors.joining(". ")),
+                retained);
+    }
+
+    /** Removes the values that have been deleted so far, and returns the files that may still hold some. */
+    private List<RetainedFiles> purge() throws IOException, InterruptedException {
+        RebuildableKeySpace state = parts.state();
+        int generation = state.generationCount();
+        boolean viewsClosed = await(releaseTimeout, state.trackOpenViews()::getAsBoolean);
+        // A background compaction keeps what the views at its start could read.
+        await(releaseTimeout, () -> !state.isCompacting());
+        List<Path> oldTables = state.tableFiles();
+
+        long lastOldIndex = compactInRounds();
+
+        RetainedFileFinder finder = new RetainedFileFinder(parts, engine, backupRetention, lastOldIndex);
+        if (!releaseTimeout.isZero()) {
+            awaitContinuousBackups(lastOldIndex);
+        }
+        backupRetention.update();
+        // A short backup or a merge may still be reading the old segments.
+        await(
+                releaseTimeout,
+                () -> wal.firstIndex() > lastOldIndex
+                        || !backupRetention.retainingUpTo(lastOldIndex).isEmpty());
+        List<RetainedFiles> retained = new ArrayList<>();
+        if (state.generationCount() != generation) {
+            retained.add(
+                    finder.inDatabase("the node received the leader's snapshot meanwhile", "when it has caught up"));
+        } else if (!viewsClosed) {
+            retained.add(finder.inDatabase(
+                    "an earlier read, such as a slow list, was still running", "when it has finished"));
+        } else if (!await(releaseTimeout, () -> !state.retainsDeletedValuesIn(oldTables))) {
+            retained.add(
+                    state.canRewriteAllTables()
+                            ? finder.inDatabase(
+                                    "some old tables are still in use or were not rewritten",
+                                    "when long reads have finished")
+                            : finder.inDatabase(
+                                    "there was too little disk space to rewrite every table",
+                                    "when twice the database's size is free"));
+        }
+        retained.addAll(finder.outsideDatabase());
+        return retained;
+    }
+
+    /** Waits for the next upload of each continuous backup that needs the old WAL, unless it is failing or infrequent. */
+    private void awaitContinuousBackups(long lastOldIndex) throws IOException, InterruptedException {
+        LongSupplier intervalMillis = () -> backupRetention.retainingUpTo(lastOldIndex).stream()
+                .filter(backup -> !backup.behind())
+                .mapToLong(backup -> backup.position().intervalMs())
+                .filter(interval -> interval <= BACKUP_INTERVAL_MAX.toMillis())
+                .max()
+                .orElse(0);
+        await(
+                releaseTimeout.plusMillis(intervalMillis.getAsLong()).multipliedBy(2),
+                () -> intervalMillis.getAsLong() == 0);
+    }
+
+    private interface Condition {
+        boolean holds() throws IOException;
+    }
+
+    /** Returns false if the timeout elapses first. */
+    private static boolean await(Duration timeout, Condition condition) throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        while (!condition.holds()) {
+            if (System.nanoTime() - deadline >= 0) {
+                return false;
+            }
+            Thread.sleep(POLL.toMillis());
+        }
+        return true;
     }
 
     /** Returns the revision up to which the leader must prune the revision history for this run. */
@@ -97,16 +188,18 @@ final class DatabaseCompactionRun {
         }
     }
 
-    private void compactInRounds() throws IOException, InterruptedException {
+    /** Returns the highest index that a WAL segment or snapshot with deleted values can have. */
+    private long compactInRounds() throws IOException, InterruptedException {
         int roundsWithoutGain = 0;
         while (roundsWithoutGain < ROUNDS_WITHOUT_GAIN_MAX) {
             long before = freeBytes();
             boolean complete = parts.state().compact();
-            awaitEntryInNewSegment();
+            long lastOldIndex = awaitEntryInNewSegment();
+            backupRetention.releaseMergeBasesUpTo(lastOldIndex);
             engine.snapshot().join();
             deleteBeforeNewestSnapshot();
             if (complete) {
-                return;
+                return lastOldIndex;
             }
             roundsWithoutGain = freeBytes() - before < GAIN_BYTES_MIN ? roundsWithoutGain + 1 : 0;
         }
@@ -119,19 +212,20 @@ final class DatabaseCompactionRun {
     /**
      * Waits until a new entry is applied and is in a new WAL segment. A snapshot is named by its index, so a new one
      * needs a new entry. The leader appends empty ones while any member is compacting.
+     *
+     * @return the last index of the old segment
      */
-    private void awaitEntryInNewSegment() throws InterruptedException {
-        long lastIndex = wal.endSegment();
-        long startIndex = Math.max(lastIndex, appliedIndex());
-        long deadline = System.nanoTime() + ENTRY_TIMEOUT.toNanos();
-        while (Math.min(wal.lastIndex(), appliedIndex()) <= startIndex) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new ApiException(
-                        ErrorCode.CONFLICT,
-                        "this node received no new log entry: compaction needs a leader of version 1.2 or later");
+    private long awaitEntryInNewSegment() throws IOException, InterruptedException {
+        // An entry can be applied before it reaches this node's disk, and must not end up in the new segment.
+        if (wal.awaitDurable(appliedIndex(), ENTRY_TIMEOUT)) {
+            long lastIndex = wal.endSegment();
+            if (await(ENTRY_TIMEOUT, () -> Math.min(wal.lastIndex(), appliedIndex()) > lastIndex)) {
+                return lastIndex;
             }
-            Thread.sleep(POLL.toMillis());
         }
+        throw new ApiException(
+                ErrorCode.CONFLICT,
+                "this node received no new log entry: compaction needs a leader of version 1.2 or later");
     }
 
     /** Reads every byte of the newest snapshot first, because it becomes this node's only copy of the data. */
@@ -150,16 +244,6 @@ final class DatabaseCompactionRun {
             parts.snapshots().pruneBefore(newest.get());
             engine.purgeLog();
         }
-    }
-
-    private Optional<String> describeRetainedData(long lastOldIndex) throws IOException {
-        if (!parts.config().wal().compactionEnabled()) {
-            return Optional.of("the WAL still holds deleted values, because wal.compaction_enabled is false");
-        }
-        if (wal.firstIndex() <= lastOldIndex || parts.snapshots().candidates().size() > 1) {
-            return Optional.of("an older snapshot or WAL segment was kept, because it is in use or corrupt");
-        }
-        return Optional.empty();
     }
 
     private long appliedIndex() {

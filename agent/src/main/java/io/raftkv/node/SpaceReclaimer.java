@@ -29,6 +29,7 @@ final class SpaceReclaimer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SpaceReclaimer.class);
     private static final Duration PAUSE_MIN = Duration.ofSeconds(5);
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(30);
+    private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(5);
     private static final long NEVER = -1;
 
     private final NodeResources parts;
@@ -76,7 +77,7 @@ final class SpaceReclaimer implements AutoCloseable {
             return CompletableFuture.failedFuture(new ApiException(
                     ErrorCode.CONFLICT, "this node is already compacting: try again when it has finished"));
         }
-        requested = CompletableFuture.supplyAsync(this::run, thread);
+        requested = CompletableFuture.supplyAsync(() -> run(RELEASE_TIMEOUT), thread);
         return requested;
     }
 
@@ -91,7 +92,7 @@ final class SpaceReclaimer implements AutoCloseable {
             if (!reserve.isLow()) {
                 parts.state().flushTombstones();
             } else if (hasChangedSinceCompaction() && mayRestoreReserve()) {
-                run();
+                run(Duration.ZERO);
             }
             long now = System.nanoTime();
             nextRunNanos = now + Math.max(PAUSE_MIN.toNanos(), now - startNanos);
@@ -123,10 +124,10 @@ final class SpaceReclaimer implements AutoCloseable {
                 snapshotBytes + parts.state().tableBytes() + parts.wal().wal().sizeBytes());
     }
 
-    private CompactResponse run() {
-        DatabaseCompactionRun compaction = new DatabaseCompactionRun(parts, engine, reserve);
+    private CompactResponse run(Duration releaseTimeout) {
+        DatabaseCompactionRun compaction =
+                new DatabaseCompactionRun(parts, engine, reserve, backupRetention, releaseTimeout);
         running = Optional.of(compaction);
-        backupRetention.setSuspended(true);
         try {
             CompactResponse result = compaction.run();
             // The compaction's own pruning advances the revision, which must not trigger another run.
@@ -146,7 +147,6 @@ final class SpaceReclaimer implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new ApiException(ErrorCode.NOT_READY, "this node is stopping");
         } finally {
-            backupRetention.setSuspended(false);
             running = Optional.empty();
         }
     }

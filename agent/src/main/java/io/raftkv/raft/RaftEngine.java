@@ -2,6 +2,9 @@ package io.raftkv.raft;
 
 import io.raftkv.command.CommandGroup;
 import io.raftkv.snapshot.SnapshotManifest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -88,6 +91,11 @@ public interface RaftEngine extends AutoCloseable {
      * Like {@link #compactLog}, but ignores {@code wal.compaction_margin} and returns when the segments are deleted.
      */
     default void purgeLog() {}
+
+    /** Lists the engine's own copies of snapshots up to an index. An obsolete copy is kept while it is being sent. */
+    default List<Path> snapshotCopiesUpTo(long index) throws IOException {
+        return List.of();
+    }
 
     /** Returns a write to the WAL, the vote file or the database that has stalled. Never waits. */
     default Optional<DiskStall> diskStall() {

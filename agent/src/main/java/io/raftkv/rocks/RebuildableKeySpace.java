@@ -13,7 +13,13 @@ import io.raftkv.statemachine.StoredValue;
 import io.raftkv.util.Check;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
@@ -39,7 +45,8 @@ public final class RebuildableKeySpace implements CheckpointableKeySpace {
     private final Disk disk;
     private final Path directory;
     private final RocksOptions options;
-    private int generations;
+    private final Set<Object> openViews = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger generations = new AtomicInteger();
     private volatile RefCountedKeySpace current;
     private volatile boolean closed;
 
@@ -134,12 +141,58 @@ public final class RebuildableKeySpace implements CheckpointableKeySpace {
     @Override
     public KeySpaceView view() {
         RefCountedKeySpace generation = retainCurrent();
-        try {
-            return generation.keySpace().view(generation::release);
-        } catch (RuntimeException e) {
+        Object view = new Object();
+        openViews.add(view);
+        Runnable release = () -> {
             generation.release();
+            openViews.remove(view);
+        };
+        try {
+            return generation.keySpace().view(release);
+        } catch (RuntimeException e) {
+            release.run();
             throw e;
         }
+    }
+
+    /** Returns a check of whether the views that are open now have been closed. Compaction keeps what they can read. */
+    public BooleanSupplier trackOpenViews() {
+        List<Object> tracked = List.copyOf(openViews);
+        return () -> tracked.stream().noneMatch(openViews::contains);
+    }
+
+    /** Returns a number that changes when a snapshot replaces the state. */
+    public int generationCount() {
+        return generations.get();
+    }
+
+    public Path directory() {
+        return directory;
+    }
+
+    /** Lists the table files on disk, including obsolete tables that a scan is still reading. */
+    public List<Path> tableFiles() throws IOException {
+        List<Path> files = new ArrayList<>();
+        for (Path generation : disk.list(directory)) {
+            files.addAll(disk.list(generation));
+        }
+        return files.stream().filter(file -> file.toString().endsWith(".sst")).toList();
+    }
+
+    /** Returns whether any of the tables from before a complete {@link #compact} may still hold a deleted value. */
+    public boolean retainsDeletedValuesIn(List<Path> oldTables) throws IOException {
+        Set<Path> suspect = new HashSet<>(oldTables);
+        maintain(keySpace -> keySpace.compaction().singleVersionTables()).forEach(suspect::remove);
+        return tableFiles().stream().anyMatch(suspect::contains);
+    }
+
+    public boolean isCompacting() throws IOException {
+        return maintain(keySpace -> keySpace.compaction().isCompacting());
+    }
+
+    /** Returns whether {@link #compact} has the disk space to rewrite even the tables that no newer table overlaps. */
+    public boolean canRewriteAllTables() throws IOException {
+        return tableBytes() < disk.usableBytes(directory) / 2;
     }
 
     /** Closes the database once active readers have finished. The directory remains until the next start. */
@@ -184,8 +237,7 @@ public final class RebuildableKeySpace implements CheckpointableKeySpace {
         return maintain(keySpace -> {
             flush(keySpace);
             long free = disk.usableBytes(directory);
-            TableCompactionController tables = keySpace.compaction();
-            return tables.compact(tables.tableBytes() < free / 2, () -> closed || !hasFreeSpace(free / 4));
+            return keySpace.compaction().compact(canRewriteAllTables(), () -> closed || !hasFreeSpace(free / 4));
         });
     }
 
@@ -253,8 +305,7 @@ public final class RebuildableKeySpace implements CheckpointableKeySpace {
     }
 
     private RefCountedKeySpace generation(CheckpointFiles snapshot) throws IOException {
-        generations++;
-        Path target = directory.resolve("generation-" + generations);
+        Path target = directory.resolve("generation-" + generations.incrementAndGet());
         disk.createDirectories(target);
         snapshot.transfer(disk, target);
         return new RefCountedKeySpace(RocksKeySpace.open(target, options), () -> discard(target));

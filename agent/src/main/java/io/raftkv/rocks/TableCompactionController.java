@@ -1,6 +1,9 @@
 package io.raftkv.rocks;
 
 import io.raftkv.util.DaemonThreads;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -17,6 +20,9 @@ import org.rocksdb.RocksDBException;
 /** Controls the compaction of one database's table files. Used by one thread. */
 final class TableCompactionController {
     private static final long SPACE_CHECK_MILLIS = 20;
+
+    /** The system family has the revision history's values. */
+    private static final List<ColumnFamily> FAMILIES_WITH_VALUES = List.of(ColumnFamily.SYSTEM, ColumnFamily.DATA);
 
     private final RocksDatabase database;
     private boolean automatic = true;
@@ -78,7 +84,9 @@ final class TableCompactionController {
                     },
                     task -> DaemonThreads.start("raftkv-compaction-watch", task));
             try {
-                database.rocks().compactRange(data(), null, null, options);
+                for (ColumnFamily family : FAMILIES_WITH_VALUES) {
+                    database.rocks().compactRange(database.handle(family), null, null, options);
+                }
                 return true;
             } catch (RocksDBException e) {
                 if (options.canceled()) {
@@ -90,6 +98,23 @@ final class TableCompactionController {
                 watcher.join();
             }
         }
+    }
+
+    boolean isCompacting() throws RocksDBException {
+        return database.rocks().getLongProperty("rocksdb.num-running-compactions") > 0;
+    }
+
+    /**
+     * Lists the live tables that cannot hold two versions of a value. RocksDB resets an entry's sequence number once it
+     * has dropped all older versions.
+     */
+    List<Path> singleVersionTables() {
+        return database.rocks().getLiveFilesMetaData().stream()
+                .filter(table -> table.largestSeqno() == 0
+                        || FAMILIES_WITH_VALUES.stream()
+                                .noneMatch(family -> Arrays.equals(family.familyName(), table.columnFamilyName())))
+                .map(table -> Path.of(table.path(), table.fileName()))
+                .toList();
     }
 
     private ColumnFamilyHandle data() {

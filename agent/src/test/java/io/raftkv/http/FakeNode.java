@@ -7,6 +7,7 @@ import io.raftkv.api.node.HashResponse;
 import io.raftkv.api.node.HealthResponse;
 import io.raftkv.api.node.NodeStats;
 import io.raftkv.api.node.RaftStats;
+import io.raftkv.api.node.RetainedFiles;
 import io.raftkv.api.node.SnapshotResponse;
 import io.raftkv.api.node.SnapshotStats;
 import io.raftkv.api.node.StatsResponse;
@@ -124,6 +125,7 @@ public final class FakeNode implements NodeService {
 
     @Override
     public CompletableFuture<CompactResponse> compact() {
-        return CompletableFuture.completedFuture(new CompactResponse(nodeId(), 1, 2, 3, null));
+        return CompletableFuture.completedFuture(new CompactResponse(
+                nodeId(), 1, 2, 3, "kept", List.of(new RetainedFiles(List.of("/data/state"), "reason", "remedy"))));
     }
 }

@@ -98,10 +98,21 @@ final class BackupLogRetentionTest {
     }
 
     @Test
-    void shouldGiveWayToACompaction() {
-        retention.setSuspended(true);
-        retention.setSuspended(false);
-        assertReleased();
+    void shouldGiveOnlyTheBaseOfAMergeToACompaction() {
+        record(1, 9, 7);
+        retention.releaseMergeBasesUpTo(9);
+
+        assertThat(wal.firstIndex()).isEqualTo(9);
+        assertThat(retention.retainingUpTo(9)).hasSize(1);
+        assertThat(retention.retainingUpTo(8)).isEmpty();
+    }
+
+    @Test
+    void shouldKeepTheLogOfARunningFullBackupThroughACompaction() {
+        record(1, 0, 7);
+        retention.releaseMergeBasesUpTo(9);
+
+        assertThat(wal.firstIndex()).isEqualTo(7);
     }
 
     @Test
@@ -115,9 +126,9 @@ final class BackupLogRetentionTest {
         BackupLogRetention beforeRestart = retention;
         applied = 7;
         retention = newRetention();
-        beforeRestart.setSuspended(true);
 
         record(1, 2, 2);
+        beforeRestart.update();
         assertThat(wal.firstIndex()).isEqualTo(POSITION);
 
         applied = wal.lastIndex();

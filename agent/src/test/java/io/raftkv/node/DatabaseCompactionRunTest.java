@@ -12,6 +12,7 @@ import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotInvalidException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,8 +31,8 @@ final class DatabaseCompactionRunTest {
             Path damaged = nodeIncarnation.snapshot().directory().resolve("CURRENT");
             Files.write(damaged, new byte[(int) Files.size(damaged)]);
             DiskReserveGuard full = new DiskReserveGuard("node1", new LocalDisk(), directory, Long.MAX_VALUE);
-            DatabaseCompactionRun compaction =
-                    new DatabaseCompactionRun(FakeBackupEngine.parts(data, prepared), new RaftEngineStub(), full);
+            DatabaseCompactionRun compaction = new DatabaseCompactionRun(
+                    FakeBackupEngine.parts(data, prepared), new RaftEngineStub(), full, null, Duration.ZERO);
 
             assertThatThrownBy(compaction::run).isInstanceOf(SnapshotInvalidException.class);
 

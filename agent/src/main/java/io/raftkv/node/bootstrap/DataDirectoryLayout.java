@@ -78,7 +78,7 @@ record DataDirectoryLayout(Path path) {
     }
 
     /** Lists the parent directory, which the agent may not have permission to read. */
-    private static List<Path> siblings(Disk disk, Path absolute) throws IOException {
+    static List<Path> siblings(Disk disk, Path absolute) throws IOException {
         try {
             return disk.list(absolute.getParent());
         } catch (AccessDeniedException denied) {

@@ -44,6 +44,7 @@ import io.raftkv.tls.CertificateReloader;
 import io.raftkv.tls.PlaintextMode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -180,6 +181,9 @@ public final class JraftEngine implements RaftEngine {
         term.load();
         Optional<SnapshotMeta> snapshot = new JraftFileStore(options.disk(), options.raftDirectory()).placedSnapshot();
         JraftOptionsFactory.checkLogMatchesSnapshot(options.wal().wal(), snapshot);
+        if (snapshot.isPresent()) {
+            stateMachine.expectStartupSnapshot();
+        }
         if (tls.isPresent()) {
             // Versions 1.0 and 1.1 kept a copy of the private key there.
             new AtomicFile(options.disk(), options.raftDirectory().resolve("tls.p12")).delete();
@@ -512,6 +516,14 @@ public final class JraftEngine implements RaftEngine {
         compactLog();
         log.deleteBefore(
                 EngineInternals.field(node, "logManager", LogManager.class).getFirstLogIndex());
+    }
+
+    @Override
+    public List<Path> snapshotCopiesUpTo(long index) throws IOException {
+        return new JraftFileStore(options.disk(), options.raftDirectory())
+                .snapshotDirectories().stream()
+                        .filter(directory -> SnapshotLayout.indexOf(directory) <= index)
+                        .toList();
     }
 
     /**

@@ -83,9 +83,7 @@ public final class JraftFileStore implements EngineFileStore {
 
     /** Returns the snapshot that the engine will start from, if any. */
     Optional<SnapshotMeta> placedSnapshot() throws IOException {
-        List<Path> directories = disk.list(snapshots).stream()
-                .filter(path -> path.getFileName().toString().startsWith(SnapshotLayout.PREFIX))
-                .toList();
+        List<Path> directories = snapshotDirectories();
         if (directories.isEmpty()) {
             return Optional.empty();
         }
@@ -94,6 +92,12 @@ public final class JraftFileStore implements EngineFileStore {
                     snapshots + " holds " + directories.size() + " snapshots, but there should be at most one");
         }
         return Optional.of(SnapshotLayout.decodeMeta(read(directories.get(0).resolve(SnapshotLayout.META_FILE))));
+    }
+
+    List<Path> snapshotDirectories() throws IOException {
+        return disk.list(snapshots).stream()
+                .filter(path -> path.getFileName().toString().startsWith(SnapshotLayout.PREFIX))
+                .toList();
     }
 
     private static Membership membership(SnapshotManifest manifest) {

@@ -62,6 +62,7 @@ final class JraftStateMachine extends StateMachineAdapter {
 
     private long recordedConfigurationIndex = -1;
     private long leaderTerm = -1;
+    private volatile boolean startsFromSnapshot;
 
     JraftStateMachine(
             ReplicatedStateMachine state,
@@ -173,6 +174,11 @@ final class JraftStateMachine extends StateMachineAdapter {
         saver.save(writer, done);
     }
 
+    /** Announces that the first snapshot to load is this node's own. Call before the engine starts. */
+    void expectStartupSnapshot() {
+        startsFromSnapshot = true;
+    }
+
     /**
      * Installs a snapshot. At startup, the state is already loaded. Later snapshots come from a leader that has
      * compacted entries this node needs.
@@ -199,6 +205,11 @@ final class JraftStateMachine extends StateMachineAdapter {
                         manifest.keyCount());
                 listener.stateReplaced(manifest);
             }
+            // The engine closes only the startup snapshot's reader, and never deletes a snapshot with an open reader.
+            if (!startsFromSnapshot) {
+                reader.close();
+            }
+            startsFromSnapshot = false;
             return true;
         } catch (Throwable e) {
             fatal.accept(e);

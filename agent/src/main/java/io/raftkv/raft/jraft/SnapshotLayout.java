@@ -11,6 +11,7 @@ import io.raftkv.raft.PeerAddress;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 
@@ -26,6 +27,10 @@ final class SnapshotLayout {
 
     static String directoryName(long index) {
         return PREFIX + index;
+    }
+
+    static long indexOf(Path directory) {
+        return Long.parseLong(directory.getFileName().toString().substring(PREFIX.length()));
     }
 
     static GroupConfiguration configuration(SnapshotMeta meta) {

@@ -133,6 +133,26 @@ final class SnapshotTest {
     }
 
     @Test
+    void shouldDeleteAReceivedSnapshotAfterTheNextSnapshot() throws Exception {
+        try (TestCluster cluster = TestCluster.of(1, directory)) {
+            TestMember leader = cluster.awaitLeader();
+            writeAndSnapshot(leader, 3);
+            Await.until("the first segments are gone", () -> firstSegmentIsGone(leader));
+            TestMember joiner = cluster.addMember();
+            joiner.join(1);
+            cluster.change(member -> member.engine().addNonvoter(joiner.address()));
+            leader.putNow("after", "the snapshot");
+            Await.until("the joiner caught up", () -> "the snapshot".equals(joiner.local("after")));
+            assertThat(joiner.read("after")).isEqualTo("the snapshot");
+            Path received = joiner.engine().snapshotCopiesUpTo(Long.MAX_VALUE).get(0);
+
+            Await.result(joiner.engine().snapshot());
+
+            assertThat(received).doesNotExist();
+        }
+    }
+
+    @Test
     void shouldInstallSnapshotWhenNeededEntriesAreCompacted() throws Exception {
         try (TestCluster cluster = TestCluster.of(1, directory)) {
             TestMember leader = cluster.awaitLeader();

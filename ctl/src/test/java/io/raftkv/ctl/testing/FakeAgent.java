@@ -23,6 +23,7 @@ import io.raftkv.api.cluster.RemovedNode;
 import io.raftkv.api.cluster.TransferRequest;
 import io.raftkv.api.cluster.TransferResponse;
 import io.raftkv.api.node.CacheStats;
+import io.raftkv.api.node.CompactResponse;
 import io.raftkv.api.node.ConfigResponse;
 import io.raftkv.api.node.DiskStats;
 import io.raftkv.api.node.DrainResponse;
@@ -327,6 +328,7 @@ public final class FakeAgent {
                         draining ? List.of("drained") : List.of(),
                         null,
                         null);
+            case "/admin/compact" -> new CompactResponse(id, 1, 2, 3, null, null); // as in 1.3.0
             case "/admin/snapshot" ->
                 new SnapshotResponse(
                         "/var/lib/raftkv/snapshots/snapshot-" + snapshotIndex,

@@ -1,9 +1,18 @@
 package io.raftkv.api.node;
 
+import java.util.List;
+
 /**
  * The response to {@code POST /admin/compact}.
  *
- * @param warning names files that may still hold deleted values; {@code null} if there are none
+ * @param warning describes {@code retained}; {@code null} if that list is empty
+ * @param retained the files that may still hold deleted values; {@code null} from agents up to 1.3.0, which do not
+ *     check all of their files
  */
 public record CompactResponse(
-        String nodeId, long freeBytesBefore, long freeBytesAfter, long durationMs, String warning) {}
+        String nodeId,
+        long freeBytesBefore,
+        long freeBytesAfter,
+        long durationMs,
+        String warning,
+        List<RetainedFiles> retained) {}

@@ -3,8 +3,10 @@ package io.raftkv.ctl.feature.data;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.kv.RevisionsResponse;
 import io.raftkv.api.node.CompactResponse;
+import io.raftkv.api.node.RetainedFiles;
 import io.raftkv.ctl.base.client.BackupPositionClient;
 import io.raftkv.ctl.base.client.RevisionsClient;
+import io.raftkv.ctl.base.cluster.AgentVersions;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.journal.Plan;
@@ -37,12 +39,16 @@ import picocli.CommandLine.Option;
             "Each node compacts its database, takes and verifies a snapshot, and deletes older snapshots"
                     + " and WAL segments. The node keeps serving clients. Existing backups still hold the"
                     + " deleted values. The cluster's revision history is emptied, even with --node.",
-            "Exits with code 3 if some nodes were not fully compacted. The default --timeout is six"
-                    + " hours per node."
+            "Set-aside data, and files that Raft, a backup or a running read still needs, are kept. The command"
+                    + " then names them and exits with code 3, as it does if some nodes were not compacted. The"
+                    + " default --timeout is six hours per node."
         },
         footer = {"raftkvctl compact", "raftkvctl compact --node node2"})
 public final class CompactCommand extends CtlCommand {
     private static final Duration TIMEOUT = Duration.ofHours(6);
+
+    /** Older agents leave deleted values without reporting them, and delete the WAL that backups need. */
+    private static final String PURGING_VERSION = "1.4.0";
 
     @Option(names = "--node", paramLabel = "ID", description = "Compact only this node.")
     private String only;
@@ -74,7 +80,9 @@ public final class CompactCommand extends CtlCommand {
             try {
                 compacted.add(compact(invocation, node));
             } catch (CtlException e) {
-                invocation.warn(node.id() + " was not compacted: " + e.getMessage());
+                invocation.warn(node.id() + " was not compacted, and may still hold deleted values: " + e.getMessage()
+                        + "; " + e.remedy().map(remedy -> remedy + ", then ").orElse("")
+                        + "run: raftkvctl compact --node " + node.id());
                 failures.add(e);
             }
         }
@@ -82,7 +90,8 @@ public final class CompactCommand extends CtlCommand {
             throw failures.get(0);
         }
         invocation.print(report(compacted));
-        return failures.isEmpty() && compacted.stream().allMatch(node -> node.warning() == null)
+        return failures.isEmpty()
+                        && compacted.stream().allMatch(node -> warnings(node).isEmpty())
                 ? ExitCode.OK
                 : ExitCode.PARTIAL;
     }
@@ -91,13 +100,28 @@ public final class CompactCommand extends CtlCommand {
         List<String> consequences = new ArrayList<>(List.of(
                 "deleted and overwritten values can then be recovered only from a backup",
                 "existing backups still hold the deleted values",
-                "the next incremental backup becomes a full backup, and a lagging node will need a snapshot"));
+                "a lagging node will need a snapshot"));
         if (mayHaveRevisionHistory(invocation)) {
             consequences.add("the revision history is emptied on every node: earlier revisions become unreadable,"
                     + " and watchers that are behind must list their keys again");
         }
-        consequences.addAll(recoveryGaps(
-                invocation, status.nodes().stream().filter(NodeStatus::isMember).allMatch(nodes::contains)));
+        List<String> older = nodes.stream()
+                .filter(node -> AgentVersions.isOlder(node.version(), PURGING_VERSION))
+                .map(NodeStatus::id)
+                .toList();
+        if (older.size() < nodes.size()) {
+            consequences.add("the WAL that incremental backups need is kept until their next backup");
+        }
+        if (!older.isEmpty()) {
+            consequences.add("agents before " + PURGING_VERSION + " (" + String.join(", ", older)
+                    + ") can leave deleted values behind, and delete the WAL that incremental backups need");
+            consequences.addAll(recoveryGaps(
+                    invocation,
+                    status.nodes().stream()
+                            .filter(NodeStatus::isMember)
+                            .map(NodeStatus::id)
+                            .allMatch(older::contains)));
+        }
         return new Plan(
                 "Compact " + invocation.context().name(),
                 nodes.stream()
@@ -117,7 +141,7 @@ public final class CompactCommand extends CtlCommand {
         }
     }
 
-    /** Describes the changes that incremental backups still need from the WAL that compaction deletes. */
+    /** Describes the changes that incremental backups still need from the WAL that older agents delete. */
     private static List<String> recoveryGaps(Invocation invocation, boolean allNodes) {
         String gap = "a gap in the recovery window" + (allNodes ? "" : " unless another node still has their WAL");
         try {
@@ -159,10 +183,18 @@ public final class CompactCommand extends CtlCommand {
                     .withTimeout(invocation.explicitTimeout().orElse(TIMEOUT))
                     .compact();
         }
-        if (result.warning() != null) {
-            invocation.warn(node.id() + ": " + result.warning());
-        }
+        warnings(result).forEach(warning -> invocation.warn(node.id() + ": " + warning));
         return result;
+    }
+
+    /** Returns no warnings only if the node has confirmed that the deleted values are gone. */
+    private static List<String> warnings(CompactResponse result) {
+        if (result.retained() != null) {
+            return result.retained().stream().map(RetainedFiles::describe).toList();
+        }
+        String unconfirmed = "deleted values may remain, because agents before " + PURGING_VERSION
+                + " do not purge every file; upgrade the node, then run: raftkvctl compact --node " + result.nodeId();
+        return result.warning() == null ? List.of(unconfirmed) : List.of(result.warning(), unconfirmed);
     }
 
     private static CommandReport report(List<CompactResponse> compacted) {

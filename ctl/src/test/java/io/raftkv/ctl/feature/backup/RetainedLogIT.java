@@ -91,7 +91,7 @@ final class RetainedLogIT {
     }
 
     @Test
-    void shouldLeaveNoGapBetweenChainsUnlessACompactionFreesTheLog() throws Exception {
+    void shouldLeaveNoGapBetweenChainsUnlessTheLogIsReleased() throws Exception {
         ctl.succeed("kv", "put", "a", "1");
         ctl.succeed("backup", "create");
         ctl.succeed("kv", "put", "a", "2");
@@ -110,10 +110,8 @@ final class RetainedLogIT {
                         .err())
                 .contains("Testing a restore to");
 
-        assertThat(ctl.succeed("compact", "--dry-run").out()).contains("main has every change");
         ctl.succeed("kv", "put", "a", "4");
-        assertThat(ctl.succeed("compact", "--dry-run").out())
-                .contains("not backed up to main", "gap in the recovery window");
+        ctl.succeed("backup", "release", "main", "--yes");
         ctl.succeed("compact", "--yes");
         ctl.succeed("backup", "create", "--incremental");
         assertThat(ctl.succeed("backup", "status").out()).contains("the nodes had deleted the log");

@@ -146,6 +146,7 @@ final class RevisionHistoryIT {
 
         assertThat(run("compact --yes --node " + follower).err()).contains("revision history is emptied");
 
+        assertThat(filesWith(follower, secret)).isEmpty();
         assertThat(refusal(oldRead)).contains("has been compacted");
         String watch = "kv watch watched --once" + onFollower + " --after ";
         long first = put("watched", "first");
