@@ -18,11 +18,15 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /**
  * Implements {@code raftkv-agent offline history}, which lists the key changes in a stopped node's WAL or an unpacked
@@ -67,6 +71,24 @@ final class HistoryCommand extends OfflineSubcommand {
     @Option(names = "--until", paramLabel = "TIME", description = "Show changes up to this time.")
     private Instant until;
 
+    @Option(names = "--since-index", paramLabel = "N", description = "Show changes from this log entry on.")
+    private long sinceIndex;
+
+    @Option(names = "--until-index", paramLabel = "N", description = "Show changes up to this log entry.")
+    private long untilIndex = Long.MAX_VALUE;
+
+    @Option(
+            names = "--export",
+            paramLabel = "N=FILE",
+            description = "Also write the selected keys as of entry N to FILE, as JSON lines. Can be repeated.")
+    private Map<Long, Path> exports = new TreeMap<>();
+
+    @Option(names = "--progress", description = "Also print the current index during a long replay.")
+    private boolean progress;
+
+    @Spec
+    private CommandSpec spec;
+
     @Option(
             names = "--values",
             paramLabel = "N",
@@ -97,9 +119,16 @@ final class HistoryCommand extends OfflineSubcommand {
         try (LockedDataDirectory stopped = LockedDataDirectory.openForReading(disk, directory)) {
             DataDirectoryReport report = stopped.inspectWithoutDigests(disk);
             warnIfCorrupt(report);
-            new KeyHistoryReplayer(disk, report, workDirectory.path(), selection, new PrintingListener())
+            new KeyHistoryReplayer(
+                            disk,
+                            report,
+                            workDirectory.path(),
+                            selection,
+                            new TreeMap<>(exports),
+                            new PrintingListener())
                     .replay(
-                            new ReplayPeriod(Optional.ofNullable(since), Optional.ofNullable(until)),
+                            new ReplayPeriod(
+                                    Optional.ofNullable(since), Optional.ofNullable(until), sinceIndex, untilIndex),
                             Optional.ofNullable(earlierState),
                             Optional.ofNullable(keptState));
             return AgentExitCode.OK;
@@ -127,6 +156,8 @@ final class HistoryCommand extends OfflineSubcommand {
             throw new OfflineException(AgentExitCode.USAGE, "'" + text + "' is not base64", "omit --base64");
         }
     }
+
+    private record HistoryProgress(long index, long lastIndex) {}
 
     /** Prints one line per event. */
     private final class PrintingListener implements KeyHistoryListener {
@@ -159,6 +190,17 @@ final class HistoryCommand extends OfflineSubcommand {
 
         private void show(PrintedChange change) {
             printLine("KeyChange", change, new TextOutputBuilder().line(change.text()));
+        }
+
+        @Override
+        public void onProgress(long index, long lastIndex) {
+            if (progress) {
+                printLine(
+                        "HistoryProgress",
+                        new HistoryProgress(index, lastIndex),
+                        new TextOutputBuilder().line("replayed to index " + index + " of " + lastIndex));
+                spec.commandLine().getOut().flush();
+            }
         }
 
         @Override

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Selects the keys for a history, as disjoint ranges and single keys.
@@ -30,6 +31,12 @@ record HistoryKeyFilter(SortedSet<Bytes> single, List<KeyRange> ranges) {
     /** Checks containment, which is sufficient because prefix ranges never partially overlap. */
     private static boolean covers(KeyRange outer, KeyRange inner) {
         return outer.intersect(inner).equals(inner);
+    }
+
+    List<KeyRange> inKeyOrder() {
+        return Stream.concat(single.stream().map(KeyRange::only), ranges.stream())
+                .sorted(Comparator.comparing(KeyRange::start))
+                .toList();
     }
 
     boolean contains(Bytes key) {

@@ -25,5 +25,8 @@ interface KeyHistoryListener {
 
     void onChange(KeyChange change);
 
+    /** Reports how far a long replay has come, including the entries before the period. */
+    default void onProgress(long index, long lastIndex) {}
+
     void onEnd(StateHeader state);
 }

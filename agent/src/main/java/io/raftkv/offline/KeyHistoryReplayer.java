@@ -1,5 +1,6 @@
 package io.raftkv.offline;
 
+import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.OfflineException;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyNamespace;
@@ -9,6 +10,7 @@ import io.raftkv.disk.Disk;
 import io.raftkv.node.bootstrap.DataDirectoryReport;
 import io.raftkv.rocks.RocksKeySpace;
 import io.raftkv.snapshot.PublishedSnapshot;
+import io.raftkv.statemachine.KeyChange;
 import io.raftkv.statemachine.KeySpaceException;
 import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.KeySpaceView;
@@ -18,8 +20,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Reconstructs the history of selected keys from one log. The log is replayed from a snapshot, because only the state
@@ -27,16 +31,28 @@ import java.util.Optional;
  *
  * <p>Several logs can be chained if each run saves its final state and the next run continues from it. Overlapping
  * entries are reported once. If one log does not continue into the next, the two states are compared.
+ *
+ * @param exports the files that receive the selected keys as the replay passes each index
  */
 record KeyHistoryReplayer(
         Disk disk,
         DataDirectoryReport reading,
         Path workDirectory,
         HistoryKeyFilter selection,
+        NavigableMap<Long, Path> exports,
         KeyHistoryListener listener) {
+    private static final long PROGRESS_INTERVAL_ENTRIES = 10_000;
 
-    /** @param from the index of the first reported state */
-    private record Span(long from, long to) {}
+    /**
+     * @param oldest the index of the oldest state that can be rebuilt
+     * @param from the index of the first reported state
+     */
+    private record Span(long oldest, long from, long to) {
+        Span within(ReplayPeriod period) {
+            long last = Math.max(from, Math.min(to, period.untilIndex()));
+            return new Span(oldest, period.sinceIndex() > from ? Math.min(last, period.sinceIndex() - 1) : from, last);
+        }
+    }
 
     /**
      * @param earlierState the state saved by an earlier run
@@ -45,10 +61,18 @@ record KeyHistoryReplayer(
      */
     void replay(ReplayPeriod period, Optional<Path> earlierState, Optional<Path> savedState) throws IOException {
         RecoverableRange recoverable = RecoverableRange.of(reading);
-        Span span = span(recoverable, period);
+        Span span = span(recoverable, period).within(period);
+        for (long index : exports.keySet()) {
+            if (index < span.oldest() || index > span.to()) {
+                throw new OfflineException(
+                        AgentExitCode.NOT_FOUND,
+                        "cannot export the keys at index " + index,
+                        "--export with an index from " + span.oldest() + " to " + span.to());
+            }
+        }
         try {
             if (earlierState.isEmpty()) {
-                try (RebuiltState state = state(recoverable, span.from())) {
+                try (RebuiltState state = state(recoverable, span.from(), span)) {
                     StateHeader begin = state.header();
                     listener.onStart(begin, false, begin.applied().index() == 0);
                     reportExistingKeys(state.reader());
@@ -75,7 +99,7 @@ record KeyHistoryReplayer(
                         epochLogPosition.term() == earlierHeader.applied().term())
                 .isPresent();
         if (mayContinue && recoverable.baseOf(index).isPresent()) {
-            try (RebuiltState state = state(recoverable, index)) {
+            try (RebuiltState state = state(recoverable, index, span)) {
                 if (state.header().equals(earlierHeader)) {
                     listener.onStart(earlierHeader, true, true);
                     replay(state, Math.max(span.to(), index), savedState);
@@ -83,7 +107,7 @@ record KeyHistoryReplayer(
                 }
             }
         }
-        try (RebuiltState state = state(recoverable, span.from())) {
+        try (RebuiltState state = state(recoverable, span.from(), span)) {
             listener.onStart(state.header(), false, isUnchanged(earlier, state.reader()));
             for (Bytes key : selection.single()) {
                 compare(earlier, state.reader(), KeyRange.only(key));
@@ -127,7 +151,7 @@ record KeyHistoryReplayer(
     }
 
     private void replay(RebuiltState state, long upTo, Optional<Path> savedState) throws IOException {
-        state.replay(reading, upTo, change -> {
+        advance(state, upTo, upTo, change -> {
             if (change.space() == KeyNamespace.DATA && selection.contains(change.key())) {
                 listener.onChange(change);
             }
@@ -136,8 +160,45 @@ record KeyHistoryReplayer(
         listener.onEnd(state.header());
     }
 
-    private RebuiltState state(RecoverableRange recoverable, long index) throws IOException {
-        return RebuiltState.of(disk, reading, recoverable.baseOf(index).orElseThrow(), index, workDirectory);
+    /** Rebuilds the state at an index, and writes the exports up to that index. */
+    private RebuiltState state(RecoverableRange recoverable, long index, Span span) throws IOException {
+        ReplayBase base = recoverable
+                .baseOf(exports.isEmpty() ? index : Math.min(index, exports.firstKey()))
+                .orElseThrow();
+        RebuiltState state = RebuiltState.of(disk, reading, base, base.index(), workDirectory);
+        try {
+            if (exports.containsKey(base.index())) {
+                KeyExportWriter.write(state.reader(), selection, exports.get(base.index()));
+            }
+            advance(state, index, Math.max(index, span.to()), change -> {});
+            return state;
+        } catch (IOException | RuntimeException e) {
+            state.close();
+            throw e;
+        }
+    }
+
+    /**
+     * Applies the log up to an index, pausing for each export.
+     *
+     * @param lastIndex the end of the whole replay, for progress reports
+     */
+    private void advance(RebuiltState state, long upTo, long lastIndex, Consumer<KeyChange> changes)
+            throws IOException {
+        long applied = state.header().applied().index();
+        long[] reported = {applied};
+        Consumer<KeyChange> withProgress = changes.andThen(change -> {
+            if (change.position().index() >= reported[0] + PROGRESS_INTERVAL_ENTRIES) {
+                reported[0] = change.position().index();
+                listener.onProgress(reported[0], lastIndex);
+            }
+        });
+        for (Map.Entry<Long, Path> export :
+                exports.subMap(applied, false, upTo, true).entrySet()) {
+            state.replay(reading, export.getKey(), withProgress);
+            KeyExportWriter.write(state.reader(), selection, export.getValue());
+        }
+        state.replay(reading, upTo, withProgress);
     }
 
     /**
@@ -155,7 +216,7 @@ record KeyHistoryReplayer(
                 .min(Comparator.comparingLong(ReplayBase::index))
                 .orElseThrow();
         if (period.since().isEmpty() && period.until().isEmpty()) {
-            return new Span(first.index(), end);
+            return new Span(first.index(), first.index(), end);
         }
         long[] bounds = {first.index(), first.index()};
         long[] stamp = {
@@ -177,6 +238,6 @@ record KeyHistoryReplayer(
                 bounds[1] = entry.index();
             }
         });
-        return new Span(bounds[0], Math.max(bounds[0], bounds[1]));
+        return new Span(first.index(), bounds[0], Math.max(bounds[0], bounds[1]));
     }
 }

@@ -3,8 +3,8 @@ package io.raftkv.offline;
 import java.time.Instant;
 import java.util.Optional;
 
-/** The time range of log entries to report, from {@code since} to {@code until} inclusive. */
-record ReplayPeriod(Optional<Instant> since, Optional<Instant> until) {
+/** The log entries to report. All bounds are inclusive, and an entry must be within all of them. */
+record ReplayPeriod(Optional<Instant> since, Optional<Instant> until, long sinceIndex, long untilIndex) {
     boolean isBefore(long stampMillis) {
         return since.filter(from -> stampMillis < from.toEpochMilli()).isPresent();
     }

@@ -30,6 +30,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
@@ -68,10 +69,27 @@ class KeyHistoryReplayerTest {
             for (Part part : parts(log, random)) {
                 Path data = log.cut(part, parts.resolve("data-" + part.from() + "-" + part.to()));
                 Path kept = parts.resolve("state-" + part.from() + "-" + part.to());
-                history(data, HistoryKeyFilter.of(List.of(), List.of(KeyRange.ALL)), received)
-                        .replay(new ReplayPeriod(Optional.empty(), Optional.empty()), state, Optional.of(kept));
+                NavigableMap<Long, Path> exports = new TreeMap<>();
+                for (long index : List.of(part.from(), random.nextLong(part.from(), part.to() + 1), part.to())) {
+                    exports.put(index, parts.resolve("keys-" + part.from() + "-" + index));
+                }
+                history(data, exports, received)
+                        .replay(
+                                new ReplayPeriod(Optional.empty(), Optional.empty(), 0, Long.MAX_VALUE),
+                                state,
+                                Optional.of(kept));
                 state = Optional.of(kept);
                 received.requireAll(part);
+                for (Map.Entry<Long, Path> export : exports.entrySet()) {
+                    assertThat(Files.readAllLines(export.getValue()))
+                            .map(line -> Json.mapper().readTree(line))
+                            .map(key ->
+                                    key.path("key").asText() + key.path("value").asText() + "@" + key.path("revision"))
+                            .isEqualTo(log.at(export.getKey()).values().stream()
+                                    .map(key -> key.key() + key.value() + "@" + key.revision())
+                                    .sorted()
+                                    .toList());
+                }
             }
         }
     }
@@ -97,9 +115,15 @@ class KeyHistoryReplayerTest {
         return further;
     }
 
-    private KeyHistoryReplayer history(Path data, HistoryKeyFilter selection, KeyHistoryListener listener)
+    private KeyHistoryReplayer history(Path data, NavigableMap<Long, Path> exports, KeyHistoryListener listener)
             throws IOException {
-        return new KeyHistoryReplayer(disk, DataDirectoryReport.withoutDigests(disk, data), home, selection, listener);
+        return new KeyHistoryReplayer(
+                disk,
+                DataDirectoryReport.withoutDigests(disk, data),
+                home,
+                HistoryKeyFilter.of(List.of(), List.of(KeyRange.ALL)),
+                exports,
+                listener);
     }
 
     /** Writes at random, over so few keys that conditions often fail, and what a map makes of them. */

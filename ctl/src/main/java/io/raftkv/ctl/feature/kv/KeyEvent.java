@@ -43,7 +43,7 @@ record KeyEvent(
     private static final String UTF8 = "utf8";
 
     /** Accepts values of any size. By default, Jackson rejects strings above 20 million characters. */
-    private static final ObjectMapper READER = new ObjectMapper(JsonFactory.builder()
+    static final ObjectMapper READER = new ObjectMapper(JsonFactory.builder()
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxStringLength(Integer.MAX_VALUE)
                     .build())

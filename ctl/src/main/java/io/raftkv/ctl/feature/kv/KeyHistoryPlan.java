@@ -4,6 +4,7 @@ import io.raftkv.ctl.service.repository.BackupChain;
 import io.raftkv.ctl.service.repository.BackupChainResolver;
 import io.raftkv.ctl.service.repository.CatalogEntry;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
@@ -14,8 +15,9 @@ import java.util.TreeSet;
 /**
  * Selects from the catalog the sequence of logs that covers a cluster's history with the least data to read.
  *
- * <p>A log is replayed on top of a state, so each part begins with a full backup or a node's oldest state. Once a live
- * node's log continues from the end of an archive, it replaces all later backups, because it has no gaps.
+ * <p>A log is replayed on top of a state, so each part begins with a full backup or a node's oldest state. The first
+ * part starts from the latest possible full backup. A live node's log has no gaps, but can only be fetched up to the
+ * present, so it replaces the later backups only if they leave a gap or are larger.
  *
  * @param entries one cluster's catalog entries whose archives are readable
  * @param liveWal the log that a live node still retains
@@ -44,6 +46,21 @@ record KeyHistoryPlan(
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns whether the catalog's chains lead from the position into the node's log without a gap. */
+    boolean continuesToLiveLog(KeyHistoryPosition position) {
+        List<BackupChain> chains = new ArrayList<>(chains(position.epoch()));
+        chains.sort(Comparator.comparingLong(KeyHistoryPlan::firstIndex));
+        long reached = position.index();
+        for (BackupChain chain : chains) {
+            if (firstIndex(chain) <= reached) {
+                reached = Math.max(reached, lastIndex(chain));
+            }
+        }
+        return liveWal.isPresent()
+                && liveWal.get().epoch() == position.epoch()
+                && liveWal.get().firstIndex() <= reached;
     }
 
     KeyHistoryPlan without(CatalogEntry corrupt) {
@@ -85,7 +102,7 @@ record KeyHistoryPlan(
 
     private boolean beginsBeforeRange(BackupChain chain) {
         return afterIndex.isPresent()
-                ? chain.firstPoint().index() <= afterIndex.getAsLong()
+                ? firstIndex(chain) <= afterIndex.getAsLong()
                 : beginMillis(chain) <= since.toEpochMilli();
     }
 
@@ -93,18 +110,17 @@ record KeyHistoryPlan(
         Optional<LiveWalRange> log = liveWal.filter(each -> each.epoch() == epoch);
         List<BackupChain> candidates = chains(epoch).stream()
                 .filter(chain -> position.isEmpty()
-                        || chain.end().last().index() > position.get().index())
+                        || chain.end().last().index() > position.get().index()
+                        || continuesChain(log, chain))
                 .filter(chain -> beginMillis(chain) <= until.toEpochMilli())
                 .toList();
         List<BackupChain> covering = candidates.stream()
                 .filter(chain -> position.isPresent()
-                        ? chain.firstPoint().index() <= position.get().index()
+                        ? firstIndex(chain) <= position.get().index()
                         : beginsBeforeRange(chain))
                 .toList();
-        Optional<BackupChain> best = (covering.isEmpty() ? earliest(candidates) : covering)
-                .stream()
-                        .max(Comparator.comparingLong((BackupChain chain) -> coveredIndex(chain, log))
-                                .thenComparing(BackupChain::sizeBytes, Comparator.reverseOrder()));
+        List<BackupChain> starts = covering.isEmpty() ? earliest(candidates) : covering;
+        Optional<BackupChain> best = furthest(starts, log);
         boolean whole = log.filter(each -> each.firstIndex() == 1).isPresent();
         boolean preferLiveLog = best.isEmpty()
                 || whole
@@ -114,11 +130,49 @@ record KeyHistoryPlan(
         if (log.isPresent() && preferLiveLog) {
             return Optional.of(new KeyHistorySegment(epoch, List.of(), true, true));
         }
+        Optional<BackupChain> withoutLog = furthest(starts, Optional.empty())
+                .filter(chain -> log.isPresent() && firstIndex(chain) >= firstIndex(best.orElseThrow()))
+                .filter(chain -> coversRangeEnd(chain) || hasCheaperSuccessors(chain, candidates, log.get()))
+                .filter(chain ->
+                        position.isEmpty() || lastIndex(chain) > position.get().index());
+        if (withoutLog.isPresent()) {
+            return withoutLog.map(
+                    chain -> new KeyHistorySegment(epoch, chain.archives(), false, coversRangeEnd(chain)));
+        }
         return best.map(chain -> new KeyHistorySegment(
                 epoch,
                 chain.archives(),
                 !coversRangeEnd(chain) && continuesChain(log, chain),
                 coveredIndex(chain, log) == TO_THE_END));
+    }
+
+    /** Returns the chain that reaches furthest. Among equals, the latest snapshot leaves the least to replay. */
+    private Optional<BackupChain> furthest(List<BackupChain> chains, Optional<LiveWalRange> log) {
+        return chains.stream()
+                .max(Comparator.comparingLong((BackupChain chain) -> coveredIndex(chain, log))
+                        .thenComparingLong(KeyHistoryPlan::firstIndex)
+                        .thenComparing(BackupChain::sizeBytes, Comparator.reverseOrder()));
+    }
+
+    /** Returns whether another chain continues this chain, and the later full backups are smaller than the node's log. */
+    private static boolean hasCheaperSuccessors(BackupChain chain, List<BackupChain> all, LiveWalRange log) {
+        List<BackupChain> later =
+                all.stream().filter(next -> lastIndex(next) > lastIndex(chain)).toList();
+        long fullBackupBytes = later.stream()
+                .map(BackupChain::first)
+                .distinct()
+                .mapToLong(CatalogEntry::sizeBytes)
+                .sum();
+        return later.stream().anyMatch(next -> firstIndex(next) <= lastIndex(chain))
+                && fullBackupBytes < log.sizeBytes();
+    }
+
+    private static long firstIndex(BackupChain chain) {
+        return chain.first().snapshot().index();
+    }
+
+    private static long lastIndex(BackupChain chain) {
+        return chain.end().last().index();
     }
 
     private List<BackupChain> chains(long epoch) {
@@ -129,13 +183,8 @@ record KeyHistoryPlan(
     }
 
     private static List<BackupChain> earliest(List<BackupChain> chains) {
-        long first = chains.stream()
-                .mapToLong(chain -> chain.firstPoint().index())
-                .min()
-                .orElse(0);
-        return chains.stream()
-                .filter(chain -> chain.firstPoint().index() == first)
-                .toList();
+        long first = chains.stream().mapToLong(KeyHistoryPlan::firstIndex).min().orElse(0);
+        return chains.stream().filter(chain -> firstIndex(chain) == first).toList();
     }
 
     private long coveredIndex(BackupChain chain, Optional<LiveWalRange> log) {

@@ -22,15 +22,16 @@ record KeyHistoryQuery(
         OptionalLong afterIndex,
         Instant until,
         boolean untilNow) {
-    /** Returns the options for {@code offline history}. Keys are encoded so that they cannot be mistaken for options. */
-    List<String> arguments() {
-        List<String> arguments = new ArrayList<>(List.of("--base64", "--values=" + valueBytes, "--since=" + since));
+    /** Returns the key options for {@code offline history}. Encoded keys cannot be mistaken for options. */
+    List<String> keyArguments() {
+        List<String> arguments = new ArrayList<>(List.of("--base64", "--values=" + valueBytes));
         selection.keys().forEach(key -> arguments.add("--key=" + encode(key)));
         selection.prefixes().forEach(prefix -> arguments.add("--prefix=" + encode(Bytes.utf8(prefix))));
-        if (!untilNow) {
-            arguments.add("--until=" + until);
-        }
         return arguments;
+    }
+
+    List<String> timeArguments() {
+        return untilNow ? List.of("--since=" + since) : List.of("--since=" + since, "--until=" + until);
     }
 
     private static String encode(Bytes key) {

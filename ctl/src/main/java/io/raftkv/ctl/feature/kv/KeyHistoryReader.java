@@ -1,10 +1,8 @@
 package io.raftkv.ctl.feature.kv;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.Json;
 import io.raftkv.backup.BackupExtractor;
 import io.raftkv.backup.BackupInvalidException;
 import io.raftkv.backup.BackupKey;
@@ -13,10 +11,6 @@ import io.raftkv.backup.RestorePointSearch;
 import io.raftkv.backup.RestoreTarget;
 import io.raftkv.ctl.base.client.AgentException;
 import io.raftkv.ctl.base.client.BackupTransferException;
-import io.raftkv.ctl.base.host.AgentBinaryLocator;
-import io.raftkv.ctl.base.host.OfflineAgentRunner;
-import io.raftkv.ctl.base.host.OfflineRunResult;
-import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Output;
 import io.raftkv.ctl.cli.Invocation;
@@ -32,6 +26,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -40,13 +35,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/**
- * Reads key history one segment at a time. Each segment is unpacked locally, replayed by
- * {@code raftkv-agent offline history} and deleted. The agent saves the final state, so that the next segment can
- * continue from it or be compared with it.
- */
+/** Reads key history one segment at a time. Each segment is unpacked locally, replayed if necessary, and deleted. */
 final class KeyHistoryReader {
-    private static final int PROGRESS_INTERVAL = 1000;
+    private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
 
     private final Output output;
     private final KeyHistorySources sources;
@@ -56,9 +47,7 @@ final class KeyHistoryReader {
     private KeyHistoryPlan plan;
     private Optional<CtlException> nodeFailure;
     private Optional<KeyHistoryPosition> position = Optional.empty();
-    private Optional<Path> state = Optional.empty();
-    private int parts;
-    private long lines;
+    private long reportedNanos = System.nanoTime();
     private boolean incomplete;
     /** True if the node can provide states older than its current state. */
     private boolean olderStatesSupported = true;
@@ -92,14 +81,12 @@ final class KeyHistoryReader {
             TemporaryRestoreDirectory workspace,
             KeyHistoryVisitor changes)
             throws IOException {
-        Path program = AgentBinaryLocator.find(invocation.environment());
+        SegmentReplayer replayer = new SegmentReplayer(invocation, query, workspace);
         Output output = invocation.output();
         KeyHistoryReader reader = new KeyHistoryReader(output, sources, query, changes);
         try (Closeable kept = kept(sources, output);
                 StepProgressDisplay progress = new StepProgressDisplay(output)) {
-            OfflineAgentRunner agent =
-                    new OfflineAgentRunner(invocation.hosts().thisMachine(), program.toString(), false);
-            reader.run(agent.exitWithParent(), workspace, progress);
+            reader.run(replayer, workspace, progress);
             workspace.requireUninterrupted();
         }
         return !reader.incomplete;
@@ -114,7 +101,7 @@ final class KeyHistoryReader {
         return lock::close;
     }
 
-    private void run(OfflineAgentRunner agent, TemporaryRestoreDirectory workspace, StepProgressDisplay progress)
+    private void run(SegmentReplayer replayer, TemporaryRestoreDirectory workspace, StepProgressDisplay progress)
             throws IOException {
         boolean reachedEnd = false;
         for (Optional<KeyHistorySegment> next = plan.next(position);
@@ -123,12 +110,11 @@ final class KeyHistoryReader {
             KeyHistorySegment keyHistorySegment = next.get();
             if (unpack(keyHistorySegment, workspace, progress)) {
                 progress.close();
-                if (!changes.visit(new UnpackedLog(
-                        workspace.data(), keyHistorySegment.epoch(), coveredUntilMillis(keyHistorySegment)))) {
+                replay(replayer, keyHistorySegment, workspace.data());
+                new LocalDisk().deleteTree(workspace.data());
+                if (changes.tryFinish(() -> plan.continuesToLiveLog(position.orElseThrow()))) {
                     return;
                 }
-                replay(agent, keyHistorySegment, workspace);
-                new LocalDisk().deleteTree(workspace.data());
                 reachedEnd = keyHistorySegment.last();
                 if (keyHistorySegment.fromLiveWal()) {
                     nodeFailure = sources.liveSource().flatMap(LiveWalSource::stalenessWarning);
@@ -260,42 +246,22 @@ final class KeyHistoryReader {
         return false;
     }
 
-    private void replay(
-            OfflineAgentRunner agent, KeyHistorySegment keyHistorySegment, TemporaryRestoreDirectory workspace)
-            throws IOException {
-        Path kept = workspace.path().resolve("state-" + ++parts);
-        List<String> arguments = new ArrayList<>(List.of("history", "-o", "json"));
-        arguments.addAll(query.arguments());
-        state.ifPresent(earlier -> arguments.addAll(List.of("--after-state", earlier.toString())));
-        arguments.addAll(List.of(
-                "--keep-state", kept.toString(), "--work-dir", workspace.path().toString(), "--"));
-        arguments.add(workspace.data().toString());
-        OfflineRunResult result;
+    private void replay(SegmentReplayer replayer, KeyHistorySegment segment, Path data) throws IOException {
+        UnpackedLog log = new UnpackedLog(data, segment.epoch(), coveredUntilMillis(segment));
+        ReplayRequest request = changes.visit(log);
+        if (request.isEmpty()) {
+            position = Optional.of(log.end());
+            return;
+        }
         try (OperationProgressPrinter waiting = new OperationProgressPrinter(output)) {
-            ProgressListener listener = waiting.started(parts, "replay");
-            result = agent.run(arguments, line -> {
-                onLine(keyHistorySegment, line);
-                if (++lines % PROGRESS_INTERVAL == 0) {
-                    listener.note(lines + " changes");
-                }
-            });
-        } catch (CtlException e) {
-            workspace.requireUninterrupted();
-            throw e.exitCode() != ExitCode.USAGE
-                    ? e
-                    : new CtlException(
-                            ExitCode.REFUSED,
-                            "the raftkv-agent on this machine is too old to read key history",
-                            "install the agent version that matches this CLI: raftkvctl version",
-                            e);
+            replayer.replay(log, request, waiting.started(1, "replay"), line -> onLine(segment, line));
         }
-        if (result.exitCode() != ExitCode.OK) {
-            throw new CtlException(result.exitCode(), String.join("; ", result.remarks()));
+        // Outside a terminal, a short replay prints no progress, but a period can span many short replays.
+        if (request.changes() && !segment.last() && System.nanoTime() - reportedNanos > PROGRESS_INTERVAL.toNanos()) {
+            reportedNanos = System.nanoTime();
+            output.done("replay up to "
+                    + Instant.ofEpochMilli(position.orElseThrow().stampMillis()));
         }
-        if (state.isPresent()) {
-            new LocalDisk().deleteTree(state.get());
-        }
-        state = Optional.of(kept);
     }
 
     private void onLine(KeyHistorySegment keyHistorySegment, String line) {
@@ -303,16 +269,7 @@ final class KeyHistoryReader {
             changes.add(line, currentGap, keyHistorySegment.epoch(), position);
             return;
         }
-        JsonNode point;
-        try {
-            point = Json.mapper().readTree(line);
-        } catch (JsonProcessingException e) {
-            throw new CtlException(
-                    ExitCode.FAILURE,
-                    "raftkv-agent did not return JSON",
-                    "check that both programs have the same version: raftkv-agent --version",
-                    e);
-        }
+        JsonNode point = SegmentReplayer.parse(line);
         KeyHistoryPosition current = new KeyHistoryPosition(
                 keyHistorySegment.epoch(),
                 point.path("index").asLong(),

@@ -2,16 +2,22 @@ package io.raftkv.ctl.feature.kv;
 
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /** Receives a key history from {@link KeyHistoryReader}, oldest change first. */
 interface KeyHistoryVisitor {
+    /** Receives a log before its changes, and before any gap that precedes the log. */
+    default ReplayRequest visit(UnpackedLog log) throws IOException {
+        return ReplayRequest.CHANGES;
+    }
+
     /**
-     * Receives a log before its changes, and before any gap that precedes the log.
+     * Decides after each log whether the remaining logs can stay unread.
      *
-     * @return false to stop reading
+     * @param restIsContiguous tests whether the catalog and a node's WAL continue to the present without a gap
      */
-    default boolean visit(UnpackedLog log) throws IOException {
-        return true;
+    default boolean tryFinish(BooleanSupplier restIsContiguous) {
+        return false;
     }
 
     void add(KeyHistoryGap gap);

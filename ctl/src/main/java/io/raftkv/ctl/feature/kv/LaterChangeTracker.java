@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /**
  * Follows the history from a period's start to the present. A later change normally shows in a key's revision, but a
@@ -28,14 +29,22 @@ final class LaterChangeTracker implements KeyHistoryVisitor {
     }
 
     @Override
-    public boolean visit(UnpackedLog log) throws IOException {
-        if (hasGap) {
-            return false;
-        }
+    public ReplayRequest visit(UnpackedLog log) throws IOException {
         startedEarlier = period.start().isPresent();
         reachesPresent = log.isCurrent();
-        period.visit(log);
-        return true;
+        ReplayRequest request = period.visit(log);
+        return period.start()
+                .map(start -> request.withChangesAfter(start.index()))
+                .orElse(request);
+    }
+
+    /** After the period, the history matters only while a key that the period deleted has not been written again. */
+    @Override
+    public boolean tryFinish(BooleanSupplier restIsContiguous) {
+        if (!reachesPresent && period.end().isPresent() && deleted.isEmpty()) {
+            reachesPresent = restIsContiguous.getAsBoolean();
+        }
+        return hasGap || reachesPresent;
     }
 
     @Override
@@ -53,6 +62,8 @@ final class LaterChangeTracker implements KeyHistoryVisitor {
             }
         } else if (event.isDeletion() && isAfter(event, period.start())) {
             deleted.add(event.keyBytes());
+        } else {
+            deleted.remove(event.keyBytes());
         }
     }
 

@@ -6,9 +6,12 @@ import io.raftkv.ctl.base.output.CtlException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 
-/** Finds a period's two ends in a key history, and saves a data directory for each end. */
+/** Finds a period's two ends in a key history, and requests an export of the selected keys at each end. */
 final class PeriodLocator implements KeyHistoryVisitor {
     private final PeriodBounds bounds;
     private final long latestEpoch;
@@ -16,6 +19,7 @@ final class PeriodLocator implements KeyHistoryVisitor {
     private Optional<KeyHistoryPosition> start = Optional.empty();
     private Optional<KeyHistoryPosition> end = Optional.empty();
     private Optional<String> lastGapReason = Optional.empty();
+    private boolean foundInLastLog;
 
     PeriodLocator(PeriodBounds bounds, long latestEpoch, Path directory) {
         this.bounds = bounds;
@@ -24,12 +28,15 @@ final class PeriodLocator implements KeyHistoryVisitor {
     }
 
     @Override
-    public boolean visit(UnpackedLog log) throws IOException {
+    public ReplayRequest visit(UnpackedLog log) throws IOException {
+        Map<Long, Path> exports = new TreeMap<>();
         if (start.isEmpty()) {
-            start = save(log, bounds.before(), "start", startData());
+            start = find(log, bounds.before(), "start");
+            start.ifPresent(point -> exports.put(point.index(), exportFile(point)));
         }
         if (end.isEmpty()) {
-            end = save(log, bounds.after(), "end", endData());
+            end = find(log, bounds.after(), "end");
+            end.ifPresent(point -> exports.put(point.index(), exportFile(point)));
             if (end.isPresent()
                     && (start.isEmpty()
                             || start.get().epoch() == log.epoch()
@@ -40,11 +47,17 @@ final class PeriodLocator implements KeyHistoryVisitor {
                                 + end.get().index());
             }
         }
-        return end.isEmpty();
+        foundInLastLog = !exports.isEmpty();
+        return ReplayRequest.ofExports(exports);
     }
 
-    private Optional<KeyHistoryPosition> save(UnpackedLog log, RestoreTarget target, String side, Path data)
-            throws IOException {
+    /** Stops at each end, so that the caller can skip the logs between the two. */
+    @Override
+    public boolean tryFinish(BooleanSupplier restIsContiguous) {
+        return foundInLastLog;
+    }
+
+    private Optional<KeyHistoryPosition> find(UnpackedLog log, RestoreTarget target, String side) throws IOException {
         if (target instanceof RestoreTarget.AtIndex && log.epoch() != latestEpoch) {
             return Optional.empty();
         }
@@ -58,13 +71,11 @@ final class PeriodLocator implements KeyHistoryVisitor {
                     "choose a later " + side + "; raftkvctl kv history shows the gaps");
         }
         Optional<KeyHistoryPosition> found = log.locate(target);
-        if (found.isPresent()) {
-            log.copyUpTo(found.get().index(), data);
-        } else if (log.isCurrent()) {
+        if (found.isEmpty() && log.isCurrent()) {
             throw new CtlException(
                     ExitCode.NOT_COVERED,
                     "the period's " + side + " is after the last log entry, index "
-                            + log.locate(RestoreTarget.LATEST).orElseThrow().index(),
+                            + log.end().index(),
                     "use an INDEX, not a REVISION, from: raftkvctl kv history KEY -o wide");
         }
         return found;
@@ -100,11 +111,7 @@ final class PeriodLocator implements KeyHistoryVisitor {
         return end;
     }
 
-    Path startData() {
-        return directory.resolve("start/data");
-    }
-
-    Path endData() {
-        return directory.resolve("end/data");
+    Path exportFile(KeyHistoryPosition point) {
+        return directory.resolve("keys-" + point.epoch() + "-" + point.index());
     }
 }

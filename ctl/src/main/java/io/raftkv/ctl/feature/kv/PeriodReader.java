@@ -1,29 +1,20 @@
 package io.raftkv.ctl.feature.kv;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.backup.RestoreTarget;
 import io.raftkv.command.Bytes;
-import io.raftkv.ctl.base.host.AgentBinaryLocator;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.OperationProgressPrinter;
 import io.raftkv.ctl.service.backup.TemporaryRestoreDirectory;
-import io.raftkv.ctl.service.backup.ThrowawayAgent;
-import io.raftkv.ctl.service.backup.UnrestorableException;
-import io.raftkv.ctl.service.keys.AgentKeyState;
 import io.raftkv.ctl.service.keys.KeySelection;
 import io.raftkv.ctl.service.keys.KeyState;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** Reads one period from backups and a node's WAL, and serves its two states from temporary agents until closed. */
+/** Reads one period from backups and a node's WAL, and serves its two states from temporary files until closed. */
 final class PeriodReader implements AutoCloseable {
-    private static final Duration READY_TIMEOUT = Duration.ofMinutes(10);
     /** A time that no backup covers, so that the history always ends with a node's WAL. */
     private static final Instant UNBOUNDED = Instant.ofEpochMilli(Long.MAX_VALUE);
 
@@ -34,7 +25,7 @@ final class PeriodReader implements AutoCloseable {
     private final TemporaryRestoreDirectory workspace;
     private final PeriodLocator locator;
     private final LaterChangeTracker laterChanges;
-    private final List<ThrowawayAgent> agents = new ArrayList<>();
+    private final List<ExportedKeyState> states = new ArrayList<>();
 
     PeriodReader(
             Invocation invocation,
@@ -51,24 +42,30 @@ final class PeriodReader implements AutoCloseable {
         this.laterChanges = new LaterChangeTracker(locator);
     }
 
-    /** Reads the period's two ends. The history between them may have gaps. */
+    /** Reads the period's two ends. The backups between them are not read, and may have gaps. */
     KeyPeriod read() throws IOException {
         if (bounds.after().equals(RestoreTarget.LATEST)) {
             requireCurrentSource("raftkvctl status; to compare with an earlier point, use --until or --until-index");
         }
-        readHistory(
-                bounds.after() instanceof RestoreTarget.AtTime at ? at.wanted().plusMillis(1) : UNBOUNDED, locator);
+        warnIfBackupsAreUnreachable();
+        Instant until =
+                bounds.after() instanceof RestoreTarget.AtTime at ? at.wanted().plusMillis(1) : UNBOUNDED;
+        readHistory(bounds.before(), until, locator);
+        if (locator.start().isPresent() && locator.end().isEmpty()) {
+            readHistory(bounds.after(), until, locator);
+        }
         return open();
     }
 
-    /** Reads the period and all later changes, and fails if that history has a gap. */
+    /** Reads the period and the later changes that matter, and fails if the history since then has a gap. */
     KeyPeriod readWithLaterChanges() throws IOException {
         requireCurrentSource("raftkvctl status");
         Instant epochStart = KeyHistoryPlan.epochStart(sources.latestEpoch());
         if (bounds.before() instanceof RestoreTarget.AtTime at && at.wanted().isBefore(epochStart)) {
             throw LaterChangeTracker.gapError("the cluster was restored or recovered at " + epochStart);
         }
-        readHistory(UNBOUNDED, laterChanges);
+        warnIfBackupsAreUnreachable();
+        readHistory(bounds.before(), UNBOUNDED, laterChanges);
         laterChanges.requireNoGap();
         return open();
     }
@@ -85,43 +82,40 @@ final class PeriodReader implements AutoCloseable {
         });
     }
 
-    private void readHistory(Instant until, KeyHistoryVisitor visitor) throws IOException {
+    private void warnIfBackupsAreUnreachable() {
         sources.unreachable().ifPresent(reason -> invocation.warn("the backups are not read: " + reason.getMessage()));
-        KeyHistoryQuery query = new KeyHistoryQuery(
-                selection,
-                0,
-                bounds.before() instanceof RestoreTarget.AtTime at ? at.wanted() : Instant.EPOCH,
-                bounds.before() instanceof RestoreTarget.AtIndex at
-                        ? OptionalLong.of(at.wanted())
-                        : OptionalLong.empty(),
-                until,
-                true);
+    }
+
+    private void readHistory(RestoreTarget from, Instant until, KeyHistoryVisitor visitor) throws IOException {
+        KeyHistoryQuery query = from instanceof RestoreTarget.AtTime time
+                ? new KeyHistoryQuery(selection, 0, time.wanted(), OptionalLong.empty(), until, true)
+                : new KeyHistoryQuery(
+                        selection,
+                        0,
+                        Instant.EPOCH,
+                        OptionalLong.of(from instanceof RestoreTarget.AtIndex at ? at.wanted() : Long.MAX_VALUE),
+                        until,
+                        true);
         KeyHistoryReader.run(invocation, sources, query, workspace, visitor);
     }
 
-    private KeyPeriod open() throws IOException {
+    private KeyPeriod open() {
         locator.requireFound();
-        return new KeyPeriod(
-                locator.start().orElseThrow(),
-                locator.end().orElseThrow(),
-                serve(locator.startData(), "the state before the period"),
-                serve(locator.endData(), "the state after the period"));
+        KeyHistoryPosition start = locator.start().orElseThrow();
+        KeyHistoryPosition end = locator.end().orElseThrow();
+        return new KeyPeriod(start, end, stateAt(start), stateAt(end));
     }
 
-    private KeyState serve(Path data, String name) throws IOException {
-        ThrowawayAgent agent = ThrowawayAgent.start(AgentBinaryLocator.find(invocation.environment()), workspace, data);
-        agents.add(agent);
-        try (OperationProgressPrinter progress = new OperationProgressPrinter(invocation.output())) {
-            progress.started(agents.size(), "load " + name);
-            agent.awaitReady(invocation.explicitTimeout().orElse(READY_TIMEOUT));
-        } catch (UnrestorableException e) {
-            throw new CtlException(ExitCode.DAMAGED, "cannot load " + name + ": " + e.getMessage(), null, e);
-        }
-        return new AgentKeyState(agent.client());
+    private KeyState stateAt(KeyHistoryPosition point) {
+        ExportedKeyState state = new ExportedKeyState(locator.exportFile(point));
+        states.add(state);
+        return state;
     }
 
     @Override
-    public void close() {
-        agents.forEach(ThrowawayAgent::close);
+    public void close() throws IOException {
+        for (ExportedKeyState state : states) {
+            state.close();
+        }
     }
 }

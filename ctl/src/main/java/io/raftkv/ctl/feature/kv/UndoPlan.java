@@ -57,6 +57,7 @@ final class UndoPlan {
         KeyPair remaining = new KeyPair(change.before(), live);
         boolean changedLater =
                 !live.map(KeyRecord::revision).equals(change.after().map(KeyRecord::revision))
+                        || new KeyPair(change.after(), live).difference().isPresent()
                         || recreated.test(Bytes.wrap(change.key()));
         if (remaining.difference().isEmpty()) {
             alreadyReverted = alreadyReverted.with(change.key());

@@ -2,24 +2,18 @@ package io.raftkv.ctl.feature.kv;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.RestoreTarget;
-import io.raftkv.command.LogPosition;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.disk.Disk;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotManifest;
 import io.raftkv.snapshot.SnapshotStore;
-import io.raftkv.wal.FileSegmentSink;
-import io.raftkv.wal.WalConcatenator;
 import io.raftkv.wal.WalEntry;
 import io.raftkv.wal.WalReport;
 import io.raftkv.wal.WalScanner;
 import io.raftkv.wal.WalVerdict;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.UUID;
 
 /**
  * A data directory with one contiguous log, which starts at a snapshot or at the cluster's first entry.
@@ -31,7 +25,6 @@ record UnpackedLog(Path directory, long epoch, long coveredUntilMillis) {
     static final long CURRENT = Long.MAX_VALUE;
 
     static final long CLOCK_SKEW_MILLIS_MAX = 5_000;
-    private static final long SEGMENT_BYTES = 64L << 20;
 
     boolean isCurrent() {
         return coveredUntilMillis == CURRENT;
@@ -55,12 +48,7 @@ record UnpackedLog(Path directory, long epoch, long coveredUntilMillis) {
      * @throws CtlException if the target is a time that the timestamps do not identify
      */
     Optional<KeyHistoryPosition> locate(RestoreTarget target) throws IOException {
-        Search search = new Search(target, start());
-        WalReport report =
-                new WalScanner(new LocalDisk(), directory).run((entry, file, offset, length) -> search.visit(entry));
-        if (report.verdict() instanceof WalVerdict.Fault fault) {
-            throw fault.toException();
-        }
+        Search search = search(target);
         if (target instanceof RestoreTarget.AtIndex at) {
             return Optional.of(search.found).filter(found -> found.index() == at.wanted());
         }
@@ -77,40 +65,21 @@ record UnpackedLog(Path directory, long epoch, long coveredUntilMillis) {
         return Optional.of(search.found).filter(found -> isCurrent());
     }
 
-    /** Creates a data directory that ends at an index. The snapshot's immutable SST files are hard-linked. */
-    void copyUpTo(long index, Path target) throws IOException {
-        Disk disk = new LocalDisk();
-        Files.createDirectories(target);
-        Optional<PublishedSnapshot> snapshot = snapshot();
-        if (snapshot.isPresent()) {
-            Path copy = Files.createDirectories(
-                    target.resolve(directory.relativize(snapshot.get().directory())));
-            for (Path file : disk.list(snapshot.get().directory())) {
-                if (file.toString().endsWith(".sst")) {
-                    Files.createLink(copy.resolve(file.getFileName()), file);
-                } else {
-                    Files.copy(file, copy.resolve(file.getFileName()));
-                }
-            }
-            new SnapshotStore(disk, target).markAllPublished();
-        }
-        LogPosition base = snapshot.map(each -> each.manifest().position()).orElse(new LogPosition(0, 0));
-        if (index > base.index()) {
-            UUID cluster = new WalScanner(disk, directory)
-                    .upTo(base.index() + 1)
-                    .run()
-                    .segments()
-                    .get(0)
-                    .clusterId();
-            try (FileSegmentSink files = new FileSegmentSink(disk, target)) {
-                WalConcatenator log = new WalConcatenator(cluster, base.index(), base.term(), SEGMENT_BYTES, files);
-                log.append(disk, directory, cluster, index);
-                log.finish();
-            }
-        }
+    KeyHistoryPosition end() throws IOException {
+        return search(RestoreTarget.LATEST).found;
     }
 
-    private Optional<PublishedSnapshot> snapshot() throws IOException {
+    private Search search(RestoreTarget target) throws IOException {
+        Search search = new Search(target, start());
+        WalReport report =
+                new WalScanner(new LocalDisk(), directory).run((entry, file, offset, length) -> search.visit(entry));
+        if (report.verdict() instanceof WalVerdict.Fault fault) {
+            throw fault.toException();
+        }
+        return search;
+    }
+
+    Optional<PublishedSnapshot> snapshot() throws IOException {
         return SnapshotStore.withoutDigests(new LocalDisk(), directory).newest();
     }
 

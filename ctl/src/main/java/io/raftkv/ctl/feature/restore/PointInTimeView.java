@@ -7,6 +7,7 @@ import io.raftkv.backup.RestorePointSearch;
 import io.raftkv.ctl.base.host.AgentBinaryLocator;
 import io.raftkv.ctl.base.output.Output;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.OperationProgressPrinter;
 import io.raftkv.ctl.cli.StepProgressDisplay;
 import io.raftkv.ctl.service.backup.TemporaryRestoreDirectory;
 import io.raftkv.ctl.service.backup.ThrowawayAgent;
@@ -65,7 +66,11 @@ final class PointInTimeView implements AutoCloseable {
                 TemporaryRestoreDirectory.requireDiskSpace(directory, point.sizeBytes());
                 workspace.unpack(point, key, progress.step("unpack"));
             }
-            return new PointInTimeView(workspace, startAgent(invocation, binary, workspace, selection), point);
+            progress.close();
+            try (OperationProgressPrinter waiting = new OperationProgressPrinter(output)) {
+                waiting.started(1, "replay " + point.logEntries() + " log entries");
+                return new PointInTimeView(workspace, startAgent(invocation, binary, workspace, selection), point);
+            }
         } catch (IOException | RuntimeException e) {
             workspace.close();
             throw e;

@@ -180,4 +180,30 @@ final class KeyHistoryPlanTest {
         assertThat(parts(plan(150, 550))).containsExactly("100-500");
         assertThat(parts(plan(150, 1000).withoutLiveLog())).containsExactly("100-500", "300-700");
     }
+
+    @Test
+    void shouldReadOnlyThePeriodsChainsAlthoughTheNodeHasALongWal() {
+        for (long start = 100; start <= 900; start += 100) {
+            incremental(full(1, start, start + 5), start + 102);
+        }
+        living = Optional.of(new LiveWalRange(1, 1, 100 * SIZE));
+
+        assertThat(parts(plan(950, 2000))).containsExactly("900-905 log");
+        assertThat(parts(plan(850, 2000))).containsExactly("800-805 902", "900-905 log");
+        assertThat(parts(plan(250, 350))).containsExactly("200-205 302", "300-305 402");
+    }
+
+    @Test
+    void shouldDetectAGapWithoutReadingArchives() {
+        full(1, 100, 200);
+        CatalogEntry middle = entries.get(full(1, 200, 300));
+        full(1, 290, 400);
+        living = Optional.of(new LiveWalRange(1, 400, SIZE));
+        KeyHistoryPosition position = new KeyHistoryPosition(1, 200, 0);
+
+        assertThat(plan(150, 1000).continuesToLiveLog(position)).isTrue();
+        assertThat(plan(150, 1000).without(middle).continuesToLiveLog(position)).isFalse();
+        living = Optional.of(new LiveWalRange(600, 1, SIZE));
+        assertThat(plan(150, 1000).continuesToLiveLog(position)).isFalse();
+    }
 }

@@ -14,7 +14,6 @@ import io.raftkv.ctl.base.client.WriteCondition;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.service.keys.AgentKeyState;
-import io.raftkv.ctl.service.keys.KeyCursor;
 import io.raftkv.ctl.service.keys.KeyRecord;
 import io.raftkv.ctl.service.keys.KeySelection;
 import io.raftkv.ctl.service.keys.KeyState;
@@ -33,10 +32,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +43,7 @@ import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -68,25 +65,34 @@ final class UndoPlanTest {
     /** @param value {@code null} for a deletion */
     private record Change(String key, String value) {}
 
-    private record FrozenState(List<KeyRecord> keys) implements KeyState {
-        static FrozenState of(KeyState live) {
-            return new FrozenState(Stream.generate(live.list("")::next)
-                    .takeWhile(Optional::isPresent)
-                    .flatMap(Optional::stream)
-                    .toList());
-        }
+    private final List<ExportedKeyState> exports = new ArrayList<>();
 
-        @Override
-        public KeyCursor list(String prefix) {
-            Deque<KeyRecord> remaining = new ArrayDeque<>(keys);
-            remaining.removeIf(each -> !KeyRecord.text(each.key()).startsWith(prefix));
-            return () -> Optional.ofNullable(remaining.poll());
+    @AfterEach
+    void closeExports() throws IOException {
+        for (ExportedKeyState export : exports) {
+            export.close();
         }
+    }
 
-        @Override
-        public Optional<KeyRecord> get(byte[] key) {
-            return keys.stream().filter(each -> Arrays.equals(each.key(), key)).findFirst();
-        }
+    private KeyState export(KeyState live) throws IOException {
+        List<String> lines = Stream.generate(live.list("")::next)
+                .takeWhile(Optional::isPresent)
+                .map(key -> Json.text(key.orElseThrow().toJson()))
+                .toList();
+        ExportedKeyState export = new ExportedKeyState(Files.write(directory.resolve("keys-" + exports.size()), lines));
+        exports.add(export);
+        return export;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldReadLaterLogsOnlyIfThePeriodDeletedAKey(boolean deletes) throws IOException {
+        LaterChangeTracker tracker = new LaterChangeTracker(locator(timeOf(1), timeOf(2)));
+
+        assertThat(tracker.visit(log(3, 0)).exports()).containsOnlyKeys(1L, 2L);
+        replay(List.of(new Change("a", "good"), new Change("a", deletes ? null : "bad")), 0, 2, tracker);
+
+        assertThat(tracker.tryFinish(() -> true)).isEqualTo(!deletes);
     }
 
     @Test
@@ -103,9 +109,9 @@ final class UndoPlanTest {
         KeyState live = new AgentKeyState(client);
         List<Change> log = new ArrayList<>();
         int start = writeRandomly(random, client, log);
-        KeyState before = FrozenState.of(live);
+        KeyState before = export(live);
         int end = writeRandomly(random, client, log);
-        KeyState after = FrozenState.of(live);
+        KeyState after = export(live);
         int now = writeRandomly(random, client, log);
 
         PeriodLocator locator = locator(
@@ -115,8 +121,11 @@ final class UndoPlanTest {
         int backedUp = 1 + random.nextInt(now);
         tracker.visit(log(backedUp, 0));
         replay(log, 0, backedUp, tracker);
-        tracker.visit(log(now, UnpackedLog.CURRENT));
-        replay(log, backedUp, now, tracker);
+        assertThat(tracker.tryFinish(() -> false)).isFalse();
+        if (!tracker.tryFinish(() -> true)) {
+            tracker.visit(log(now, UnpackedLog.CURRENT));
+            replay(log, backedUp, now, tracker);
+        }
         tracker.requireNoGap();
         KeyPeriod period =
                 new KeyPeriod(locator.start().orElseThrow(), locator.end().orElseThrow(), before, after);
@@ -168,7 +177,7 @@ final class UndoPlanTest {
             KeyState live = new AgentKeyState(client);
             cluster.enableConsul();
             cluster.put(Bytes.utf8("a/cached"), new byte[1], new KeyTtl.Timed(9_000), 7);
-            KeyState before = FrozenState.of(live);
+            KeyState before = export(live);
             cluster.put(Bytes.utf8("a/cached"), new byte[1]);
             cluster.put(Bytes.utf8("a/lock\n\033[2J"), new byte[1], new KeyTtl.OfSession("58"));
             KeyPeriod period =
