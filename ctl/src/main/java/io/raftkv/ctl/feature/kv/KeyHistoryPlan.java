@@ -151,6 +151,8 @@ record KeyHistoryPlan(
         return chains.stream()
                 .max(Comparator.comparingLong((BackupChain chain) -> coveredIndex(chain, log))
                         .thenComparingLong(KeyHistoryPlan::firstIndex)
+                        // Reading an archive is cheaper than making a node export the same entries.
+                        .thenComparingLong(chain -> coversRangeEnd(chain) ? TO_THE_END : lastIndex(chain))
                         .thenComparing(BackupChain::sizeBytes, Comparator.reverseOrder()));
     }
 

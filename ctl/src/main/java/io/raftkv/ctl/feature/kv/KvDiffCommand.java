@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
                     + " is not shown. A key has changed if its value or flags differ, or if a TTL was added or removed.",
             "Both states are read from the revision history if it covers the period. Otherwise, or with --repo, they are"
                     + " read from the repository's backups and the nodes' WALs. This machine then needs raftkv-agent and"
-                    + " enough disk space for three copies of the cluster's data.",
+                    + " disk space for one unpacked backup chain and two copies of the selected keys.",
             "Exits with code 0 whether or not keys differ, and with code 20 if the history does not cover the period's"
                     + " start or end."
         },

@@ -36,7 +36,8 @@ import picocli.CommandLine.Mixin;
                     + " write is a compare-and-set. Locks, TTLs and flags are handled as in 'raftkvctl restore keys'.",
             "'raftkvctl kv history' suggests a period, and 'raftkvctl kv diff' shows its changes.",
             "The period is read from the revision history if possible. Otherwise, or with --repo, it is read from backups"
-                    + " and WALs, and this machine needs raftkv-agent and disk space for three copies of the cluster's data.",
+                    + " and WALs, and this machine needs raftkv-agent and disk space for two copies of the cluster's data,"
+                    + " one backup chain's log and two copies of the selected keys.",
             "After an interruption, run the command that the plan shows. Keys that are already reverted count as done.",
             "Exits with code 3 if there is a conflict, and with code 4 if no key matches. Exits with code 20 if the"
                     + " history has a gap between the period's start and now."

@@ -114,7 +114,7 @@ final class KeyHistoryPlanTest {
     }
 
     @Test
-    void shouldSwitchToNodeWalAsSoonAsItContinuesChain() {
+    void shouldFetchFromTheNodeOnlyWhatTheChainLacks() {
         String last = full(1, 100, 110);
         for (long to = 200; to <= 900; to += 100) {
             last = incremental(last, to);
@@ -122,7 +122,7 @@ final class KeyHistoryPlanTest {
         full(1, 950, 960);
         living = Optional.of(new LiveWalRange(1, 250, SIZE));
 
-        assertThat(parts(plan(150, 1000))).containsExactly("100-110 200 300 log");
+        assertThat(parts(plan(150, 1000))).containsExactly("100-110 200 300 400 500 600 700 800 900 log");
     }
 
     @Test
@@ -188,8 +188,8 @@ final class KeyHistoryPlanTest {
         }
         living = Optional.of(new LiveWalRange(1, 1, 100 * SIZE));
 
-        assertThat(parts(plan(950, 2000))).containsExactly("900-905 log");
-        assertThat(parts(plan(850, 2000))).containsExactly("800-805 902", "900-905 log");
+        assertThat(parts(plan(950, 2000))).containsExactly("900-905 1002 log");
+        assertThat(parts(plan(850, 2000))).containsExactly("800-805 902", "900-905 1002 log");
         assertThat(parts(plan(250, 350))).containsExactly("200-205 302", "300-305 402");
     }
 
