@@ -1,5 +1,6 @@
 package io.raftkv.ctl.feature.kv;
 
+import io.raftkv.backup.TimeCoverage;
 import io.raftkv.ctl.service.repository.BackupChain;
 import io.raftkv.ctl.service.repository.BackupChainResolver;
 import io.raftkv.ctl.service.repository.CatalogEntry;
@@ -135,7 +136,8 @@ record KeyHistoryPlan(
                 .filter(chain -> coversRangeEnd(chain) || hasCheaperSuccessors(chain, candidates, log.get()))
                 .filter(chain ->
                         position.isEmpty() || lastIndex(chain) > position.get().index());
-        if (withoutLog.isPresent()) {
+        // Timestamps that go back can only be detected within one log.
+        if (withoutLog.isPresent() && starts.stream().noneMatch(KeyHistoryPlan::hasWrongClock)) {
             return withoutLog.map(
                     chain -> new KeyHistorySegment(epoch, chain.archives(), false, coversRangeEnd(chain)));
         }
@@ -150,6 +152,9 @@ record KeyHistoryPlan(
     private Optional<BackupChain> furthest(List<BackupChain> chains, Optional<LiveWalRange> log) {
         return chains.stream()
                 .max(Comparator.comparingLong((BackupChain chain) -> coveredIndex(chain, log))
+                        // A time cannot be located after a snapshot that is dated in the future.
+                        .thenComparing(chain ->
+                                afterIndex.isPresent() || !chain.period().hasFutureSnapshot())
                         .thenComparingLong(KeyHistoryPlan::firstIndex)
                         // Reading an archive is cheaper than making a node export the same entries.
                         .thenComparingLong(chain -> coversRangeEnd(chain) ? TO_THE_END : lastIndex(chain))
@@ -167,6 +172,13 @@ record KeyHistoryPlan(
                 .sum();
         return later.stream().anyMatch(next -> firstIndex(next) <= lastIndex(chain))
                 && fullBackupBytes < log.sizeBytes();
+    }
+
+    private static boolean hasWrongClock(BackupChain chain) {
+        TimeCoverage period = chain.period();
+        return period.hasFutureSnapshot()
+                || period.fault().isPresent()
+                || TimeCoverage.isAhead(period.toMillis(), System.currentTimeMillis());
     }
 
     private static long firstIndex(BackupChain chain) {

@@ -2,6 +2,7 @@ package io.raftkv.ctl.feature.kv;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.RestoreTarget;
+import io.raftkv.backup.TimeCoverage;
 import io.raftkv.ctl.base.output.CtlException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -62,6 +63,10 @@ final class PeriodLocator implements KeyHistoryVisitor {
             return Optional.empty();
         }
         KeyHistoryPosition oldest = log.start();
+        if (target instanceof RestoreTarget.AtTime
+                && TimeCoverage.isAhead(oldest.stampMillis(), System.currentTimeMillis())) {
+            throw UnpackedLog.wrongClockError(target);
+        }
         if (target.isPassedBy(oldest.index(), oldest.stampMillis())) {
             throw new CtlException(
                     ExitCode.NOT_COVERED,

@@ -54,15 +54,19 @@ record UnpackedLog(Path directory, long epoch, long coveredUntilMillis) {
         }
         if (target instanceof RestoreTarget.AtTime at) {
             if (search.clockWentBack) {
-                throw new CtlException(
-                        ExitCode.NOT_COVERED,
-                        "cannot find " + at + " in the log because a clock was wrong",
-                        "use --since-index and --until-index with indexes from: raftkvctl kv history KEY -o wide");
+                throw wrongClockError(at);
             }
             return Optional.of(search.found)
                     .filter(found -> search.passed || at.wanted().toEpochMilli() <= coveredUntilMillis);
         }
         return Optional.of(search.found).filter(found -> isCurrent());
+    }
+
+    static CtlException wrongClockError(RestoreTarget target) {
+        return new CtlException(
+                ExitCode.NOT_COVERED,
+                "cannot find " + target + " in the log because a clock was wrong",
+                "use --since-index and --until-index with indexes from: raftkvctl kv history KEY -o wide");
     }
 
     KeyHistoryPosition end() throws IOException {
