@@ -44,6 +44,9 @@ public final class MatchIndexRecorder {
     private long firstApplied;
     private long lastCheckNanos;
 
+    /** Whether a write was committed between the last measurement and its record, which therefore does not cover it. */
+    private boolean overtaken;
+
     /**
      * @param isLeader whether this node is the leader and has applied all entries from earlier terms
      * @param revision the state's revision, which increases with every change
@@ -74,8 +77,9 @@ public final class MatchIndexRecorder {
         if (!isLeader.getAsBoolean()) {
             return;
         }
-        EngineStatus status = engine.status();
-        if (status.term() != term) {
+        long measuredRevision = revision.getAsLong();
+EngineStatus status = engine.status();
+if (status.term() != term) {
             term = status.term();
             firstApplied = status.appliedIndex();
             lastCheckNanos = nanoClock.getAsLong() - INTERVAL.toNanos();
@@ -86,8 +90,9 @@ public final class MatchIndexRecorder {
         lastCheckNanos = nanoClock.getAsLong();
         VersionedRecord<MatchIndexes> last = record.current();
         MatchIndexes now = measure(status);
-        if (shouldWrite(last.value(), now, revision.getAsLong() != last.revision())) {
-            changes.write(List.of(), MatchIndexCache.put(now));
+        if (shouldWrite(last.value(), now, overtaken || measuredRevision != last.revision())) {
+changes.write(List.of(), MatchIndexCache.put(now));
+overtaken = revision.getAsLong() > measuredRevision + 1;
         }
     }
 
