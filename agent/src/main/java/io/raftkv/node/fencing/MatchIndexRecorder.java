@@ -78,8 +78,8 @@ public final class MatchIndexRecorder {
             return;
         }
         long measuredRevision = revision.getAsLong();
-EngineStatus status = engine.status();
-if (status.term() != term) {
+        EngineStatus status = engine.status();
+        if (status.term() != term) {
             term = status.term();
             firstApplied = status.appliedIndex();
             lastCheckNanos = nanoClock.getAsLong() - INTERVAL.toNanos();
@@ -91,8 +91,8 @@ if (status.term() != term) {
         VersionedRecord<MatchIndexes> last = record.current();
         MatchIndexes now = measure(status);
         if (shouldWrite(last.value(), now, overtaken || measuredRevision != last.revision())) {
-changes.write(List.of(), MatchIndexCache.put(now));
-overtaken = revision.getAsLong() > measuredRevision + 1;
+            changes.write(List.of(), MatchIndexCache.put(now));
+            overtaken = revision.getAsLong() > measuredRevision + 1;
         }
     }
 

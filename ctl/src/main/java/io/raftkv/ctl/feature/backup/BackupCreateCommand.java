@@ -23,6 +23,8 @@ import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyFileOption;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.cli.StepProgressDisplay;
+import io.raftkv.ctl.service.backup.BackupFetcher;
+import io.raftkv.ctl.service.backup.OfflineBackupFetcher;
 import io.raftkv.ctl.service.repository.BackupMetricKind;
 import io.raftkv.ctl.service.repository.BackupMetricsFile;
 import io.raftkv.ctl.service.repository.CatalogEntry;

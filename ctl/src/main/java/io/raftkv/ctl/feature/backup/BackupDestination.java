@@ -4,6 +4,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.StepProgressDisplay;
+import io.raftkv.ctl.service.backup.BackupFetcher;
 import io.raftkv.ctl.service.repository.ParentBackupSelection;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -3,6 +3,7 @@ package io.raftkv.ctl.feature.backup;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.service.backup.ContinuationRefusedException;
 import io.raftkv.ctl.service.repository.BackupChain;
 import io.raftkv.ctl.service.repository.BackupChainResolver;
 import io.raftkv.ctl.service.repository.ParentBackupSelection;

@@ -1,6 +1,8 @@
 package io.raftkv.ctl.feature.backup;
 
 import io.raftkv.ctl.base.cluster.SourceNode;
+import io.raftkv.ctl.service.backup.BackupFetcher;
+import io.raftkv.ctl.service.backup.ContinuationRefusedException;
 import io.raftkv.ctl.service.repository.BackupChain;
 import io.raftkv.ctl.service.repository.BackupChainLimit;
 import io.raftkv.ctl.service.repository.Merge;

@@ -1,6 +1,7 @@
 package io.raftkv.ctl.feature.backup;
 
 import io.raftkv.api.cluster.HistoryPoint;
+import io.raftkv.ctl.service.backup.ChainWriter;
 import io.raftkv.ctl.service.repository.BackupChain;
 import io.raftkv.ctl.service.repository.ParentBackupSelection;
 import java.io.IOException;

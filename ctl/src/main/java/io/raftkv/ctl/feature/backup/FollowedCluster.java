@@ -2,6 +2,7 @@ package io.raftkv.ctl.feature.backup;
 
 import io.raftkv.api.cluster.BackupPosition;
 import io.raftkv.api.cluster.BackupPositionsResponse;
+import io.raftkv.ctl.service.backup.BackupFetcher;
 import java.time.Duration;
 import java.util.UUID;
 

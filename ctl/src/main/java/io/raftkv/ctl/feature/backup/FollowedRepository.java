@@ -5,6 +5,8 @@ import io.raftkv.backup.BackupProgressListener;
 import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.host.ProcessIdentity;
+import io.raftkv.ctl.service.backup.BackupFetcher;
+import io.raftkv.ctl.service.backup.ChainWriter;
 import io.raftkv.ctl.service.backup.WritableDirectoryCheck;
 import io.raftkv.ctl.service.repository.BackupChain;
 import io.raftkv.ctl.service.repository.BackupPruner;

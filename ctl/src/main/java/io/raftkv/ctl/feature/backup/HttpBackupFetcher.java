@@ -9,6 +9,8 @@ import io.raftkv.ctl.base.client.BackupRequestOptions;
 import io.raftkv.ctl.base.client.BackupStream;
 import io.raftkv.ctl.base.client.BackupTransferException;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.service.backup.BackupFetcher;
+import io.raftkv.ctl.service.backup.ContinuationRefusedException;
 import io.raftkv.util.Check;
 import java.io.IOException;
 import java.io.OutputStream;

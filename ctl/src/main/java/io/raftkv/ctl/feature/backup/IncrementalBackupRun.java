@@ -5,6 +5,7 @@ import io.raftkv.api.cluster.BackupPositionsResponse;
 import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Output;
+import io.raftkv.ctl.service.backup.ChainWriter;
 import io.raftkv.ctl.service.repository.BackupChain;
 import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.ParentBackupSelection;

@@ -10,6 +10,7 @@ import io.raftkv.ctl.base.cluster.SourceNode;
 import io.raftkv.ctl.base.host.HostOutputRedactor;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.service.backup.BackupFetcher;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

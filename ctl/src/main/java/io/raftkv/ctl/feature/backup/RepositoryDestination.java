@@ -7,6 +7,8 @@ import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.Output;
 import io.raftkv.ctl.cli.StepProgressDisplay;
+import io.raftkv.ctl.service.backup.BackupFetcher;
+import io.raftkv.ctl.service.backup.ChainWriter;
 import io.raftkv.ctl.service.backup.WritableDirectoryCheck;
 import io.raftkv.ctl.service.repository.BackupMetricKind;
 import io.raftkv.ctl.service.repository.BackupMetricsFile;

@@ -12,6 +12,8 @@ import io.raftkv.backup.RestoreTarget;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.context.RepositoryAddress;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.service.backup.ChainWriter;
+import io.raftkv.ctl.service.backup.ContinuationRefusedException;
 import io.raftkv.ctl.service.repository.BackupChain;
 import io.raftkv.ctl.service.repository.BackupChainLimit;
 import io.raftkv.ctl.service.repository.BackupChainResolver;

@@ -8,6 +8,8 @@ import io.raftkv.backup.BackupContent;
 import io.raftkv.backup.BackupSource;
 import io.raftkv.backup.BackupStart;
 import io.raftkv.backup.PreparedBackup;
+import io.raftkv.ctl.service.backup.BackupFetcher;
+import io.raftkv.ctl.service.backup.ContinuationRefusedException;
 import io.raftkv.ctl.testing.DataDirectoryFixture;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package io.raftkv.ctl.feature.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.backup.BackupProgressListener;
+import io.raftkv.ctl.service.backup.ChainWriter;
 import io.raftkv.ctl.service.repository.BackupChain;
 import io.raftkv.ctl.service.repository.BackupRetentionPolicy;
 import io.raftkv.ctl.service.repository.CatalogEntry;

@@ -1,17 +1,17 @@
-package io.raftkv.ctl.feature.backup;
+package io.raftkv.ctl.service.backup;
 
 import io.raftkv.ctl.service.repository.ParentBackupSelection;
 import java.io.IOException;
 
 /** Signals that no node supplied an incremental backup. A full backup may still be possible. */
-final class ContinuationRefusedException extends IOException {
+public final class ContinuationRefusedException extends IOException {
     private static final long serialVersionUID = 1L;
 
     private final boolean permanent;
     private final String gapCause;
 
     /** @param message the reason, phrased to follow "Creating a full backup: " */
-    ContinuationRefusedException(String message, boolean permanent, Throwable cause) {
+    public ContinuationRefusedException(String message, boolean permanent, Throwable cause) {
         this(
                 message,
                 permanent,
@@ -33,12 +33,12 @@ final class ContinuationRefusedException extends IOException {
     }
 
     /** Returns whether every node lacks the log, so that a retry is pointless. */
-    boolean isPermanent() {
+    public boolean isPermanent() {
         return permanent;
     }
 
     /** Returns the explanation for the resulting gap in the recovery window. */
-    String gapCause() {
+    public String gapCause() {
         return gapCause;
     }
 }

@@ -1,11 +1,11 @@
-package io.raftkv.ctl.feature.backup;
+package io.raftkv.ctl.service.backup;
 
 import io.raftkv.backup.BackupContent;
 import io.raftkv.backup.BackupStart.Continuation;
 import java.io.IOException;
 
 /** Supplies the content of a backup from a running or stopped node. */
-interface BackupFetcher {
+public interface BackupFetcher {
     /**
      * Prepares a full backup: a fresh snapshot and the log after it. A retry after a failure prepares a new one.
      *

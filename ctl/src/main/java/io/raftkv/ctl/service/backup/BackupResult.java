@@ -1,7 +1,7 @@
-package io.raftkv.ctl.feature.backup;
+package io.raftkv.ctl.service.backup;
 
 import io.raftkv.backup.VerifiedBackup;
 import io.raftkv.backup.WrittenArchive;
 
 /** A newly written archive and the result of its verification. */
-record BackupResult(WrittenArchive created, VerifiedBackup verified) {}
+public record BackupResult(WrittenArchive created, VerifiedBackup verified) {}

@@ -1,4 +1,4 @@
-package io.raftkv.ctl.feature.backup;
+package io.raftkv.ctl.service.backup;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.raftkv.api.ExitCode;
@@ -18,7 +18,7 @@ import java.util.Optional;
  * Reads a backup from a stopped node's data directory, locally or on the node's host. The agent binary on that machine
  * writes the archive.
  */
-final class OfflineBackupFetcher implements BackupFetcher {
+public final class OfflineBackupFetcher implements BackupFetcher {
     private final OfflineAgentRunner agent;
     private final String directory;
     private final List<String> options;

@@ -1,4 +1,4 @@
-package io.raftkv.ctl.feature.backup;
+package io.raftkv.ctl.service.backup;
 
 import io.raftkv.backup.BackupKey;
 import io.raftkv.backup.BackupKeyException;
@@ -23,7 +23,7 @@ import java.util.function.Function;
  * @param lock held since the parent was selected or checked, so that the parent cannot have been deleted
  * @param key the result of {@link #requireKey}
  */
-record ChainWriter(
+public record ChainWriter(
         Repository repository,
         RepositoryLock lock,
         Optional<BackupKey> key,
@@ -36,8 +36,8 @@ record ChainWriter(
      *
      * @throws BackupKeyException if the required key is not available
      */
-    static Optional<BackupKey> requireKey(Repository repository, NamedRepository location, Optional<BackupKey> key)
-            throws BackupKeyException {
+    public static Optional<BackupKey> requireKey(
+            Repository repository, NamedRepository location, Optional<BackupKey> key) throws BackupKeyException {
         String needed = repository.marker().keyId();
         if (needed == null && location.isEncrypted()) {
             throw new BackupKeyException("the context file names a key for " + repository.location()
@@ -64,7 +64,7 @@ record ChainWriter(
      *
      * @param reason why the previous chain could not be continued, if that is the case
      */
-    BackupChain start(Optional<String> reason) throws IOException {
+    public BackupChain start(Optional<String> reason) throws IOException {
         return write(
                 Optional.empty(),
                 origin::prepare,
@@ -78,7 +78,7 @@ record ChainWriter(
      * @throws ContinuationRefusedException if no node supplies the log after the chain's end, or the log is from
      *     another history
      */
-    BackupChain extend(BackupChain chain, Optional<Integer> mergeLevel) throws IOException {
+    public BackupChain extend(BackupChain chain, Optional<Integer> mergeLevel) throws IOException {
         return write(
                 Optional.of(chain.end()),
                 () -> origin.prepareIncremental(chain.end().continuation()),

@@ -1,4 +1,4 @@
-package io.raftkv.ctl.feature.backup;
+package io.raftkv.ctl.service.backup;
 
 import io.raftkv.backup.BackupContent;
 import io.raftkv.backup.BackupInvalidException;
@@ -22,7 +22,7 @@ import java.util.function.Function;
  * Writes an archive and verifies it by reading back every byte. Only then may the caller give the archive its final
  * name.
  */
-final class VerifyingBackupWriter {
+public final class VerifyingBackupWriter {
     /**
      * A node may fail mid-transfer or delete the snapshot being read, so a retry with another node or snapshot may
      * succeed.
@@ -34,7 +34,7 @@ final class VerifyingBackupWriter {
     private final Optional<BackupKey> key;
 
     /** Opens the content for one attempt. */
-    interface ContentSource {
+    public interface ContentSource {
         BackupContent prepare() throws IOException;
     }
 
