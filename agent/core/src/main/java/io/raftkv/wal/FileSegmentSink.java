@@ -12,6 +12,10 @@ import java.nio.file.Path;
  * directory.
  */
 public final class FileSegmentSink implements SegmentSink, Closeable {
+    /** Callers write one small record at a time. */
+    private static final int BUFFER_BYTES = 256 << 10;
+
+    private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
     private final Disk disk;
     private final Path directory;
     private DiskFile file;
@@ -30,6 +34,22 @@ public final class FileSegmentSink implements SegmentSink, Closeable {
 
     @Override
     public void write(ByteBuffer bytes) throws IOException {
+        if (bytes.remaining() > buffer.remaining()) {
+            flush();
+        }
+        if (bytes.remaining() > buffer.remaining()) {
+            append(bytes);
+        } else {
+            buffer.put(bytes);
+        }
+    }
+
+    private void flush() throws IOException {
+        append(buffer.flip());
+        buffer.clear();
+    }
+
+    private void append(ByteBuffer bytes) throws IOException {
         int length = bytes.remaining();
         file.write(bytes, sizeBytes);
         sizeBytes += length;
@@ -37,6 +57,7 @@ public final class FileSegmentSink implements SegmentSink, Closeable {
 
     @Override
     public void end() throws IOException {
+        flush();
         file.sync();
         close();
     }
