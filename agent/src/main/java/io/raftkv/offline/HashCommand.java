@@ -54,7 +54,7 @@ final class HashCommand extends OfflineSubcommand {
     @Option(
             names = "--when-told",
             description = "Wait for a line on standard input before starting. Use this when another process is"
-                    + " still writing DATA_DIR.")
+                    + " still writing DATA_DIR. If the line is 'progress', the replay prints its index as it advances.")
     private boolean whenTold;
 
     @Parameters(paramLabel = "DATA_DIR", description = "Data directory of a stopped node.")
@@ -63,15 +63,23 @@ final class HashCommand extends OfflineSubcommand {
     @Override
     AgentExitCode run() throws IOException {
         requireNotNegative("--sample", sampleSize, 100);
-        if (whenTold && new BufferedReader(new InputStreamReader(System.in)).readLine() == null) {
+        String signal = whenTold ? new BufferedReader(new InputStreamReader(System.in)).readLine() : "";
+        if (signal == null) {
             throw new OfflineException(
                     AgentExitCode.REFUSED, "standard input ended before a line arrived", "run it without --when-told");
         }
         try (LockedDataDirectory stopped = LockedDataDirectory.openForReading(disk, directory)) {
             DataDirectoryReport report = stopped.inspectWithoutDigests(disk);
             warnIfCorrupt(report);
-            StateHashReport result =
-                    StateHashReport.at(disk, report, index, earlierIndexes, workDirectory.path(), sampleSize, seed);
+            StateHashReport result = StateHashReport.at(
+                    disk,
+                    report,
+                    index,
+                    earlierIndexes,
+                    workDirectory.path(),
+                    sampleSize,
+                    seed,
+                    signal.equals("progress") ? reached -> System.out.println("progress " + reached) : reached -> {});
             print("StateHash", result, result.lines());
             return AgentExitCode.OK;
         }

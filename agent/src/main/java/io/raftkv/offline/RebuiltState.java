@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
  * A stopped node's state at one index, rebuilt in a temporary directory that is deleted on close or Ctrl-C. Snapshot
@@ -94,8 +95,9 @@ final class RebuiltState implements AutoCloseable {
     }
 
     /** Applies the log up to the last of the indexes in one pass, and returns the state hash at each of them. */
-    Map<Long, String> replayThrough(DataDirectoryReport report, NavigableSet<Long> indexes) throws IOException {
-        return WalReplayer.hashesAt(disk, report.path(), indexes, new KvStateMachine(keySpace));
+    Map<Long, String> replayThrough(DataDirectoryReport report, NavigableSet<Long> indexes, LongConsumer progress)
+            throws IOException {
+        return WalReplayer.hashesAt(disk, report.path(), indexes, new KvStateMachine(keySpace), progress);
     }
 
     /** @param copy a directory that does not exist yet; the copy remains after this state is closed */

@@ -83,7 +83,7 @@ final class RepairCommand extends OfflineSubcommand {
         copy.write(salvage);
         // Verify the copy by rebuilding its state and counting every key.
         StateHashReport hashReport = StateHashReport.at(
-                disk, DataDirectoryReport.of(disk, target), null, List.of(), workDirectory.path(), 0, 0);
+                disk, DataDirectoryReport.of(disk, target), null, List.of(), workDirectory.path(), 0, 0, reached -> {});
         RepairReport done = RepairReport.of(report.path(), salvage, notSaved, target.toString(), hashReport);
         print("Repair", done, done.lines());
         printError("To restore the cluster from it: tar czf repaired.tar.gz -C " + target

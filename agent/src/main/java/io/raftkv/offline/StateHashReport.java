@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.function.LongConsumer;
 
 /**
  * The result of {@code offline hash}: the state's hash and totals at one index, recomputed from its keys.
@@ -47,7 +48,8 @@ record StateHashReport(
             List<Long> earlierIndexes,
             Path workDirectory,
             int sampleSize,
-            long seed)
+            long seed,
+            LongConsumer progress)
             throws IOException {
         RecoverableRange range = RecoverableRange.of(report);
         long targetIndex = index != null ? index : highestIndex(report, range);
@@ -66,8 +68,8 @@ record StateHashReport(
                         "the state at index " + (stops.size() == 1 ? "" : stops.first() + " to ") + targetIndex
                                 + " cannot be rebuilt from " + report.path(),
                         "--at-index with one of: " + range.describe()));
-        try (RebuiltState state = RebuiltState.of(disk, report, base, stops.first(), workDirectory)) {
-            Map<Long, String> hashes = state.replayThrough(report, stops);
+        try (RebuiltState state = RebuiltState.of(disk, report, base, base.index(), workDirectory)) {
+            Map<Long, String> hashes = state.replayThrough(report, stops, progress);
             SamplingReader sample = new SamplingReader(state.reader(), sampleSize, seed);
             state.verifyTotals(report, sample);
             StateHeader header = state.header();

@@ -22,12 +22,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
 
 /** Applies WAL entries to a state in batches, as a running node does. */
 final class WalReplayer implements WalEntryVisitor {
     private static final int MAX_BATCH_ENTRIES = 256;
     private static final long MAX_BATCH_BYTES = 8L << 20;
+
+    private static final long PROGRESS_INTERVAL_ENTRIES = 10_000;
 
     private final KvStateMachine machine;
     private final UnaryOperator<Command> rewrite;
@@ -66,19 +69,27 @@ final class WalReplayer implements WalEntryVisitor {
     }
 
     /**
-     * Applies the entries up to the last of the indexes, and returns the state hash at each. The state must be at the
-     * first.
+     * Applies the entries up to the last of the indexes, and returns the state hash at each. The state must not
+     * be past the first.
+     *
+     * @param progress occasionally receives the index that the replay has reached
      */
-    static Map<Long, String> hashesAt(Disk disk, Path directory, NavigableSet<Long> indexes, KvStateMachine machine)
+    static Map<Long, String> hashesAt(
+            Disk disk, Path directory, NavigableSet<Long> indexes, KvStateMachine machine, LongConsumer progress)
             throws IOException {
         WalReplayer replay = new WalReplayer(machine, UnaryOperator.identity());
         Map<Long, String> hashes = new TreeMap<>();
-        hashes.put(indexes.first(), machine.keySpace().header().hash().toHex());
-        if (indexes.size() > 1) {
+        if (indexes.first() == replay.appliedBefore) {
+            hashes.put(indexes.first(), machine.keySpace().header().hash().toHex());
+        }
+        if (indexes.last() > replay.appliedBefore) {
             new WalScanner(disk, directory)
-                    .from(indexes.first())
+                    .from(replay.appliedBefore)
                     .upTo(indexes.last())
                     .run((entry, file, offset, length) -> {
+                        if (entry.index() % PROGRESS_INTERVAL_ENTRIES == 0) {
+                            progress.accept(entry.index());
+                        }
                         replay.entry(entry, file, offset, length);
                         if (indexes.contains(entry.index())) {
                             replay.applyBatch();

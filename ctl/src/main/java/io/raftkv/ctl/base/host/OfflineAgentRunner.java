@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /** Runs {@code raftkv-agent offline} commands on one machine and maps their exit codes to raftkvctl's. */
 public final class OfflineAgentRunner {
@@ -109,9 +110,10 @@ public final class OfflineAgentRunner {
      * its input data.
      *
      * @param arguments the arguments of a command that supports {@code --when-told}, excluding that option
+     * @param progress receives the index that a replay has reached
      */
-    public PrestartedCommand prepare(List<String> arguments) {
-        return new PrestartedCommand(this, arguments);
+    public PrestartedCommand prepare(List<String> arguments, LongConsumer progress) {
+        return new PrestartedCommand(this, arguments, progress);
     }
 
     HostCommand command(List<String> arguments) {

@@ -2,10 +2,12 @@ package io.raftkv.ctl.base.host;
 
 import io.raftkv.util.DaemonThreads;
 import java.io.Closeable;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.LongConsumer;
 
 /**
  * An {@link OfflineAgentRunner} command that has been launched and waits for a start signal. Closing it before the
@@ -15,19 +17,24 @@ import java.util.concurrent.CompletionException;
 public final class PrestartedCommand implements Closeable {
     private static final String WAIT_OPTION = "--when-told";
 
+    /** The start signal, and the first word of each progress line. Agents before 1.4.0 accept any signal and print no progress. */
+    private static final String PROGRESS = "progress";
+
     private final OfflineAgentRunner agent;
+    private final LongConsumer progress;
     private final List<String> arguments;
     private final CompletableFuture<Boolean> startSignal = new CompletableFuture<>();
     private final CompletableFuture<String> result;
 
-    PrestartedCommand(OfflineAgentRunner agent, List<String> arguments) {
+    PrestartedCommand(OfflineAgentRunner agent, List<String> arguments, LongConsumer progress) {
+        this.progress = progress;
         this.agent = agent;
         this.arguments = List.copyOf(arguments);
         List<String> waiting = new ArrayList<>(arguments);
         waiting.add(1, WAIT_OPTION);
         HostCommand command = agent.command(waiting).withInput(input -> {
             if (startSignal.join()) {
-                input.write('\n');
+                input.write((PROGRESS + "\n").getBytes(StandardCharsets.US_ASCII));
             }
         });
         result = CompletableFuture.supplyAsync(() -> run(command), PrestartedCommand::start);
@@ -35,7 +42,13 @@ public final class PrestartedCommand implements Closeable {
 
     private String run(HostCommand command) {
         StringBuilder lines = new StringBuilder();
-        agent.run(command, line -> lines.append(line).append('\n'));
+        agent.run(command, line -> {
+            if (line.startsWith(PROGRESS + " ")) {
+                progress.accept(Long.parseLong(line.substring(PROGRESS.length() + 1)));
+            } else {
+                lines.append(line).append('\n');
+            }
+        });
         return lines.toString();
     }
 

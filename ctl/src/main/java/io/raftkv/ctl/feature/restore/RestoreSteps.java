@@ -173,7 +173,8 @@ record RestoreSteps(
             unpacker.unpack(parameters, directory, listener);
             return;
         }
-        try (RestoredStateVerifier verifier = new RestoredStateVerifier(prover.get(), parameters.point(), directory)) {
+        try (RestoredStateVerifier verifier =
+                new RestoredStateVerifier(prover.get(), parameters.point(), directory, listener)) {
             unpacker.unpack(parameters, directory, listener);
             listener.note("hashing every key");
             verifier.verify();
@@ -269,18 +270,21 @@ record RestoreSteps(
          *
          * @param directory the directory that {@code point} will be unpacked into
          */
-        RestoredStateVerifier(OfflineAgentRunner agent, RestorePointSummary point, Path directory) {
+        RestoredStateVerifier(
+                OfflineAgentRunner agent, RestorePointSummary point, Path directory, ProgressListener listener) {
             this.point = point;
-            this.hash = agent.prepare(List.of(
-                    "hash",
-                    "-o",
-                    "json",
-                    "--at-index",
-                    Long.toString(point.index() - point.logEntries()),
-                    "--work-dir",
-                    directory.getParent().toString(),
-                    "--",
-                    directory.toString()));
+            this.hash = agent.prepare(
+                    List.of(
+                            "hash",
+                            "-o",
+                            "json",
+                            "--at-index",
+                            Long.toString(point.index() - point.logEntries()),
+                            "--work-dir",
+                            directory.getParent().toString(),
+                            "--",
+                            directory.toString()),
+                    reached -> listener.note("replaying log entry " + reached + " of " + point.index()));
         }
 
         /**
