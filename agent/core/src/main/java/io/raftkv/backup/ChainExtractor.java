@@ -39,11 +39,7 @@ final class ChainExtractor {
 
     /** Returns the peak disk usage. */
     long neededBytes() {
-        long largestLog = point.archives().stream()
-                .mapToLong(VerifiedBackup::logBytes)
-                .max()
-                .orElse(0);
-        return point.sizeBytes() + largestLog;
+        return point.sizeBytes() + point.largestLogBytes();
     }
 
     void run(BackupProgressListener progress) throws IOException {

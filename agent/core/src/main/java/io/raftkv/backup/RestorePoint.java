@@ -70,13 +70,18 @@ public record RestorePoint(List<VerifiedBackup> archives, LogPosition last, long
         return archives.stream().mapToLong(VerifiedBackup::sizeBytes).sum();
     }
 
+    /** Returns the size of the largest log in any one archive. */
+    public long largestLogBytes() {
+        return archives.stream().mapToLong(VerifiedBackup::logBytes).max().orElse(0);
+    }
+
     /** Returns the problems that do not prevent a restore. */
     public List<String> warnings() {
         return archives.stream().flatMap(archive -> archive.warnings().stream()).toList();
     }
 
     /** Returns whether the restore consists of exactly one entire archive. */
-    boolean isWholeArchive() {
+    public boolean isWholeArchive() {
         return archives.size() == 1 && last.equals(end().last());
     }
 

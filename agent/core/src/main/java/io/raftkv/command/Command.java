@@ -87,7 +87,15 @@ public sealed interface Command {
         private static final long REVISION_BUMP_MIN = 1L << 32;
         private static final int REVISIONS_PER_SECOND_BITS = 21;
         /** The largest epoch that is treated as a time. A forged archive may contain a larger one. */
-        private static final long EPOCH_IN_SECONDS_MAX = 1L << 32;
+        public static final long EPOCH_IN_SECONDS_MAX = 1L << 32;
+
+        /** The time that the clock needs to catch up with the minimum increase. */
+        public static final long MINIMUM_INCREASE_SECONDS = secondOf(REVISION_BUMP_MIN);
+
+        /** Returns the Unix second whose range contains the revision. */
+        public static long secondOf(long revision) {
+            return revision >> REVISIONS_PER_SECOND_BITS;
+        }
 
         public OpenEpoch {
             Check.argument(epoch >= 1, "epochs start at 1: %s", epoch);

@@ -66,6 +66,14 @@ public record Lineage(List<TermStart> starts) {
         return starts.stream().anyMatch(start -> start.contradicts(position) || start.beginsEpochAfter(position));
     }
 
+    /** Returns whether both lineages record the same start of the term, so that the logs are equal up to that start. */
+    public boolean sharesStartOf(long term, Lineage other) {
+        return starts.stream()
+                .filter(start -> start.position().term() == term)
+                .anyMatch(start -> other.starts.stream()
+                        .anyMatch(same -> same.position().equals(start.position()) && !same.contradicts(start)));
+    }
+
     /** Returns whether one log cannot have both lineages. */
     public boolean contradicts(Lineage other) {
         return !equals(other)

@@ -9,6 +9,7 @@ import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.LiveHistory;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.service.repository.BackupBranch;
+import io.raftkv.ctl.service.repository.BranchLifetime;
 import io.raftkv.ctl.service.repository.BranchTree;
 import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.Repository;
@@ -39,7 +40,9 @@ final class BackupBranchListCommand extends CtlCommand {
             long epoch,
             long index,
             long keyCount,
-            List<String> backups) {}
+            List<String> backups,
+            String began,
+            String ended) {}
 
     private record Branches(String repository, List<Branch> branches) {}
 
@@ -63,12 +66,23 @@ final class BackupBranchListCommand extends CtlCommand {
                 Column.left("CLUSTER"),
                 Column.left("CREATED BY").wide());
         List<Branch> branches = new ArrayList<>();
-        for (BackupBranch branch : tree.branches()) {
+        for (BackupBranch branch : tree.branches().stream()
+                .sorted(BranchLifetime.likeliestFirst(tree))
+                .toList()) {
+            BranchLifetime lifetime = new BranchLifetime(tree, branch);
             CatalogEntry tip = branch.tip();
             String state = running.equals(List.of(branch)) ? "running" : open.contains(branch) ? "open" : "retired";
             List<String> ids = branch.entries().stream().map(CatalogEntry::id).toList();
             branches.add(new Branch(
-                    tip.id(), state, tip.clusterId(), tip.epoch(), tip.last().index(), tip.keyCount(), ids));
+                    tip.id(),
+                    state,
+                    tip.clusterId(),
+                    tip.epoch(),
+                    tip.last().index(),
+                    tip.keyCount(),
+                    ids,
+                    lifetime.began(),
+                    lifetime.ended()));
             table.row(
                     tip.id(),
                     state,
@@ -80,9 +94,11 @@ final class BackupBranchListCommand extends CtlCommand {
                     tip.clusterId(),
                     tip.createdBy());
         }
-        invocation.print(CommandReport.of("BackupBranches", new Branches(opened.location(), branches))
+        CommandReport report = CommandReport.of("BackupBranches", new Branches(opened.location(), branches))
                 .table(table, opened.location() + " has no backups yet")
-                .names(branches.stream().map(Branch::newest).toList()));
+                .names(branches.stream().map(Branch::newest).toList());
+        branches.forEach(branch -> report.line(branch.newest() + ": " + branch.began() + ", and " + branch.ended()));
+        invocation.print(report);
         if (tree.hasFork(Set.of())) {
             invocation.info(
                     "If a branch is the cluster's past, let it expire: raftkvctl backup branch retire ID --repo "

@@ -17,7 +17,6 @@ import io.raftkv.ctl.cli.KeyFileOption;
 import io.raftkv.ctl.cli.RepositoryNameCompletions;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.cli.StepProgressDisplay;
-import io.raftkv.ctl.service.repository.BackupChain;
 import io.raftkv.ctl.service.repository.BackupChainResolver;
 import io.raftkv.ctl.service.repository.BackupMetricKind;
 import io.raftkv.ctl.service.repository.BackupMetricsFile;
@@ -292,6 +291,7 @@ public final class BackupCopyCommand extends CtlCommand {
             return entries;
         }
         BranchTree tree = BranchTree.read(source);
+        BackupChainResolver chains = BackupChainResolver.of(source.availableEntries());
         // At a fork, every candidate is copied, because this machine may not know which one is in production.
         List<CatalogEntry> backupsToCopy = id.equals(Repository.LATEST)
                 ? entries.stream()
@@ -300,12 +300,11 @@ public final class BackupCopyCommand extends CtlCommand {
                         .sorted()
                         .flatMap(clusterId -> tree.candidates(clusterId).stream())
                         .flatMap(history -> BackupChainResolver.of(entries, history).newestUsable().stream())
-                        .flatMap(chain -> chain.archives().stream())
+                        .flatMap(chain -> chains.sinceRegularFullBackup(chain).stream())
                         .distinct()
                         .toList()
-                : BackupChainResolver.of(source.availableEntries())
-                        .chain(source.require(id).id())
-                        .map(BackupChain::archives)
+                : chains.chain(source.require(id).id())
+                        .map(chains::sinceRegularFullBackup)
                         .orElse(List.of());
         if (backupsToCopy.isEmpty()) {
             throw new CtlException(

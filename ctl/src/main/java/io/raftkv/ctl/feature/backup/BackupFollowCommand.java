@@ -31,7 +31,8 @@ import picocli.CommandLine.Mixin;
                     + " merged. You can then restore any moment. With any --keep-* option, old backups are pruned.",
             "The command moves to another node if one fails, waits for an unreachable cluster or"
                     + " repository, and starts a new chain after a restore.",
-            "On Ctrl-C or SIGTERM, the command attempts a final upload for up to 30 seconds.",
+            "On Ctrl-C or SIGTERM, the command attempts a final upload for up to 30 seconds, and exits with"
+                    + " code 3 if that fails.",
             "To run it as a service, use 'raftkvctl backup schedule install --continuous'."
         },
         footer = {
@@ -89,6 +90,7 @@ final class BackupFollowCommand extends CtlCommand {
             FollowSettings settings = new FollowSettings(
                     interval.forRepository(opened),
                     chainLimit.limit(FULL_INTERVAL),
+                    chainLimit.extraFullBackups(),
                     keep.isGiven() ? Optional.of(keep.policy()) : Optional.empty(),
                     keep.givenClusters());
             Plan plan = plan(invocation, reopenable.current(), settings);
@@ -111,9 +113,10 @@ final class BackupFollowCommand extends CtlCommand {
                     recovery);
             BackupFollower follower = new BackupFollower(cluster, followed, settings, threads, reporter);
             FollowLoop loop = new FollowLoop(follower, settings.interval(), threads, recovery, reporter);
-            reportStop(invocation, location, threads.run(loop::run));
+            Optional<Boolean> uploaded = threads.run(loop::run);
+            reportStop(invocation, location, uploaded);
+            return uploaded.orElse(false) ? ExitCode.OK : ExitCode.PARTIAL;
         }
-        return ExitCode.OK;
     }
 
     /** A rate limit indicates a slow link, so the node then compresses the archives before it sends them. */

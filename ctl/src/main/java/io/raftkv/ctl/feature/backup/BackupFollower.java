@@ -77,6 +77,10 @@ final class BackupFollower {
         extender.recordPosition(step, jobs::keepIndex);
     }
 
+    boolean hasChain() {
+        return extender.chain().isPresent();
+    }
+
     /** Counts a failed attempt at a step, and returns the time to wait before the next. */
     Duration retryDelayAfterFailure() {
         backoff.failed(extender.abandonFailedFullBackup());

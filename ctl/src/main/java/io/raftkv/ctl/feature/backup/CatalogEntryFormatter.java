@@ -74,7 +74,7 @@ final class CatalogEntryFormatter {
 
     /** Returns the backup's kind and, for an incremental backup, its position in the chain. */
     private static Cell kind(CatalogEntry entry, BackupChainResolver chains, boolean broken) {
-        String kind = entry.parent() == null ? "full" : "incr";
+        String kind = entry.undoesRestore() ? "final" : entry.parent() == null ? "full" : "incr";
         if (broken) {
             return Cell.of(kind + " BROKEN", TextStyle.BAD);
         }
@@ -115,6 +115,9 @@ final class CatalogEntryFormatter {
                 .line("created by  ", entry.createdBy(), ", ", Instant.ofEpochMilli(entry.createdMillis()))
                 .line("verified    ", describe(entry.verification()))
                 .line("drill       ", describe(entry.drill()));
+        entry.keptUntil()
+                .ifPresent(until ->
+                        report.line("final       ", "undoes restore " + entry.finalBefore() + "; kept until " + until));
         if (entry.isBeingDeleted()) {
             report.line(Cell.of("this backup is being deleted and can no longer be restored", TextStyle.WARNING));
         }

@@ -79,7 +79,13 @@ final class ChainExtender {
             if (started || isRetried(target, e)) {
                 throw e;
             }
-            start(target, e.getMessage(), Optional.of(e.gapCause()));
+            if (state instanceof Overtaken) {
+                // The nodes may still have the log after the chain that reaches further.
+                deselect();
+                catchUp(target, live);
+            } else {
+                start(target, e.getMessage(), Optional.of(e.gapCause()));
+            }
         }
     }
 

@@ -4,7 +4,7 @@ import io.raftkv.ctl.base.cluster.SourceNode;
 import io.raftkv.ctl.service.backup.BackupFetcher;
 import io.raftkv.ctl.service.backup.ContinuationRefusedException;
 import io.raftkv.ctl.service.repository.BackupChain;
-import io.raftkv.ctl.service.repository.BackupChainLimit;
+import io.raftkv.ctl.service.repository.ExtraFullBackupPolicy;
 import io.raftkv.ctl.service.repository.Merge;
 import io.raftkv.ctl.service.repository.MergePolicy;
 import io.raftkv.ctl.service.repository.Repository;
@@ -36,7 +36,8 @@ final class ChainJobs {
 
     private final FollowedCluster cluster;
     private final FollowedRepository repository;
-    private final BackupChainLimit limit;
+    private final FollowSettings settings;
+
     private final Executor background;
     private final FollowListener listener;
     private final Backoff backoff;
@@ -52,7 +53,7 @@ final class ChainJobs {
             FollowListener listener) {
         this.cluster = cluster;
         this.repository = repository;
-        this.limit = settings.limit();
+        this.settings = settings;
         this.background = background;
         this.listener = listener;
         this.backoff = new Backoff(settings.interval());
@@ -81,7 +82,9 @@ final class ChainJobs {
         if (!(state instanceof Idle idle) || now.isBefore(idle.notBefore())) {
             return;
         }
-        Optional<String> fullReason = limit.fullBackupReason(chain, now);
+        Optional<String> regularReason = settings.limit().fullBackupReason(chain, now);
+        Optional<String> fullReason = regularReason.or(
+                () -> settings.extraFullBackups().flatMap(policy -> policy.reason(chain, cluster::snapshotBytes)));
         // A merge that keeps failing must not postpone the full backup.
         Optional<Merge> merge = fullReason.isEmpty() || backoff.delay().isZero()
                 ? MergePolicy.due(chain, firstMergeableIndex, fullReason.isPresent())
@@ -94,7 +97,12 @@ final class ChainJobs {
                             merge.get().base(), fetcher, merge.get().level()));
         } else if (fullReason.isPresent()) {
             listener.startingChain(fullReason.get());
-            start(chain, () -> Optional.of(repository.start(fetcher, Optional.empty())));
+            start(
+                    chain,
+                    () -> Optional.of(
+                            regularReason.isPresent()
+                                    ? repository.start(fetcher, Optional.empty())
+                                    : repository.startExtra(fetcher, chain.regularFullBackup())));
         }
     }
 
@@ -116,6 +124,9 @@ final class ChainJobs {
             if (result.isEmpty()) {
                 extender.deselect();
             } else if (extender.switchTo(result.get())) {
+                if (result.get().incrementals().isEmpty()) {
+                    settings.extraFullBackups().ifPresent(ExtraFullBackupPolicy::fullBackupStored);
+                }
                 listener.stored(result.get());
                 return Outcome.STORED;
             }

@@ -4,11 +4,13 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.service.repository.BackupChainLimit;
+import io.raftkv.ctl.service.repository.ExtraFullBackupPolicy;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeParseException;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** The options that set how often a full backup starts a new chain. */
@@ -18,7 +20,8 @@ final class ChainLimitOptions {
             paramLabel = "TIME",
             description = "Create a full backup when the last full backup reaches this age (default: 7d with"
                     + " --incremental, 1d for continuous backup). A full backup is also created when the backup"
-                    + " chain reaches 200 backups.")
+                    + " chain reaches 200 backups. Without this option or --full-at, continuous backup also creates"
+                    + " a full backup whenever a restore would be slow.")
     private String fullEvery;
 
     @Option(
@@ -42,6 +45,13 @@ final class ChainLimitOptions {
         } catch (IllegalArgumentException e) {
             throw new CtlException(ExitCode.USAGE, "--full-every: " + e.getMessage(), null, e);
         }
+    }
+
+    /** Returns empty if the operator has chosen when full backups are created. */
+    Optional<ExtraFullBackupPolicy> extraFullBackups() {
+        return fullEvery == null && fullAt == null
+                ? Optional.of(new ExtraFullBackupPolicy(ExtraFullBackupPolicy.SLOW_ENTRIES))
+                : Optional.empty();
     }
 
     /** Validates these options, and returns the command-line arguments that reproduce them. */

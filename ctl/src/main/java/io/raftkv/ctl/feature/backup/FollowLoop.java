@@ -14,6 +14,11 @@ record FollowLoop(
         FollowRecovery recovery,
         FollowReporter reporter) {
 
+    /** Long enough for an election, in case the source node or the leader has just failed. */
+    private static final Duration FINAL_RETRY_PERIOD = Duration.ofSeconds(10);
+
+    private static final Duration FINAL_RETRY_DELAY = Duration.ofMillis(500);
+
     /** Returns whether the final upload succeeded. */
     boolean run() throws IOException {
 
@@ -42,16 +47,23 @@ record FollowLoop(
 
     private boolean finalUpload() {
         threads.beginFinalUpload();
-        try {
-            prepareStep();
-            follower.flush();
-            reporter.stepSucceeded();
-            return true;
-        } catch (IOException | UncheckedIOException | CtlException e) {
-            if (!Thread.currentThread().isInterrupted()) { // the command has already reported the timeout
-                reporter.taskFailed("the final upload", e);
+        Deadline retries = Deadline.in(FINAL_RETRY_PERIOD);
+        while (true) {
+            try {
+                prepareStep();
+                follower.flush();
+                reporter.stepSucceeded();
+                return true;
+            } catch (IOException | UncheckedIOException | CtlException e) {
+                if (Thread.currentThread().isInterrupted()) {
+                    return false; // the command has already reported the timeout
+                }
+                if (retries.isExpired() || !follower.hasChain()) {
+                    reporter.taskFailed("the final upload", e);
+                    return false;
+                }
+                retries.pause(FINAL_RETRY_DELAY);
             }
-            return false;
         }
     }
 

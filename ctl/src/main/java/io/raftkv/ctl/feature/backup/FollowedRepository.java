@@ -9,6 +9,7 @@ import io.raftkv.ctl.service.backup.BackupFetcher;
 import io.raftkv.ctl.service.backup.ChainWriter;
 import io.raftkv.ctl.service.backup.WritableDirectoryCheck;
 import io.raftkv.ctl.service.repository.BackupChain;
+import io.raftkv.ctl.service.repository.BackupId;
 import io.raftkv.ctl.service.repository.BackupPruner;
 import io.raftkv.ctl.service.repository.Repository;
 import io.raftkv.ctl.service.repository.RepositoryLock;
@@ -68,6 +69,13 @@ record FollowedRepository(
         }
     }
 
+    /** Creates an extra full backup. It lets no backup expire, so it needs no listing of the whole repository. */
+    BackupChain startExtra(BackupFetcher origin, BackupId regular) throws IOException {
+        try (RepositoryLock lock = lockToAdd(Repository.open(storage.get()))) {
+            return writer(lock, origin).startAs(clock.instant(), entry -> entry.asExtraAfter(regular));
+        }
+    }
+
     /** See {@link ChainWriter#extend}. Returns empty if the chain's end is no longer a usable parent. */
     Optional<BackupChain> extend(BackupChain chain, BackupFetcher origin, int mergeLevel) throws IOException {
         pruneScope.extending();
@@ -119,6 +127,9 @@ record FollowedRepository(
             boolean finished = pruner.execute(
                     decisions, deleted -> {}, Deadline.in(settings.interval().dividedBy(2))::isExpired);
             repository.renewMarker(warnings);
+            if (finished) {
+                pruneScope.prunedMerged(settings.gracePeriod());
+            }
             if (finished && recent.isEmpty()) {
                 pruneScope.prunedCompletely(clock.instant());
                 storage.get().performanceWarning().ifPresent(warnings);

@@ -14,6 +14,7 @@ import io.raftkv.ctl.service.backup.BackupFetcher;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.UUID;
 
 /** Implements {@link FollowedCluster} over HTTP. It probes all nodes only occasionally and after a failure. */
@@ -60,6 +61,22 @@ final class LiveFollowedCluster implements FollowedCluster {
             probeNextTime();
             invocation.reconnect(); // a client accepts only one epoch, and the context may list other nodes by now
             throw e;
+        }
+    }
+
+    @Override
+    public OptionalLong snapshotBytes() {
+        try {
+            long bytes = sources.get(0)
+                    .agent()
+                    .withTimeout(LEADER_TIMEOUT)
+                    .stats()
+                    .snapshot()
+                    .lastSizeBytes();
+            return bytes > 0 ? OptionalLong.of(bytes) : OptionalLong.empty();
+        } catch (CtlException unavailable) {
+            probeNextTime();
+            return OptionalLong.empty();
         }
     }
 

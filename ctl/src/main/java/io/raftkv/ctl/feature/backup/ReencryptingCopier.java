@@ -99,8 +99,8 @@ record ReencryptingCopier(
                             verified,
                             incoming.stored(written.sizeBytes(), written.sha256(), key.map(BackupKey::id)),
                             Instant.now())
-                    .withFullReason(entry.fullReason());
-            incoming.publish(entry.mergeLevel() == null ? copy : copy.withMergeLevel(entry.mergeLevel()));
+                    .withPurposeOf(entry);
+            incoming.publish(copy);
         }
     }
 

@@ -1,7 +1,7 @@
 /**
  * Contains the commands that create, copy, list, verify, prune, schedule and test backups.
  *
- * <p>A backup is read from a {@link io.raftkv.ctl.feature.backup.BackupFetcher} (an agent over HTTP, or a stopped node's
+ * <p>A backup is read from a {@link io.raftkv.ctl.service.backup.BackupFetcher} (an agent over HTTP, or a stopped node's
  * data) and written to a {@link io.raftkv.ctl.feature.backup.BackupDestination}. It is verified before it gets its
  * final name. The package {@code io.raftkv.backup} implements the archive format, and {@code service.repository}
  * implements the catalog.

@@ -13,9 +13,11 @@ import io.raftkv.ctl.service.repository.StoredArchive;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * Fetches archives, verifies them and publishes them in a repository, without listing its archives or catalog.
@@ -65,10 +67,12 @@ public record ChainWriter(
      * @param reason why the previous chain could not be continued, if that is the case
      */
     public BackupChain start(Optional<String> reason) throws IOException {
-        return write(
-                Optional.empty(),
-                origin::prepare,
-                entry -> new BackupChain(List.of(entry.withFullReason(reason.orElse(null)))));
+        return startAs(clock.instant(), entry -> entry.withFullReason(reason.orElse(null)));
+    }
+
+    /** Starts a chain with a full backup of the given date, and lets the caller record its purpose in the catalog entry. */
+    public BackupChain startAs(Instant date, UnaryOperator<CatalogEntry> purpose) throws IOException {
+        return write(date, Optional.empty(), origin::prepare, entry -> new BackupChain(List.of(purpose.apply(entry))));
     }
 
     /**
@@ -80,18 +84,19 @@ public record ChainWriter(
      */
     public BackupChain extend(BackupChain chain, Optional<Integer> mergeLevel) throws IOException {
         return write(
+                clock.instant(),
                 Optional.of(chain.end()),
                 () -> origin.prepareIncremental(chain.end().continuation()),
                 entry -> chain.plus(mergeLevel.map(entry::withMergeLevel).orElse(entry)));
     }
 
     private BackupChain write(
+            Instant date,
             Optional<CatalogEntry> parent,
             VerifyingBackupWriter.ContentSource content,
             Function<CatalogEntry, BackupChain> toChain)
             throws IOException {
-        try (IncomingBackup incoming =
-                repository.begin(lock, clock.instant(), key.isPresent(), parent.map(CatalogEntry::id))) {
+        try (IncomingBackup incoming = repository.begin(lock, date, key.isPresent(), parent.map(CatalogEntry::id))) {
             BackupResult result =
                     new VerifyingBackupWriter(new LocalDisk(), clock, key).run(content, incoming.file(), progress);
             if (parent.isPresent() && !result.verified().continues(parent.get().end())) {

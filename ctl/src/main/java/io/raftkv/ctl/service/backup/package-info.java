@@ -1,2 +1,2 @@
-/** Opens a backup in a temporary directory and serves its data from a temporary agent. */
+/** Writes verified archives, and opens backups in temporary directories. */
 package io.raftkv.ctl.service.backup;

@@ -29,6 +29,20 @@ public record BackupChain(List<CatalogEntry> archives) {
         return archives.get(archives.size() - 1);
     }
 
+    public List<CatalogEntry> incrementals() {
+        return archives.subList(1, archives.size());
+    }
+
+    /** Returns the ID of this chain's full backup or, if that is an extra full backup, of the last regular one. */
+    public BackupId regularFullBackup() {
+        return new BackupId(Objects.requireNonNullElse(first().extraAfter(), first().id()));
+    }
+
+    /** Returns the number of log entries that a restore of the whole chain replays. */
+    public long logEntries() {
+        return end().last().index() - first().snapshot().index();
+    }
+
     /** Returns this chain with one more incremental backup. */
     public BackupChain plus(CatalogEntry child) {
         return new BackupChain(
@@ -62,7 +76,7 @@ public record BackupChain(List<CatalogEntry> archives) {
         TimeCoverage period = TimeCoverage.of(
                 Objects.requireNonNullElse(first().snapshotStampMillis(), first().lastStampMillis()),
                 first().effectiveTimes());
-        for (CatalogEntry next : archives.subList(1, archives.size())) {
+        for (CatalogEntry next : incrementals()) {
             period = period.plus(next.effectiveTimes());
         }
         return period;

@@ -14,7 +14,7 @@ import java.util.Optional;
  * Limits the length of a backup chain, because a restore reads the whole chain and one corrupt archive invalidates all
  * later archives.
  *
- * @param fullEvery the maximum age of the chain's full backup
+ * @param fullEvery the maximum age of the last regular full backup
  * @param fullAt an alternative to the age limit: the first backup after this time of day in {@code zone} is a full
  *     backup
  */
@@ -55,10 +55,10 @@ public record BackupChainLimit(Duration fullEvery, Optional<LocalTime> fullAt, Z
             return Optional.of("the chain up to " + chain.end().id() + " has "
                     + chain.archives().size() + " backups, and a chain can have at most " + LENGTH_MAX);
         }
-        Instant created = Instant.ofEpochMilli(chain.first().createdMillis());
+        BackupId regular = chain.regularFullBackup();
+        Instant created = regular.startedAt();
         if (now.plus(JITTER).isBefore(created)) {
-            return Optional.of(
-                    "the last full backup, " + chain.first().id() + ", is dated in the future, so its age is unknown");
+            return Optional.of("the last full backup, " + regular + ", is dated in the future, so its age is unknown");
         }
         if (ClockFaults.hasRecovered(chain)) {
             return Optional.of(
@@ -66,8 +66,8 @@ public record BackupChainLimit(Duration fullEvery, Optional<LocalTime> fullAt, Z
         }
         if (fullAt.isPresent()) {
             return created.isBefore(lastOccurrence(fullAt.get(), zone, now).minus(JITTER))
-                    ? Optional.of("a full backup is due each day at " + fullAt.get() + ", and the last one was "
-                            + chain.first().id())
+                    ? Optional.of(
+                            "a full backup is due each day at " + fullAt.get() + ", and the last one was " + regular)
                     : Optional.empty();
         }
         Duration tenth = fullEvery.dividedBy(10);
@@ -75,6 +75,6 @@ public record BackupChainLimit(Duration fullEvery, Optional<LocalTime> fullAt, Z
         return now.isBefore(due)
                 ? Optional.empty()
                 : Optional.of("a full backup is due every " + HumanDuration.format(fullEvery)
-                        + ", and the last one was " + chain.first().id());
+                        + ", and the last one was " + regular);
     }
 }

@@ -13,6 +13,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Computes from a catalog's entries which points in time can be restored, and from which archives.
@@ -154,8 +155,19 @@ public final class BackupChainResolver {
                         < next.first().snapshot().index())
                 .toList();
         return earlier.stream().allMatch(chain -> chain.leavesGapBefore(next))
-                ? earlier.stream().findFirst()
+                ? earlier.stream().reduce((older, newer) -> newer)
                 : Optional.empty();
+    }
+
+    /** Returns the chain's archives after those of the earlier chains since the same regular full backup, parents first. */
+    public List<CatalogEntry> sinceRegularFullBackup(BackupChain chain) {
+        Stream<BackupChain> earlier = longestVerified().stream()
+                .filter(other -> other.regularFullBackup().equals(chain.regularFullBackup())
+                        && other.first().last().index() < chain.first().last().index()
+                        && other.end().sharesLogWith(chain.first()));
+        return Stream.concat(earlier, Stream.of(chain))
+                .flatMap(each -> each.archives().stream())
+                .toList();
     }
 
     /** Returns the faults that keep chains from being restored by time. */
@@ -191,7 +203,7 @@ public final class BackupChainResolver {
     }
 
     private List<BackupChain> newestHistory() {
-        return newestHistoryFirst(new ArrayList<>(intactChains.values())).stream()
+        return newestHistoryFirst(candidatesFor(RestoreTarget.LATEST)).stream()
                 .findFirst()
                 .orElse(List.of());
     }
@@ -203,7 +215,15 @@ public final class BackupChainResolver {
      * @throws PointNotCoveredException if no history covers the target
      */
     public ChainSelection choose(RestoreTarget target, String location) {
-        return choose(new ArrayList<>(intactChains.values()), target, location);
+        return choose(candidatesFor(target), target, location);
+    }
+
+    /** Omits final backups unless the target is a time or an index, so that repeating a restore never undoes it. */
+    private List<BackupChain> candidatesFor(RestoreTarget target) {
+        return intactChains.values().stream()
+                .filter(chain ->
+                        !(target instanceof RestoreTarget.Latest && chain.end().undoesRestore()))
+                .toList();
     }
 
     /**

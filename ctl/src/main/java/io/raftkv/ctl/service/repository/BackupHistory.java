@@ -35,9 +35,9 @@ public record BackupHistory(List<BackupBranch> branches) {
                 .toList();
     }
 
-    /** Returns the newest of the entries that belong to this history. */
+    /** Returns the newest of the entries that belong to this history, except final backups. */
     public Optional<CatalogEntry> newest(List<CatalogEntry> entries) {
-        return filter(entries).stream().findFirst();
+        return filter(entries).stream().filter(entry -> !entry.undoesRestore()).findFirst();
     }
 
     /** Omits the retired sides of forks within an epoch, whose indexes and times overlap those of the current side. */

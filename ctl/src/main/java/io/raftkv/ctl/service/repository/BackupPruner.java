@@ -46,8 +46,13 @@ public final class BackupPruner {
     public List<RetentionDecision> decide(
             BackupRetentionPolicy policy, Set<String> clusters, Optional<HistoryPoint> live) throws IOException {
         return decide(
-                (entries, present, pinned) ->
-                        RetentionEvaluator.evaluate(entries, present, histories(entries, live), policy, pinned),
+                (entries, present, pinned) -> {
+                    entries.forEach(entry -> entry.keptUntil()
+                            .filter(clock.instant()::isBefore)
+                            .ifPresent(until ->
+                                    pinned.put(entry.id(), "the final backup before a restore, kept until " + until)));
+                    return RetentionEvaluator.evaluate(entries, present, histories(entries, live), policy, pinned);
+                },
                 clusters);
     }
 
@@ -62,7 +67,7 @@ public final class BackupPruner {
                 (entries, present, pinned) -> {
                     entries.stream()
                             .filter(entry -> entry.backupId().startedAt().isBefore(since))
-                            .forEach(entry -> pinned.put(entry.id(), "older than the current chain"));
+                            .forEach(entry -> pinned.put(entry.id(), "older than the recent chains"));
                     return RetentionEvaluator.evaluateMerges(
                             entries, present, histories(entries, Optional.empty()), gracePeriod, pinned);
                 },
@@ -79,7 +84,7 @@ public final class BackupPruner {
     }
 
     private List<BackupHistory> histories(List<CatalogEntry> entries, Optional<HistoryPoint> live) throws IOException {
-        return RetentionEvaluator.histories(BranchTree.of(entries, new SuccessionFile(repository).read()), live);
+        return RetentionEvaluator.histories(new SuccessionFile(repository).treeOf(entries), live);
     }
 
     private interface Rules {

@@ -5,6 +5,7 @@ import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.backup.RestoreTarget;
 import io.raftkv.ctl.base.output.CtlException;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -44,7 +45,9 @@ public record BackupSelector(
                         .max(CatalogEntry.BY_CREATION_TIME)
                         .map(CatalogEntry::clusterId))
                 .orElseThrow(() -> new CtlException(ExitCode.NOT_FOUND, location + " has no backups"));
-        return history(cluster, RestoreTarget.LATEST).tip().orElseThrow();
+        BackupHistory history = history(cluster, RestoreTarget.LATEST);
+        CatalogEntry tip = history.tip().orElseThrow();
+        return tip.undoesRestore() ? history.newest(available).orElse(tip) : tip;
     }
 
     /** Returns the chains of the cluster's current {@link #history}. */
@@ -115,7 +118,8 @@ public record BackupSelector(
                         tree.candidates(clusterId).stream(), running.map(tree::historyAt).stream())
                 .flatMap(history -> covering(history, target).stream())
                 .distinct()
-                .map(CatalogEntry::describe)
+                .sorted(Comparator.comparing(this::isRolledBack))
+                .map(entry -> entry.describe() + (isRolledBack(entry) ? " from a restore that was rolled back" : ""))
                 .toList();
         String doubt = running.isEmpty()
                 ? "no running cluster shows which branch is current"
@@ -130,6 +134,11 @@ public record BackupSelector(
                                 : "; the candidates are " + String.join(" and ", candidates)),
                 "repeat the command with a backup ID; to compare the branches: raftkvctl backup branch list --repo "
                         + location);
+    }
+
+    private boolean isRolledBack(CatalogEntry entry) {
+        return tree.containing(entry).stream()
+                .anyMatch(branch -> tree.rollbackOf(branch).isPresent());
     }
 
     private Optional<CatalogEntry> covering(BackupHistory history, RestoreTarget target) {

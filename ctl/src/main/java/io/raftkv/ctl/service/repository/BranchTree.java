@@ -19,19 +19,25 @@ import java.util.stream.Stream;
 public final class BranchTree {
     private final List<BackupBranch> branches;
     private final List<Succession> successions;
+    private final List<Rollback> rollbacks;
 
-    private BranchTree(List<BackupBranch> branches, List<Succession> successions) {
+    private BranchTree(List<BackupBranch> branches, List<Succession> successions, List<Rollback> rollbacks) {
         this.branches = branches;
         this.successions = successions;
+        this.rollbacks = rollbacks;
     }
 
     /** @param entries all catalog entries, because a backup without an archive is still evidence of a fork */
     public static BranchTree of(List<CatalogEntry> entries, List<Succession> successions) {
-        return new BranchTree(BackupBranch.split(entries), successions);
+        return of(entries, successions, List.of());
+    }
+
+    static BranchTree of(List<CatalogEntry> entries, List<Succession> successions, List<Rollback> rollbacks) {
+        return new BranchTree(BackupBranch.split(entries), successions, rollbacks);
     }
 
     public static BranchTree read(Repository repository) throws IOException {
-        return of(repository.catalog().entries(), new SuccessionFile(repository).read());
+        return new SuccessionFile(repository).treeOf(repository.catalog().entries());
     }
 
     /** Returns the branches of all clusters, highest epoch first. */
@@ -47,6 +53,26 @@ public final class BranchTree {
 
     List<Succession> successions() {
         return successions;
+    }
+
+    List<Rollback> rollbacks() {
+        return rollbacks;
+    }
+
+    public Optional<Rollback> rollbackOf(BackupBranch branch) {
+        return rollbacks.stream().filter(rollback -> rollback.ended(branch)).findFirst();
+    }
+
+    /** Returns this tree with the record, unless the repository has no backups of that cluster. */
+    public BranchTree afterRollback(Rollback rollback) {
+        return branches(rollback.clusterId()).isEmpty()
+                ? this
+                : new BranchTree(
+                        branches,
+                        successions,
+                        Stream.concat(rollbacks.stream(), Stream.of(rollback))
+                                .distinct()
+                                .toList());
     }
 
     /** Returns the backups that belong to no other branch. */
@@ -166,7 +192,7 @@ public final class BranchTree {
         List<Succession> consistent = successions.stream()
                 .filter(succession -> !succession.retires(successor))
                 .toList();
-        BranchTree tree = new BranchTree(branches, consistent);
+        BranchTree tree = new BranchTree(branches, consistent, rollbacks);
         return tree.with(
                 tree.historyAt(branch.tip().end()).branches(),
                 Successor.at(successor.tip().end()));
@@ -193,7 +219,7 @@ public final class BranchTree {
     private BranchTree with(List<BackupBranch> replaced, Successor successor) {
         Stream<Succession> added = replaced.stream().map(branch -> Succession.of(branch, successor));
         return new BranchTree(
-                branches, Stream.concat(successions.stream(), added).distinct().toList());
+                branches, Stream.concat(successions.stream(), added).distinct().toList(), rollbacks);
     }
 
     private boolean hasReplaced(HistoryPoint point, BackupBranch branch) {

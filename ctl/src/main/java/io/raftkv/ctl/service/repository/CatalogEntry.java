@@ -10,6 +10,8 @@ import io.raftkv.command.Lineage;
 import io.raftkv.command.LogPosition;
 import io.raftkv.snapshot.SnapshotManifest;
 import io.raftkv.util.Check;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -37,11 +39,14 @@ import java.util.UUID;
  * @param drill the last test restore, or {@code null} if there was none
  * @param deletingSinceMillis the time at which deletion began, after which the entry no longer counts as a backup;
  *     otherwise {@code null}
- * @param mergeLevel the {@link MergePolicy} level of an incremental archive from continuous backup; otherwise
+ * @param mergeLevel the {@link MergePolicy} level of an incremental or extra full backup from continuous backup; otherwise
  *     {@code null}
  * @param fullReason why the previous chain could not be continued up to this full backup; otherwise {@code null}
  * @param lineage the log's lineage at {@code last}; {@code null} if an older version wrote the archive or the entry
  * @param times the archive's clock readings; {@code null} if an older version wrote the entry
+ * @param extraAfter for an {@linkplain ExtraFullBackupPolicy extra full backup}, the ID of the last regular full backup;
+ *     otherwise {@code null}
+ * @param finalBefore for the final backup of the data that a restore replaced, that operation's ID; otherwise {@code null}
  */
 public record CatalogEntry(
         String id,
@@ -68,7 +73,12 @@ public record CatalogEntry(
         Integer mergeLevel,
         String fullReason,
         Lineage lineage,
-        ArchiveTimes times) {
+        ArchiveTimes times,
+        String extraAfter,
+        String finalBefore) {
+    /** Pruning keeps a final backup for this long, regardless of the retention rules. */
+    public static final Duration FINAL_BACKUP_RETENTION = Duration.ofDays(7);
+
     public CatalogEntry {
         Check.argument(BackupId.isId(id), "'%s' is not a backup ID", id);
         Check.argument(
@@ -79,6 +89,7 @@ public record CatalogEntry(
         Check.argument(sizeBytes >= 0, "negative size: %s", sizeBytes);
         Check.argument(sha256.matches("[0-9a-f]{64}"), "not a SHA-256: %s", sha256);
         Check.argument(parent == null || BackupId.isId(parent), "'%s' is not a backup ID", parent);
+        Check.argument(extraAfter == null || BackupId.isId(extraAfter), "'%s' is not a backup ID", extraAfter);
         Check.argument(snapshot != null && last != null, "the log position is missing");
     }
 
@@ -132,7 +143,9 @@ public record CatalogEntry(
                 null,
                 null,
                 read.manifest().map(BackupManifest::lineage).orElse(null),
-                read.times().existingAt(verifiedMillis));
+                read.times().existingAt(verifiedMillis),
+                null,
+                null);
     }
 
     public BackupId backupId() {
@@ -246,6 +259,39 @@ public record CatalogEntry(
         return with(verification, drill, deletingSinceMillis, mergeLevel, reason);
     }
 
+    /** Marks an extra full backup. The merge level keeps every version from counting it toward {@code --keep-last}. */
+    public CatalogEntry asExtraAfter(BackupId regular) {
+        return with(
+                verification, drill, deletingSinceMillis, MergePolicy.FINAL_LEVEL, fullReason, regular.value(), null);
+    }
+
+    public CatalogEntry asFinalBefore(String operation) {
+        return with(verification, drill, deletingSinceMillis, mergeLevel, fullReason, null, operation);
+    }
+
+    /** Copies the fields that state why the original was created, which its archive does not record. */
+    public CatalogEntry withPurposeOf(CatalogEntry original) {
+        return with(
+                verification,
+                drill,
+                deletingSinceMillis,
+                original.mergeLevel,
+                original.fullReason,
+                original.extraAfter,
+                original.finalBefore);
+    }
+
+    /** Returns whether this is a final backup. It holds data that an operator chose to replace, so it is never "latest". */
+    public boolean undoesRestore() {
+        return finalBefore != null;
+    }
+
+    /** Returns the time until which pruning keeps a final backup, or empty for any other backup. */
+    public Optional<Instant> keptUntil() {
+        return Optional.ofNullable(finalBefore)
+                .map(operation -> Instant.ofEpochMilli(createdMillis).plus(FINAL_BACKUP_RETENTION));
+    }
+
     /** Returns whether both backups are from the same log, so that their indexes are comparable. */
     boolean sharesLogWith(CatalogEntry other) {
         return end().sharesLogWith(other.end());
@@ -253,6 +299,17 @@ public record CatalogEntry(
 
     private CatalogEntry with(
             BackupCheckResult verified, BackupCheckResult drilled, Long deleting, Integer level, String reason) {
+        return with(verified, drilled, deleting, level, reason, extraAfter, finalBefore);
+    }
+
+    private CatalogEntry with(
+            BackupCheckResult verified,
+            BackupCheckResult drilled,
+            Long deleting,
+            Integer level,
+            String reason,
+            String regularFullBackup,
+            String restore) {
         return new CatalogEntry(
                 id,
                 archive,
@@ -278,6 +335,8 @@ public record CatalogEntry(
                 level,
                 reason,
                 lineage,
-                times);
+                times,
+                regularFullBackup,
+                restore);
     }
 }

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
  * again, so their entries and descendants are kept until that is resolved.
  *
  * <p>Archives from continuous backup are kept back to the start of the oldest period of the last, hourly or daily rule.
+ * Extra full backups never shorten that period, and final backups count toward no rule.
  */
 final class RetentionEvaluator {
     private RetentionEvaluator() {}
@@ -57,7 +58,9 @@ final class RetentionEvaluator {
         entries.forEach(entry -> reasons.put(entry.id(), new ArrayList<>()));
         BackupChainResolver chains = BackupChainResolver.of(present);
         Set<String> superseded = superseded(present, histories, MergePolicy.GRACE_PERIOD);
-        histories.forEach(history -> evaluateHistory(history.filter(present), chains, superseded, policy, reasons));
+        List<CatalogEntry> counted =
+                present.stream().filter(entry -> !entry.undoesRestore()).toList();
+        histories.forEach(history -> evaluateHistory(history.filter(counted), chains, superseded, policy, reasons));
         keepForks(histories, reasons);
         pinned.forEach(
                 (id, reason) -> reasons.getOrDefault(id, new ArrayList<>()).add(reason));
@@ -197,6 +200,23 @@ final class RetentionEvaluator {
         candidates.subList(0, windowStart + 1).stream()
                 .filter(entry -> entry.mergeLevel() != null)
                 .forEach(entry -> reasons.get(entry.id()).add("in the recovery window"));
+        keepChainsBeforeExtraFullBackups(candidates, chains, reasons);
+    }
+
+    /** Keeps the backups that would be the ancestors of a kept backup if there were no extra full backups. */
+    private static void keepChainsBeforeExtraFullBackups(
+            List<CatalogEntry> newestFirst, BackupChainResolver chains, Map<String, List<String>> reasons) {
+        Map<BackupId, String> keptExtras = new HashMap<>();
+        for (CatalogEntry entry : newestFirst) {
+            BackupChain chain = chains.chain(entry.id()).orElseThrow();
+            List<String> own = reasons.get(entry.id());
+            String extra = keptExtras.get(chain.regularFullBackup());
+            if (own.isEmpty() && extra != null) {
+                own.add("in the recovery window of " + extra);
+            } else if (!own.isEmpty() && chain.first().extraAfter() != null) {
+                keptExtras.put(chain.regularFullBackup(), entry.id());
+            }
+        }
     }
 
     /** Checks the whole chain, because a restore needs every archive in it. */

@@ -23,6 +23,7 @@ import io.raftkv.ctl.service.repository.CatalogConsistencyCheck;
 import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.CrashingStorage;
 import io.raftkv.ctl.service.repository.DirectoryStorage;
+import io.raftkv.ctl.service.repository.ExtraFullBackupPolicy;
 import io.raftkv.ctl.service.repository.ForwardingStorage;
 import io.raftkv.ctl.service.repository.MergePolicy;
 import io.raftkv.ctl.service.repository.RecoveryRange;
@@ -72,6 +73,7 @@ final class BackupFollowerTest {
     private final List<String> failures = new ArrayList<>();
     private Instant now = Instant.parse("2026-03-01T12:00:00Z");
     private Optional<BackupRetentionPolicy> retention = Optional.empty();
+    private Optional<ExtraFullBackupPolicy> extraFullBackups = Optional.empty();
     private FakeFollowedCluster cluster;
     private Path directory;
     private BackupFollower follower;
@@ -210,6 +212,78 @@ final class BackupFollowerTest {
 
         assertThat(Duration.between(entries().get(0).backupId().startedAt(), now))
                 .isBetween(Duration.ofDays(2), Duration.ofDays(4));
+    }
+
+    @Test
+    void shouldBoundTheReplayWithoutShorteningWhatIsKeptOrCopied() throws IOException {
+        extraFullBackups = Optional.of(new ExtraFullBackupPolicy(20));
+        retention = Optional.of(new BackupRetentionPolicy(1, 0, 0, 0, 0));
+        restart(DirectoryStorage.of(directory));
+
+        followWithMerges(50);
+        pruneAfterGracePeriod();
+
+        assertThat(BackupChainResolver.of(entries()).longestVerified())
+                .hasSizeGreaterThan(2)
+                .allMatch(chain -> chain.logEntries() < 50);
+        assertWholeWindow();
+        Repository copy =
+                Repository.init(DirectoryStorage.of(home.resolve("copy")), Optional.empty(), Optional.empty(), now);
+        CtlRun.with(home).run("backup", "copy", "--repo", directory.toString(), "--to", copy.location());
+        assertThat(CtlRun.with(home)
+                        .run("backup", "prune", "--keep-weekly", "1", "--yes", "--repo", copy.location())
+                        .code())
+                .isEqualTo(ExitCode.OK);
+        directory = copy.directory().orElseThrow();
+        assertWholeWindow();
+    }
+
+    @Test
+    void shouldNotPostponeTheDailyFullBackupAfterAnExtraOne() throws IOException {
+        extraFullBackups = Optional.of(new ExtraFullBackupPolicy(20));
+        restart(DirectoryStorage.of(directory));
+        now = now.plus(Duration.ofHours(23));
+        followWithMerges(25);
+        assertThat(newestChain().first().extraAfter())
+                .isEqualTo(entries().get(0).id());
+
+        now = now.plus(Duration.ofHours(1));
+        followWithMerges(3);
+
+        assertThat(newestChain().first().extraAfter()).isNull();
+    }
+
+    /** A chain of 30 intervals corresponds to 1,300 writes per second. The manual states this ratio. */
+    @Test
+    void shouldSendFewMoreS3RequestsAndLeaveNoMergedArchivesWithExtraFullBackups() throws IOException {
+        List<Integer> requests = new ArrayList<>();
+        for (long slowEntries : List.of(Long.MAX_VALUE, 60L)) {
+            extraFullBackups = Optional.of(new ExtraFullBackupPolicy(slowEntries));
+            try (FakeS3 s3 = new FakeS3()) {
+                Repository repository = followInto(s3, Optional.empty());
+                followWithMerges(5 * UNTIL_MERGE);
+                requests.add(s3.takeRequests().size());
+                assertThat(repository.availableEntries()).hasSizeLessThan(80);
+            }
+        }
+        System.out.println("S3 requests without and with extra full backups: " + requests);
+        assertThat((double) requests.get(1) / requests.get(0)).isStrictlyBetween(1.0, 1.3);
+    }
+
+    @Test
+    void shouldContinueTheLongerChainIfTheLogAfterAMergeIsGone() throws IOException {
+        writeAndStep(UNTIL_MERGE);
+        long mergedUpTo = cluster.applied;
+        writeAndStep(2);
+        long uploadedUpTo = cluster.applied;
+        cluster.applied = mergedUpTo;
+        jobs.remove().run();
+        cluster.applied = uploadedUpTo;
+        cluster.firstRetained = uploadedUpTo;
+
+        writeAndStep(1);
+
+        assertWholeWindow();
     }
 
     @Test
@@ -415,6 +489,7 @@ final class BackupFollowerTest {
     private void followWithMerges(int steps) throws IOException {
         for (int step = 0; step < steps; step++) {
             writeAndStep(1);
+            cluster.writeBookkeeping(); // the fixture gives a snapshot and a log different hashes at the same index
             Optional.ofNullable(jobs.poll()).ifPresent(Runnable::run);
         }
     }
@@ -474,7 +549,8 @@ final class BackupFollowerTest {
                 cluster,
                 new FollowedRepository(
                         () -> storage, location, Optional::empty, clock(), BackupProgressListener.NONE, warning -> {}),
-                new FollowSettings(INTERVAL, new BackupChainLimit(Duration.ofDays(1)), retention, Set.of()),
+                new FollowSettings(
+                        INTERVAL, new BackupChainLimit(Duration.ofDays(1)), extraFullBackups, retention, Set.of()),
                 jobs::add,
                 new FollowListener() {
                     @Override

@@ -8,6 +8,7 @@ import io.raftkv.backup.BackupContent;
 import io.raftkv.backup.BackupSource;
 import io.raftkv.backup.BackupStart;
 import io.raftkv.backup.PreparedBackup;
+import io.raftkv.command.Lineage;
 import io.raftkv.ctl.service.backup.BackupFetcher;
 import io.raftkv.ctl.service.backup.ContinuationRefusedException;
 import io.raftkv.ctl.testing.DataDirectoryFixture;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -29,6 +31,7 @@ final class FakeFollowedCluster implements FollowedCluster, BackupFetcher {
     long applied = FIRST_INDEX;
     long firstRetained;
     Long followsStampMillis;
+    Lineage lineage;
     boolean refusesTemporarily;
     BackupPosition position;
     final List<UUID> released = new ArrayList<>();
@@ -66,6 +69,11 @@ final class FakeFollowedCluster implements FollowedCluster, BackupFetcher {
                 null);
     }
 
+    @Override
+    public OptionalLong snapshotBytes() {
+        return OptionalLong.empty();
+    }
+
     /** Keeps no more of the log than the position requires. */
     @Override
     public void record(BackupPosition recorded) {
@@ -85,7 +93,11 @@ final class FakeFollowedCluster implements FollowedCluster, BackupFetcher {
 
     @Override
     public BackupContent prepare() throws IOException {
-        return PreparedBackup.of(new LocalDisk(), DataDirectoryFixture.source(data, applied, applied), Instant.now());
+        BackupSource plain = DataDirectoryFixture.source(data, applied, applied);
+        return PreparedBackup.of(
+                new LocalDisk(),
+                new BackupSource(plain.start(), data, plain.end(), "test", lineage, null, null),
+                Instant.now());
     }
 
     @Override
@@ -97,7 +109,7 @@ final class FakeFollowedCluster implements FollowedCluster, BackupFetcher {
                 DataDirectoryFixture.source(data, applied, applied).end();
         return PreparedBackup.of(
                 new LocalDisk(),
-                new BackupSource(parent, data, end, "test", null, followsStampMillis, null),
+                new BackupSource(parent, data, end, "test", lineage, followsStampMillis, null),
                 Instant.now());
     }
 }

@@ -11,6 +11,7 @@ import io.raftkv.ctl.service.repository.BackupChain;
 import io.raftkv.ctl.service.repository.BackupRetentionPolicy;
 import io.raftkv.ctl.service.repository.BackupSelector;
 import io.raftkv.ctl.service.repository.CatalogEntry;
+import io.raftkv.ctl.service.repository.CheaperBase;
 import io.raftkv.ctl.service.repository.Successor;
 import java.io.IOException;
 import java.time.Duration;
@@ -36,6 +37,8 @@ final class ForkedHistoryPropertyTest {
         WRITE,
         BACKUP,
         FULL_BACKUP,
+        EXTRA_FULL_BACKUP,
+        MANUAL_BACKUP,
         MERGE,
         RESTART,
         COPY_VOLUME,
@@ -51,12 +54,14 @@ final class ForkedHistoryPropertyTest {
 
     private int timesRestored;
     private int timesRefused;
+    private int timesRebased;
 
     @Test
     void shouldRestoreTheModelsStateOrRefuseAndNeverPruneTheNewestBackup() {
         Campaign.of("forked histories", 2_000, 100_000).forEachSeed(seed -> new Scenario(new Random(seed)).run());
 
         assertThat(timesRestored).as("restores to a random time").isGreaterThan(timesRefused / 10);
+        assertThat(timesRebased).as("restores from a cheaper full backup").isGreaterThan(timesRestored / 20);
     }
 
     private final class Scenario {
@@ -101,6 +106,8 @@ final class ForkedHistoryPropertyTest {
                 case WRITE -> IntStream.rangeClosed(0, random.nextInt(4)).forEach(write -> production.append(0));
                 case BACKUP -> production.backUp(random.nextBoolean());
                 case FULL_BACKUP, MERGE -> production.runJob(event == Event.MERGE);
+                case EXTRA_FULL_BACKUP -> production.createExtraFullBackup();
+                case MANUAL_BACKUP -> production.createManualBackup();
                 case RESTART, CLOCK_JUMP -> {
                     production.skewMillis =
                             event == Event.RESTART ? 0 : random.nextBoolean() ? JUMP_MILLIS : -JUMP_MILLIS;
@@ -152,8 +159,8 @@ final class ForkedHistoryPropertyTest {
             List<CatalogEntry> entries = repository.catalog.entries();
             CatalogEntry named = entries.get(random.nextInt(entries.size()));
             RestoreTarget target = new RestoreTarget.AtIndex(named.last().index());
-            ModelEntry restored = repository.restore(
-                    repository.catalog.selector(Optional.empty()).chooseWith(named, target), target);
+            ModelEntry restored =
+                    restore(repository.catalog.selector(Optional.empty()).chooseWith(named, target), target);
             assertThat(restored).as("%s after %s", named.id(), events).isSameAs(repository.endOf(named));
             return restored;
         }
@@ -173,6 +180,14 @@ final class ForkedHistoryPropertyTest {
                         .as("the newest backup after %s", events)
                         .isEqualTo(newest);
             }
+            if (!hasForked()) {
+                List<CatalogEntry> kept = repository.catalog.entries();
+                assertThat(kept)
+                        .filteredOn(entry -> entry.extraAfter() != null)
+                        .as("the extra full backups, with their regular ones, after %s", events)
+                        .allMatch(extra ->
+                                kept.stream().anyMatch(entry -> entry.id().equals(extra.extraAfter())));
+            }
             if (!hasForked() && policy.last() == 1) {
                 assertThat(repository.catalog.tree().branches())
                         .as("branches after %s", events)
@@ -187,7 +202,7 @@ final class ForkedHistoryPropertyTest {
                         selector.chains(ModelEntry.CLUSTER).newestUsable().orElseThrow();
                 assertThat(newestBackedUp())
                         .as("latest after %s, live %s", events, live.isPresent())
-                        .containsSame(repository.restore(latest, RestoreTarget.LATEST));
+                        .containsSame(restore(latest, RestoreTarget.LATEST));
             } catch (CtlException refusal) {
                 assertThat(refusal).hasMessageContaining("has forked");
                 assertThat(live.isPresent() ? revertIsHidden || looksReverted() : hasForked())
@@ -198,8 +213,8 @@ final class ForkedHistoryPropertyTest {
             long millis = random.nextLong(start.toEpochMilli(), repository.now().toEpochMilli());
             RestoreTarget target = new RestoreTarget.AtTime(Instant.ofEpochMilli(millis));
             try {
-                ModelEntry restored = repository.restore(
-                        selector.choose(ModelEntry.CLUSTER, target).chain(), target);
+                ModelEntry restored =
+                        restore(selector.choose(ModelEntry.CLUSTER, target).chain(), target);
                 assertThat(production
                                 .volume
                                 .past()
@@ -212,6 +227,18 @@ final class ForkedHistoryPropertyTest {
                 assertThat(refusal.exitCode()).isEqualTo(ExitCode.NOT_COVERED);
                 timesRefused++;
             }
+        }
+
+        /** Restores the chain, and checks that a cheaper full backup, from any branch, gives the same state. */
+        private ModelEntry restore(BackupChain chain, RestoreTarget target) {
+            ModelEntry state = repository.restore(chain, target);
+            CheaperBase.find(chain, target, repository.catalog.entries()).ifPresent(base -> {
+                assertThat(repository.restore(new BackupChain(base.archives()), target))
+                        .as("%s from %s after %s", target, base.full().id(), events)
+                        .isSameAs(state);
+                timesRebased++;
+            });
+            return state;
         }
 
         private Optional<ModelEntry> newestBackedUp() {

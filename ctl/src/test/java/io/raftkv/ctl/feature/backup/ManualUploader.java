@@ -68,7 +68,8 @@ final class ManualUploader {
 
     void prune(Optional<BackupRetentionPolicy> retention) throws IOException {
         repository.prune(
-                new FollowSettings(INTERVAL, new BackupChainLimit(Duration.ofDays(1)), retention, Set.of()),
+                new FollowSettings(
+                        INTERVAL, new BackupChainLimit(Duration.ofDays(1)), Optional.empty(), retention, Set.of()),
                 chain.end().end());
     }
 

@@ -5,6 +5,7 @@ import io.raftkv.api.cluster.BackupPositionStatus;
 import io.raftkv.api.cluster.BackupPositionsResponse;
 import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.ctl.service.repository.BackupChain;
+import io.raftkv.ctl.service.repository.BackupId;
 import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.MergePolicy;
 import io.raftkv.ctl.service.repository.ParentBackupSelection;
@@ -87,6 +88,20 @@ final class ModelCluster implements ChainTarget {
                 merge
                         ? new BackupChain(List.of(full, repository.store(volume.head(), full, 1, skewMillis)))
                         : start("", Optional.empty()));
+    }
+
+    void createExtraFullBackup() throws IOException {
+        backUp(false);
+        append(0);
+        BackupId regular = follower.chain().orElseThrow().regularFullBackup();
+        follower.switchTo(new BackupChain(List.of(
+                repository.store(volume.head(), null, null, skewMillis, entry -> entry.asExtraAfter(regular)))));
+    }
+
+    /** Creates a full backup that continuous backup does not switch to. */
+    void createManualBackup() {
+        append(0);
+        start("", Optional.empty());
     }
 
     @Override

@@ -14,11 +14,13 @@ import io.raftkv.ctl.service.repository.InMemoryCatalog;
 import io.raftkv.ctl.service.repository.VerificationLevel;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 
 /** The backups of simulated clusters, and the true time, which is also the backup machine's time. */
 final class ModelRepository {
@@ -43,6 +45,15 @@ final class ModelRepository {
 
     /** The parent and the merge level may be {@code null}. */
     CatalogEntry store(ModelEntry end, CatalogEntry parent, Integer mergeLevel, long skewMillis) {
+        return store(end, parent, mergeLevel, skewMillis, UnaryOperator.identity());
+    }
+
+    CatalogEntry store(
+            ModelEntry end,
+            CatalogEntry parent,
+            Integer mergeLevel,
+            long skewMillis,
+            UnaryOperator<CatalogEntry> purpose) {
         long millis = tick();
         String id = "b-" + now.toString().replace("-", "").replace(":", "");
         HistoryPoint point = end.point;
@@ -72,17 +83,23 @@ final class ModelRepository {
                 mergeLevel,
                 null,
                 point.lineage(),
-                times(entriesAfter(follows, end), millis + skewMillis).existingAt(millis));
+                times(entriesAfter(follows, end), millis + skewMillis).existingAt(millis),
+                null,
+                null);
         endsById.put(id, end);
-        catalog.add(entry);
-        return entry;
+        CatalogEntry stored = purpose.apply(entry);
+        catalog.add(stored);
+        return stored;
     }
 
     /** Replays a chain up to the target, and fails if its archives are from different logs. */
     ModelEntry restore(BackupChain chain, RestoreTarget target) {
         ModelEntry state = endOf(chain.first());
         for (CatalogEntry archive : chain.archives()) {
-            for (ModelEntry entry : entriesAfter(archive.snapshot(), endOf(archive))) {
+            // Only the first incremental backup after a cheaper base overlaps its predecessor.
+            LogPosition after =
+                    Collections.max(List.of(archive.snapshot(), chain.first().last()));
+            for (ModelEntry entry : entriesAfter(after, endOf(archive))) {
                 assertThat(entry.previous)
                         .as("the entry that %s continues", archive.id())
                         .isSameAs(state);

@@ -66,6 +66,8 @@ final class KeyHistoryPlanTest {
                         null,
                         null,
                         null,
+                        null,
+                        null,
                         null));
         return id;
     }

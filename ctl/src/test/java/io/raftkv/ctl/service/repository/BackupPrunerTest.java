@@ -16,6 +16,8 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class BackupPrunerTest {
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
@@ -91,6 +93,19 @@ final class BackupPrunerTest {
         assertThat(repository.lastDrills().of(Optional.of("one")).good().backup())
                 .isEqualTo(drilled);
         assertThat(new CatalogConsistencyCheck(repository).run()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"6, true", "8, false"})
+    void shouldKeepAFinalBackupForAWeekWithoutCountingIt(int ageDays, boolean kept) throws IOException {
+        String regular = add(0, null);
+        String last = add(
+                (int) Duration.between(START, Instant.now()).minusDays(ageDays).toHours(), null);
+        repository.put(repository.require(last).asFinalBefore("aaaa"));
+
+        prune(new BackupRetentionPolicy(1, 0, 1, 0, 0));
+
+        assertThat(remaining()).isEqualTo(kept ? List.of(regular, last) : List.of(regular));
     }
 
     @Test

@@ -39,6 +39,8 @@ final class CatalogEntryFixtures {
                 null,
                 null,
                 null,
+                null,
+                null,
                 null);
     }
 
@@ -55,5 +57,38 @@ final class CatalogEntryFixtures {
                 "one",
                 parent,
                 BackupCheckResult.good(created.toEpochMilli(), VerificationLevel.CONTENTS));
+    }
+
+    /** Returns an archive of the entries after one index and up to another. */
+    static CatalogEntry sized(long after, long last, long bytes) {
+        BackupId id = BackupId.of(Instant.ofEpochSecond(last), 1);
+        return new CatalogEntry(
+                id.value(),
+                id.archive(false),
+                bytes,
+                "0".repeat(64),
+                null,
+                null,
+                "cluster",
+                1,
+                new LogPosition(1, after),
+                null,
+                new LogPosition(1, last),
+                last,
+                0,
+                "",
+                last,
+                bytes,
+                last,
+                "test",
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null);
     }
 }

@@ -150,7 +150,9 @@ final class ClockFaultsTest {
                 null,
                 null,
                 null,
-                recordsTimes ? new ArchiveTimes(stamp, stamp, 0, nodeMillis, nodeMillis) : null));
+                recordsTimes ? new ArchiveTimes(stamp, stamp, 0, nodeMillis, nodeMillis) : null,
+                null,
+                null));
         return id.value();
     }
 

@@ -101,6 +101,8 @@ final class GeneratedHistory {
                 null,
                 null,
                 null,
+                null,
+                null,
                 null);
     }
 }

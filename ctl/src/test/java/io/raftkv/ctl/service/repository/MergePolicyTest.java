@@ -2,8 +2,6 @@ package io.raftkv.ctl.service.repository;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.command.LogPosition;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -55,32 +53,7 @@ final class MergePolicyTest {
     }
 
     private static CatalogEntry entry(long after, long last, long bytesPerEntry, Integer level) {
-        BackupId id = BackupId.of(Instant.ofEpochSecond(last), 1);
-        return new CatalogEntry(
-                id.value(),
-                id.archive(false),
-                1,
-                "0".repeat(64),
-                null,
-                null,
-                "cluster",
-                1,
-                new LogPosition(1, after),
-                null,
-                new LogPosition(1, last),
-                last,
-                0,
-                "",
-                last,
-                (last - after) * bytesPerEntry,
-                last,
-                "test",
-                null,
-                null,
-                null,
-                level,
-                null,
-                null,
-                null);
+        CatalogEntry entry = CatalogEntryFixtures.sized(after, last, (last - after) * bytesPerEntry);
+        return level == null ? entry : entry.withMergeLevel(level);
     }
 }
