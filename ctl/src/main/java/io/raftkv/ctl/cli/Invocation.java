@@ -444,7 +444,7 @@ public final class Invocation implements Closeable {
     }
 
     /** Registers an action that releases a resource. Actions run in reverse order and must not fail. */
-    void onClose(Runnable action) {
+    public void onClose(Runnable action) {
         closeActions.push(action);
     }
 

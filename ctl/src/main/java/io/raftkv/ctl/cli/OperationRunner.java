@@ -233,6 +233,7 @@ public final class OperationRunner {
         if (hasEndedAs(OperationOutcome.ABORTED, open)) {
             publishEnd(open.operation());
             output.done("operation " + id + " was already aborted");
+            kind.afterRollback(open.operation());
             return open.operation();
         }
         Procedure procedure = check(open.operation(), () -> kind.rebuild(open.operation()));
@@ -251,6 +252,7 @@ public final class OperationRunner {
             }
             publisher.publish(open.operation());
         }
+        kind.afterRollback(open.operation());
         return open.operation();
     }
 

@@ -17,6 +17,11 @@ public interface OperationKind extends ProcedureKind {
      */
     CommandReport report(Operation done);
 
+    /** Does any repeatable work that must wait until the operation has succeeded, and returns the report with its result. */
+    default CommandReport conclude(Operation done) {
+        return report(done);
+    }
+
     /** Returns advice on how to continue, if the operation was only one phase of its command. */
     default Optional<String> continuation(Operation done) {
         return Optional.empty();
@@ -93,4 +98,7 @@ public interface OperationKind extends ProcedureKind {
     default List<String> rollbackLosses(Operation operation) {
         return List.of();
     }
+
+    /** Records the effects of a completed {@code op abort}. Reports its own failures, and can be called again. */
+    default void afterRollback(Operation aborted) {}
 }

@@ -75,7 +75,7 @@ final class OpResumeCommand extends SingleOperationCommand {
             return OperationFormatter.of(ListedOperation.ended(done));
         }
         OperationKind kind = invocation.kindOf(done);
-        CommandReport report = kind.report(done);
+        CommandReport report = kind.conclude(done);
         OperationFormatter.parentAdvice(done).or(() -> kind.continuation(done)).ifPresent(report::line);
         return report;
     }

@@ -7,6 +7,7 @@ import io.raftkv.ctl.base.host.HostConnector;
 import io.raftkv.ctl.base.host.RemoteFile;
 import io.raftkv.ctl.base.host.StartGuard;
 import java.io.IOException;
+import java.nio.file.Path;
 
 /**
  * The facts on a node's host that every restore, recovery or join changes.
@@ -19,9 +20,12 @@ import java.io.IOException;
 record HostState(long epoch, String instance, int bootstraps, String guard) {
     /** Reads the state from the host's files, whether or not an agent is running or installed. */
     static HostState read(HostConnector hosts, NodeEntry node) {
+        return read(hosts, node, node.dataDirectory());
+    }
+
+    static HostState read(HostConnector hosts, NodeEntry node, Path dataDirectory) {
         JsonNode identity = new RemoteFile(
-                        hosts.host(node),
-                        node.dataDirectory().resolve("raft/identity").toString())
+                        hosts.host(node), dataDirectory.resolve("raft/identity").toString())
                 .bytesIfExists()
                 .map(HostState::identity)
                 .orElseGet(Json.mapper()::missingNode);

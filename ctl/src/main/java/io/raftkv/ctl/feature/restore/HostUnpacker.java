@@ -15,7 +15,6 @@ import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.disk.LocalDisk;
 import java.io.FilterInputStream;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,8 +41,8 @@ record HostUnpacker(Host host, OfflineAgentRunner agent, Optional<RestorePoint> 
         Path copies = directory.resolveSibling(COPIES);
         List<Path> archives =
                 point.archives().stream().map(VerifiedBackup::archive).toList();
-        RestoreSpaceCheck.require(
-                host.node(), new HostFileView(host), directory.getParent(), sizeOf(archives) + point.sizeBytes());
+        RestoreCost cost = RestoreCost.of(point);
+        RestoreSpaceCheck.require(host.node(), new HostFileView(host), directory.getParent(), cost.bootstrapBytes());
         host.require(host.privileged("mkdir", "-m", "0700", "--", copies.toString()));
         List<String> command = new ArrayList<>(List.of(
                 "unpack",
@@ -55,7 +54,7 @@ record HostUnpacker(Host host, OfflineAgentRunner agent, Optional<RestorePoint> 
         parameters.newCluster().ifPresent(id -> command.addAll(List.of("--new-cluster-id", id.toString())));
         command.add("--");
         long[] doneBytes = {0};
-        long totalBytes = 2 * sizeOf(archives); // read once for hashing and once for sending
+        long totalBytes = 2 * cost.archiveBytes(); // read once for hashing and once for sending
         for (int i = 0; i < archives.size(); i++) {
             Path copy = copies.resolve((i + 1) + ".tar.gz");
             copy(archives.get(i), copy, count -> {
@@ -75,14 +74,6 @@ record HostUnpacker(Host host, OfflineAgentRunner agent, Optional<RestorePoint> 
     private RestorePoint read(RestoreParameters parameters, ProgressListener listener) throws IOException {
         return new RestorePointSearch(new LocalDisk(), key)
                 .find(parameters.archives(), parameters.target(), listener::bytes);
-    }
-
-    private static long sizeOf(List<Path> files) throws IOException {
-        long bytes = 0;
-        for (Path file : files) {
-            bytes += Files.size(file);
-        }
-        return bytes;
     }
 
     private void copy(Path archive, Path destination, IntConsumer progress) throws IOException {

@@ -21,8 +21,13 @@ final class OfflineRecoveryRunner {
 
     /** Creates an instance that runs commands on the node's host. */
     OfflineRecoveryRunner(Invocation invocation, NodeEntry entry) {
+        this(invocation, entry, entry.dataDirectory().toString());
+    }
+
+    /** Creates an instance for another directory on that host, such as data that was set aside. */
+    OfflineRecoveryRunner(Invocation invocation, NodeEntry entry, String directory) {
         this.node = entry.id();
-        this.directory = entry.dataDirectory().toString();
+        this.directory = directory;
         this.agent = invocation.hosts().offlineAgent(entry).asOwnerOf(directory);
     }
 
@@ -55,6 +60,17 @@ final class OfflineRecoveryRunner {
                     case UNHEALTHY -> survivor(report, SurvivorHealth.DEGRADED, firstFinding(check.json(), "WARNING"));
                     default -> survivor(report, SurvivorHealth.UNUSABLE, firstFinding(check.json(), "DAMAGE"));
                 });
+    }
+
+    /** Reads the member's log position without verifying its data. Only a fenced member is reported as unusable. */
+    Optional<Survivor> readPosition() {
+        return inspect()
+                .map(report -> report.hasNonNull("fenced") && !report.hasNonNull("superseded_by")
+                        ? survivor(
+                                report,
+                                SurvivorHealth.UNUSABLE,
+                                "it is " + report.path("fenced").asText())
+                        : survivor(report, SurvivorHealth.WHOLE, null));
     }
 
     /** Returns the member's epoch, or 0 if there is no member data. */

@@ -36,6 +36,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -112,6 +113,7 @@ record PreparedRestore(
                 selector.bootstrapConfig);
         OperationRunner operationRunner = new OperationRunner(invocation);
         String id = operationRunner.store().newId();
+        RestoreSpaceCheck.requireOnAll(invocation, parameters, id, subject.cost());
         RestoreOperation kind = new RestoreOperation(invocation);
         kind.unverifiableReason(parameters)
                 .ifPresent(reason -> invocation.warn(
@@ -121,8 +123,15 @@ record PreparedRestore(
                 : ReplacedCluster.of(invocation, nodes, status, subject);
         List<String> notes = new ArrayList<>(selection.notes());
         notes.addAll(replaced.notes());
+        notes.add(subject.cost().describe());
+        RevisionReuseWarning.of(
+                        subject.epoch(),
+                        ReplacedCluster.revisionOutside(subject.epoch(), invocation, status),
+                        Instant.now())
+                .ifPresent(notes::add);
         String source = subject.point().clusterId();
         if (nodes != null) {
+            notes.add(FinalBackup.describe(invocation, parameters, overwritten, id));
             notes.add(
                     selector.unsecured
                             ? TokenPreserver.UNSECURED
@@ -147,6 +156,9 @@ record PreparedRestore(
 
     static RestorePreview subject(Invocation invocation, RestoreSelection selection, boolean verify)
             throws IOException {
+        if (selection.verified().isPresent()) {
+            return RestorePreview.of(selection.verified().get());
+        }
         Optional<BackupKey> key = RestoreOperation.key(selection.keyFile());
         Optional<RestorePreview> fromCatalog = RestorePreview.fromCatalog(selection, key);
         if (fromCatalog.isPresent()) {
@@ -238,7 +250,7 @@ record PreparedRestore(
     CommandReport run() throws IOException {
         selection.fetch();
         Operation done = operations.execute(kind, procedure, id);
-        return kind.report(done);
+        return kind.conclude(done);
     }
 
     /**

@@ -227,6 +227,12 @@ public final class RebuildOperation implements OperationKind {
         provisioner.cleanUp(parameters.provisioning(), done.id());
     }
 
+    @Override
+    public void afterRollback(Operation aborted) {
+        new SuccessionRecorder(invocation, aborted)
+                .afterRollback(aborted.parameters(RebuildParameters.class).restore());
+    }
+
     /** Only warns on failure, because the recovery itself has succeeded. */
     private void recordFormerHosts(List<FormerHost> hosts, String operation) {
         for (FormerHost host : hosts) {

@@ -46,6 +46,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -283,8 +284,9 @@ final class RecoverClusterCommand extends CtlCommand {
         try {
             parameters =
                     parameters(invocation, target, selection, preview, destinations(invocation, target), provisioning);
+            RestoreSpaceCheck.requireOnAll(invocation, parameters.restore(), id, preview.cost());
             Procedure procedure = kind.procedure(
-                    parameters, id, preview.verified(), notes(invocation, target, selection, parameters));
+                    parameters, id, preview.verified(), notes(invocation, target, selection, preview, parameters));
             confirmed = new ConfirmationPrompt(invocation, change)
                     .showConsequences()
                     .confirm(Plan.of(procedure));
@@ -411,10 +413,17 @@ final class RecoverClusterCommand extends CtlCommand {
     }
 
     private static List<String> notes(
-            Invocation invocation, RebuildTarget target, RestoreSelection selection, RebuildParameters parameters) {
+            Invocation invocation,
+            RebuildTarget target,
+            RestoreSelection selection,
+            RestorePreview preview,
+            RebuildParameters parameters) {
         RestorePointSummary restored = parameters.restore().point();
-        List<String> notes = new ArrayList<>(
-                List.of(RestoreOperation.describeKept(restored), "LOST: everything written after that point"));
+        List<String> notes = new ArrayList<>(List.of(
+                RestoreOperation.describeKept(restored),
+                "LOST: everything written after that point",
+                preview.cost().describe()));
+        RevisionReuseWarning.of(preview.epoch(), 0, Instant.now()).ifPresent(notes::add);
         invocation
                 .pinnedCluster()
                 .filter(lost -> !lost.equals(restored.clusterId()))

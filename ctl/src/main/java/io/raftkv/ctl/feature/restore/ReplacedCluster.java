@@ -70,6 +70,18 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
         return withConfirmationNote(notes, other);
     }
 
+    /** Returns the running cluster's revision, or 0 if it is unknown or the cluster is in the given epoch. */
+    static long revisionOutside(long epoch, Invocation invocation, ClusterStatus status) {
+        if (status.epoch() == null || status.epoch() == epoch) {
+            return 0;
+        }
+        try {
+            return invocation.client().stats().store().revision();
+        } catch (CtlException unknown) {
+            return 0;
+        }
+    }
+
     private static boolean mayHaveLocks(Invocation invocation, ClusterStatus status) {
         try {
             return status.nodes().stream()

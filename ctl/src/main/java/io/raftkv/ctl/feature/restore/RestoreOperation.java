@@ -30,8 +30,10 @@ import io.raftkv.datadir.DataMove;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -52,7 +54,8 @@ public final class RestoreOperation implements OperationKind {
             List<String> restored,
             List<String> setAside,
             List<RestoredLock> locks,
-            List<RestoredToken> tokens) {}
+            List<RestoredToken> tokens,
+            RestoreUndo undo) {}
 
     @Override
     public String name() {
@@ -142,8 +145,12 @@ public final class RestoreOperation implements OperationKind {
     RestoreSteps steps(RestoreParameters parameters, String id, Optional<RestorePoint> verified) {
         // Read the key lazily, so that rolling back, or resuming after unpacking, works without it.
         Unpacker unpacker = (current, directory, listener) -> {
-            unpacker(parameters, verified, key(keyFile(parameters)))
-                    .unpack(withLocalArchives(current), directory, listener);
+            Optional<BackupKey> key = key(keyFile(parameters));
+            RestoreParameters local = withLocalArchives(current);
+            if (verified.isEmpty()) {
+                local = local.withArchives(new ChainConnector(invocation, key).connect(local.archives()));
+            }
+            unpacker(parameters, verified, key).unpack(local, directory, listener);
             if (parameters.cluster() != null) {
                 hostCheck(parameters, id).mark(directory);
             }
@@ -367,10 +374,7 @@ public final class RestoreOperation implements OperationKind {
 
     /** Describes the inventory nodes that are excluded from this restore. */
     private Optional<String> excludedNodesNote(RestoreParameters parameters) {
-        List<String> others = invocation.context().nodes().stream()
-                .map(NodeEntry::id)
-                .filter(id -> !parameters.nodes().contains(id))
-                .toList();
+        List<String> others = parameters.excludedFrom(invocation.context());
         return others.isEmpty()
                 ? Optional.empty()
                 : Optional.of("NOT RESTORED: " + String.join(", ", others)
@@ -381,6 +385,11 @@ public final class RestoreOperation implements OperationKind {
     @Override
     public void cleanUp(Operation ended) throws IOException {
         cleanUp(ended.parameters(RestoreParameters.class), ended);
+    }
+
+    @Override
+    public void afterRollback(Operation aborted) {
+        new SuccessionRecorder(invocation, aborted).afterRollback(aborted.parameters(RestoreParameters.class));
     }
 
     /**
@@ -404,7 +413,22 @@ public final class RestoreOperation implements OperationKind {
     }
 
     @Override
+    public CommandReport conclude(Operation done) {
+        RestoreParameters parameters = done.parameters(RestoreParameters.class);
+        Duration limit = Collections.max(List.of(FinalBackup.TIME_LIMIT, invocation.timeout()));
+        return report(
+                done,
+                parameters.cluster() == null
+                        ? Optional.empty()
+                        : new FinalBackup(invocation, parameters, done).create(limit));
+    }
+
+    @Override
     public CommandReport report(Operation done) {
+        return report(done, Optional.empty());
+    }
+
+    private CommandReport report(Operation done, Optional<RestoreUndo> undo) {
         RestoreParameters parameters = done.parameters(RestoreParameters.class);
         RestorePointSummary point = parameters.point();
         List<String> restored = parameters.places().stream()
@@ -421,17 +445,27 @@ public final class RestoreOperation implements OperationKind {
                 parameters.cluster() == null ? RestoredLocks.NONE : RestoredLocks.find(invocation::client);
         List<RestoredToken> tokens = parameters.cluster() != null && invocation.hasToken() ? tokens() : List.of();
         CommandReport report = CommandReport.of(
-                        "Restored", new Restored(point.index(), point.stamp(), restored, aside, locks.locks(), tokens))
+                        "Restored",
+                        new Restored(
+                                point.index(),
+                                point.stamp(),
+                                restored,
+                                aside,
+                                locks.locks(),
+                                tokens,
+                                undo.orElse(null)))
                 .line("restored to index ", point.index(), ", ", point.stamp())
                 .names(restored);
         aside.forEach(path -> report.line("  set aside  ", path));
         RestoredToken.addTo(report, tokens);
         locks.addTo(report);
-        return report.line(
+        report.line(
                 parameters.cluster() == null
                         ? "  next: start the agent"
                         : "  next: raftkvctl health; delete the data that was set aside once you are sure"
                                 + " that it is no longer needed");
+        undo.ifPresent(available -> report.line("  ", available.describe()));
+        return report;
     }
 
     /** Only warns on failure, because the restore itself has succeeded. */

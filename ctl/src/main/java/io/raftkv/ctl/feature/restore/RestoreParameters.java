@@ -4,8 +4,11 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.backup.RestorePoint;
 import io.raftkv.backup.RestoreTarget;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.service.repository.Repository;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -55,8 +58,10 @@ record RestoreParameters(
             String cluster,
             List<RestoreDestination> places,
             Optional<HistoryPoint> replaced,
-            Optional<String> bootstrapConfig) {
-        List<String> archives = preview.archives().stream().map(Path::toString).toList();
+            Optional<String> bootstrapConfig)
+            throws IOException {
+        List<String> archives =
+                selection.journaledPaths(preview).stream().map(Path::toString).toList();
         return new RestoreParameters(
                 archives.get(archives.size() - 1),
                 archives.subList(0, archives.size() - 1),
@@ -65,7 +70,7 @@ record RestoreParameters(
                 newClusterId.map(UUID::toString).orElse(null),
                 cluster,
                 places,
-                preview.contentBytes(),
+                preview.cost().contentBytes(),
                 selection
                         .repository()
                         .filter(remote -> selection.isRemote())
@@ -123,6 +128,14 @@ record RestoreParameters(
                 .filter(restoreDestination -> restoreDestination.aside() != null)
                 .count();
         return STOP_STEP + 1 + (int) setAside + (bootstrapConfig == null ? 0 : 1) + 1;
+    }
+
+    /** Returns the IDs of the context's nodes that are not restored. */
+    List<String> excludedFrom(Context context) {
+        return context.nodes().stream()
+                .map(NodeEntry::id)
+                .filter(id -> !nodes().contains(id))
+                .toList();
     }
 
     /** Returns the node IDs, with the bootstrap node first. */

@@ -1,12 +1,10 @@
 package io.raftkv.ctl.feature.restore;
 
-import io.raftkv.backup.ArchivedStateSummary;
 import io.raftkv.backup.BackupKey;
 import io.raftkv.backup.BackupManifest;
 import io.raftkv.backup.BackupVerifier;
 import io.raftkv.backup.RestorePoint;
 import io.raftkv.backup.VerifiedBackup;
-import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,23 +15,18 @@ import java.util.Optional;
  * Describes the data that a restore would produce, for display before confirmation.
  *
  * @param epoch the last entry's epoch
- * @param contentBytes the maximum disk space needed
  * @param verified empty if the description comes from metadata and the archives are verified during unpacking
  */
 record RestorePreview(
-        List<Path> archives,
-        RestorePointSummary point,
-        long epoch,
-        long contentBytes,
-        Optional<RestorePoint> verified) {
+        List<Path> archives, RestorePointSummary point, long epoch, RestoreCost cost, Optional<RestorePoint> verified) {
 
-    static RestorePreview of(RestorePoint restorePoint) {
+    static RestorePreview of(RestorePoint restorePoint) throws IOException {
         List<VerifiedBackup> archives = restorePoint.archives();
         return new RestorePreview(
                 archives.stream().map(VerifiedBackup::archive).toList(),
                 RestorePointSummary.of(restorePoint),
                 archives.get(archives.size() - 1).epoch(),
-                restorePoint.sizeBytes(),
+                RestoreCost.of(restorePoint),
                 Optional.of(restorePoint));
     }
 
@@ -56,9 +49,7 @@ record RestorePreview(
                         selection.archives(),
                         RestorePointSummary.of(chain),
                         chain.end().epoch(),
-                        chain.archives().stream()
-                                .mapToLong(CatalogEntry::contentBytes)
-                                .sum(),
+                        RestoreCost.of(chain),
                         Optional.empty()));
     }
 
@@ -69,18 +60,18 @@ record RestorePreview(
             return Optional.empty();
         }
         Path archive = selection.archives().get(0).toAbsolutePath().normalize();
-        return new BackupVerifier(new LocalDisk(), key)
-                .manifestOf(archive)
-                .filter(manifest -> manifest.coversExactly(selection.target()))
-                .flatMap(manifest -> manifest.stateAtLast().map(state -> fromManifest(archive, manifest, state)));
-    }
-
-    private static RestorePreview fromManifest(Path archive, BackupManifest manifest, ArchivedStateSummary state) {
-        return new RestorePreview(
-                List.of(archive),
-                RestorePointSummary.of(manifest, state),
-                manifest.epoch(),
-                manifest.sizeBytes(),
-                Optional.empty());
+        BackupManifest manifest =
+                new BackupVerifier(new LocalDisk(), key).manifestOf(archive).orElse(null);
+        if (manifest == null || !manifest.coversExactly(selection.target())) {
+            return Optional.empty();
+        }
+        RestoreCost cost = RestoreCost.of(archive, manifest);
+        return manifest.stateAtLast()
+                .map(state -> new RestorePreview(
+                        List.of(archive),
+                        RestorePointSummary.of(manifest, state),
+                        manifest.epoch(),
+                        cost,
+                        Optional.empty()));
     }
 }

@@ -2,19 +2,26 @@ package io.raftkv.ctl.feature.restore;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.HistoryPoint;
+import io.raftkv.backup.BackupKey;
 import io.raftkv.backup.BackupVerifier;
+import io.raftkv.backup.RestorePoint;
+import io.raftkv.backup.RestorePointSearch;
 import io.raftkv.backup.RestoreTarget;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.LiveHistory;
 import io.raftkv.ctl.cli.RepositoryOption;
+import io.raftkv.ctl.cli.StepProgressDisplay;
 import io.raftkv.ctl.service.repository.BackupChain;
 import io.raftkv.ctl.service.repository.BackupChainResolver;
 import io.raftkv.ctl.service.repository.BackupSelector;
 import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.ChainSelection;
+import io.raftkv.ctl.service.repository.CheaperBase;
 import io.raftkv.ctl.service.repository.Repository;
+import io.raftkv.disk.LocalDisk;
+import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +33,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The archives that a restore reads, selected without opening any of them.
+ * The archives that a restore reads.
  *
  * @param archives a full backup followed by its incremental backups; a remote repository's files exist only after they
  *     are fetched
@@ -36,6 +43,7 @@ import java.util.stream.Collectors;
  * @param address that repository as a {@code --repo} argument
  * @param chain the archives' catalog entries
  * @param notes explanations of choices that had alternatives
+ * @param verified the archives' contents, if the selection had to read them
  */
 record RestoreSelection(
         List<Path> archives,
@@ -44,7 +52,8 @@ record RestoreSelection(
         Optional<Repository> repository,
         Optional<String> address,
         Optional<BackupChain> chain,
-        List<String> notes) {
+        List<String> notes,
+        Optional<RestorePoint> verified) {
 
     /**
      * Selects the archives.
@@ -72,7 +81,8 @@ record RestoreSelection(
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
-                    requestedTimeNote(target));
+                    requestedTimeNote(target),
+                    Optional.empty());
         }
         NamedRepository location = options.repository().location(invocation);
         Repository repository = RepositoryOption.open(invocation, location);
@@ -91,14 +101,61 @@ record RestoreSelection(
             }
         }
         options.keyFile().requireEncrypted(location.keyFile(), archives);
-        return new RestoreSelection(
+        RestoreSelection own = new RestoreSelection(
                 archives,
                 target.orElse(RestoreTarget.LATEST),
                 options.keyFile().file(invocation, location.keyFile()),
                 Optional.of(repository),
                 Optional.of(location.address().text()),
                 Optional.of(chain),
-                notes);
+                notes,
+                Optional.empty());
+        return CheaperBase.find(chain, own.target(), selector.available())
+                .map(base -> own.from(base, invocation))
+                .orElse(own);
+    }
+
+    /** Switches to another full backup once the resulting chain is verified, so that a faulty shortcut prevents no restore. */
+    private RestoreSelection from(CheaperBase base, Invocation invocation) {
+        BackupChain shorter = new BackupChain(base.archives());
+        try (StepProgressDisplay progress = new StepProgressDisplay(invocation.output())) {
+            List<Path> files = repository.orElseThrow().files(shorter);
+            requireEncryptedAsCataloged(shorter);
+            Optional<BackupKey> key = RestoreOperation.key(keyFile);
+            List<Path> connected = new ChainConnector(invocation, key).connect(files);
+            RestorePoint point =
+                    new RestorePointSearch(new LocalDisk(), key).find(connected, target, progress.step("verify"));
+            List<String> explained = new ArrayList<>(notes);
+            explained.add(
+                    "the restore starts from the full backup " + base.full().id() + ", which is faster than from "
+                            + chain.orElseThrow().first().id());
+            return new RestoreSelection(
+                    connected,
+                    target,
+                    keyFile,
+                    repository,
+                    address,
+                    Optional.of(shorter),
+                    explained,
+                    Optional.of(point));
+        } catch (IOException | CtlException e) {
+            invocation.warn("the restore cannot start from the newer full backup "
+                    + base.full().id() + ": " + ErrorMessages.of(e));
+            return this;
+        }
+    }
+
+    /** Returns the paths for the journal. Unlike a trimmed archive, the repository's files can be read again after a crash. */
+    List<Path> journaledPaths(RestorePreview preview) throws IOException {
+        if (verified.isEmpty()) {
+            return preview.archives();
+        }
+        List<Path> paths = new ArrayList<>();
+        for (CatalogEntry entry :
+                chain.orElseThrow().archives().subList(0, preview.archives().size())) {
+            paths.add(repository.orElseThrow().localPath(entry));
+        }
+        return paths;
     }
 
     /**
@@ -109,14 +166,17 @@ record RestoreSelection(
     void fetch() throws IOException {
         if (isRemote()) {
             repository.orElseThrow().files(chain.orElseThrow());
-            for (CatalogEntry entry : chain.orElseThrow().archives()) {
-                Path file = repository.orElseThrow().localPath(entry);
-                if (entry.keyId() != null) {
-                    BackupVerifier.requireEncrypted(file);
-                }
-            }
+            requireEncryptedAsCataloged(chain.orElseThrow());
         } else if (repository.isPresent()) {
             requireNotPruned();
+        }
+    }
+
+    private void requireEncryptedAsCataloged(BackupChain fetched) throws IOException {
+        for (CatalogEntry entry : fetched.archives()) {
+            if (entry.keyId() != null) {
+                BackupVerifier.requireEncrypted(repository.orElseThrow().localPath(entry));
+            }
         }
     }
 
@@ -201,6 +261,10 @@ record RestoreSelection(
     }
 
     private static String skipReason(BackupChainResolver chains, CatalogEntry skipped) {
+        if (skipped.undoesRestore()) {
+            return "it is the final backup of the data that restore " + skipped.finalBefore()
+                    + " replaced; to undo that restore, specify the backup's ID";
+        }
         return chains.chain(skipped.id())
                 .flatMap(chain -> chain.end().checkFailure())
                 .map(failure -> failure + "; to use it anyway, specify its ID")

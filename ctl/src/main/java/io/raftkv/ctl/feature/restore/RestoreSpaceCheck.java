@@ -1,32 +1,75 @@
 package io.raftkv.ctl.feature.restore;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.host.Host;
+import io.raftkv.ctl.base.host.NodeFileAccess;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanSize;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.datadir.FileView;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 
-/** Checks, before any node is stopped, that there is disk space for the restored data alongside the current data. */
+/** Checks that there is disk space for the restored data alongside any current data. */
 final class RestoreSpaceCheck {
     private static final long OVERHEAD_BYTES = 16L << 20;
 
     private RestoreSpaceCheck() {}
 
     /**
-     * Checks one node's free space.
+     * Checks all destinations for a plan, so that the operator learns of every shortage at once.
      *
-     * @throws CtlException {@link ExitCode#NO_ROOM} if it is insufficient
+     * @throws CtlException {@link ExitCode#NO_ROOM} if any destination has too little space
      */
-    static void require(String node, FileView files, Path directory, long contentBytes) throws IOException {
-        long usable = files.usableBytes(directory);
-        long needed = contentBytes + OVERHEAD_BYTES;
-        if (usable < needed) {
-            throw new CtlException(
-                    ExitCode.NO_ROOM,
-                    node + ": " + HumanSize.format(usable) + " are free on the data directory's file system, but "
-                            + HumanSize.format(needed) + " are needed, because the old data is kept",
-                    "check with df -h " + directory + " on that node; move older *.backup.* directories away");
+    static void requireOnAll(Invocation invocation, RestoreParameters restore, String operation, RestoreCost cost)
+            throws IOException {
+        List<String> shortages = new ArrayList<>();
+        for (RestoreDestination place : restore.places()) {
+            Path directory = place.forOperation(operation).workDirectory();
+            if (place.node() == null) {
+                shortage(Host.THIS_MACHINE, NodeFileAccess.LOCAL.view(), directory, cost.unpackBytes())
+                        .ifPresent(shortages::add);
+            } else {
+                FileView files = invocation
+                        .cluster()
+                        .node(NodeArgument.entry(invocation.context(), place.node()))
+                        .files()
+                        .view();
+                long bytes = place.equals(restore.places().get(0)) ? cost.bootstrapBytes() : cost.contentBytes();
+                shortage(place.node(), files, directory, bytes).ifPresent(shortages::add);
+            }
         }
+        if (!shortages.isEmpty()) {
+            throw refusal(String.join("; ", shortages) + "; nothing was changed");
+        }
+    }
+
+    /** Checks one node again, because an operation may be resumed much later. */
+    static void require(String node, FileView files, Path directory, long bytes) throws IOException {
+        Optional<String> shortage = shortage(node, files, directory, bytes);
+        if (shortage.isPresent()) {
+            throw refusal(shortage.get());
+        }
+    }
+
+    private static Optional<String> shortage(String node, FileView files, Path directory, long bytes)
+            throws IOException {
+        long usable = files.usableBytes(directory);
+        long needed = bytes + OVERHEAD_BYTES;
+        return usable >= needed
+                ? Optional.empty()
+                : Optional.of(node + ": " + HumanSize.format(usable) + " are free for " + directory + ", but "
+                        + HumanSize.format(needed) + " are needed");
+    }
+
+    private static CtlException refusal(String shortages) {
+        return new CtlException(
+                ExitCode.NO_ROOM,
+                shortages,
+                "enlarge the file system, or move other files off it, such as any *.backup.* directories from earlier restores");
     }
 }

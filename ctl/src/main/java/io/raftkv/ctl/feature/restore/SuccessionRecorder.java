@@ -8,9 +8,12 @@ import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.LiveHistory;
+import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.service.repository.BranchTree;
+import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.Repository;
+import io.raftkv.ctl.service.repository.Rollback;
 import io.raftkv.ctl.service.repository.SuccessionFile;
 import io.raftkv.ctl.service.repository.Successor;
 import io.raftkv.disk.LocalDisk;
@@ -19,9 +22,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -48,6 +53,45 @@ record SuccessionRecorder(Invocation invocation, Operation done) {
                         source,
                         tree -> replaced.or(() -> originIfInPlace(restore).flatMap(tree::lastKnownAfter)),
                         successor));
+    }
+
+    /** Records the succession again, because the final backup has extended the replaced branch. */
+    void afterFinalBackup(RestoreParameters restore, CatalogEntry backup) {
+        runningSuccessor(backup.clusterId())
+                .ifPresent(successor -> update(restore, tree -> tree.afterRestore(backup.end(), successor, ended())));
+    }
+
+    /** Records the epoch that the operation had started, if any, because continuous backup may have given it a branch. */
+    void afterRollback(RestoreParameters restore) {
+        RestoreDestination first = restore.places().get(0);
+        if (first.node() == null) {
+            return;
+        }
+        try {
+            long epoch = HostState.read(
+                            invocation.hosts(),
+                            NodeArgument.entry(invocation.context(), first.node()),
+                            first.forOperation(done.id()).aborted())
+                    .epoch();
+            if (epoch != 0) {
+                String clusterId =
+                        Objects.toString(restore.newClusterId(), restore.point().clusterId());
+                update(restore, tree -> tree.afterRollback(new Rollback(clusterId, epoch, ended().toEpochMilli())));
+            }
+        } catch (CtlException e) {
+            warnNotRecorded("any repository", e.getMessage());
+        }
+    }
+
+    private void update(RestoreParameters restore, UnaryOperator<BranchTree> change) {
+        for (NamedRepository location :
+                repositories(invocation, Optional.ofNullable(restore.origin().repository()))) {
+            try {
+                new SuccessionFile(RepositoryOption.open(invocation, location)).update(change);
+            } catch (IOException | CtlException e) {
+                warnNotRecorded("repository " + location.name(), ErrorMessages.of(e));
+            }
+        }
     }
 
     void afterRecovery(RecoveryParameters recovery) {
@@ -89,7 +133,7 @@ record SuccessionRecorder(Invocation invocation, Operation done) {
 
     private void record(
             Optional<String> source, Function<BranchTree, Optional<HistoryPoint>> replaced, Successor successor) {
-        for (NamedRepository location : repositories(source)) {
+        for (NamedRepository location : repositories(invocation, source)) {
             try {
                 Repository repository = RepositoryOption.open(invocation, location);
                 BranchTree recorded = new SuccessionFile(repository)
@@ -112,10 +156,11 @@ record SuccessionRecorder(Invocation invocation, Operation done) {
 
     private void warnNotRecorded(String where, String cause) {
         invocation.warn("this operation was not recorded in " + where + " (" + cause
-                + "); to record it later: raftkvctl op resume " + done.id());
+                + "); to record it later: raftkvctl op " + (done.aborting() ? "abort " : "resume ") + done.id());
     }
 
-    private List<NamedRepository> repositories(Optional<String> source) {
+    /** Returns the source repository, if there is one, followed by the named repositories. */
+    static List<NamedRepository> repositories(Invocation invocation, Optional<String> source) {
         List<NamedRepository> named = invocation.contextStore().repositories();
         return Stream.concat(source.map(address -> RepositoryOption.named(address, named)).stream(), named.stream())
                 .distinct()

@@ -199,7 +199,7 @@ final class BackupFailuresIT {
         disk.size(300);
         List<String> before = files();
 
-        requireTold(run(restore), ExitCode.NO_ROOM, "bytes");
+        requireTold(run(restore), ExitCode.NO_ROOM, "are needed; nothing was changed");
         assertThat(files()).isEqualTo(before);
         disk.readOnly();
         requireTold(run(restore), ExitCode.NOT_WRITABLE, data.getParent().toString());

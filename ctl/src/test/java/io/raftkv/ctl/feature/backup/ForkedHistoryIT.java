@@ -63,19 +63,24 @@ final class ForkedHistoryIT {
         follower.terminate();
 
         ctl.succeed("backup", "prune", "--keep-last", "1", "--yes");
-        assertThat(states()).containsExactly("open", "running");
+        assertThat(states()).containsExactly("running", "open");
+        assertThat(ctl.succeed("backup", "branch", "list").out())
+                .containsSubsequence(
+                        "began with the cluster's creation, and has no recorded end",
+                        "began with a restore or recovery",
+                        "was rolled back at");
         assertThat(json("backup", "status").at("/last/id").asText()).isEqualTo(newestOf("running"));
         assertThat(ctl.succeed("backup", "drill").out()).contains(newestOf("running"));
         assertThat(restoreLatest()).isEqualTo("live");
 
         putAndBackUp("restored");
-        assertThat(states()).containsExactly("running", "open", "retired");
+        assertThat(states()).containsExactly("running", "retired", "open");
         assertThat(ctl.ctl("backup", "branch", "remove", newestOf("running"), "--yes")
                         .code())
                 .isEqualTo(ExitCode.REFUSED);
         ctl.succeed("backup", "branch", "remove", newestOf("open"), "--yes");
         ctl.succeed("backup", "prune", "--keep-last", "1", "--yes");
-        assertThat(states()).containsExactly("running");
+        assertThat(states()).as("the final backup keeps the retired branch").containsExactly("running", "retired");
     }
 
     @Test

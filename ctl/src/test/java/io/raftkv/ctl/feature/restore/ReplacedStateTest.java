@@ -60,7 +60,7 @@ final class ReplacedStateTest {
 
     private static RestorePreview backupUpTo(long index) {
         RestorePointSummary point = new RestorePointSummary(CLUSTER.toString(), 1, index, 1000, "00", 7, 0, List.of());
-        return new RestorePreview(List.of(), point, 1, 0, Optional.empty());
+        return new RestorePreview(List.of(), point, 1, new RestoreCost(0, 0, 0, 0), Optional.empty());
     }
 
     private static Optional<ReplacedState> of(Map<String, Path> local) {

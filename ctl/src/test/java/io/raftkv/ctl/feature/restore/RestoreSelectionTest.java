@@ -30,7 +30,8 @@ final class RestoreSelectionTest {
                 Optional.of(Repository.open(storage)),
                 Optional.of(directory.toString()),
                 Optional.empty(),
-                List.of());
+                List.of(),
+                Optional.empty());
         selection.fetch();
 
         Files.delete(archive);

@@ -1,0 +1,170 @@
+package io.raftkv.ctl.feature.restore;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.cluster.HistoryPoint;
+import io.raftkv.ctl.base.cluster.Parallel;
+import io.raftkv.ctl.base.host.PosixQuoting;
+import io.raftkv.ctl.base.journal.Operation;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument;
+import io.raftkv.ctl.cli.StepProgressDisplay;
+import io.raftkv.ctl.service.backup.BackupFetcher;
+import io.raftkv.ctl.service.backup.OfflineBackupFetcher;
+import io.raftkv.ctl.service.repository.CatalogEntry;
+import io.raftkv.util.DaemonThreads;
+import io.raftkv.util.ErrorMessages;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+
+/**
+ * Backs up the data that a completed restore has set aside, so that another restore can undo it. That data no longer changes,
+ * so the backup misses no write and adds no downtime. A restore that fails is rolled back instead, and has no final backup.
+ */
+record FinalBackup(Invocation invocation, RestoreParameters restore, Operation done) {
+    static final Duration TIME_LIMIT = Duration.ofMinutes(5);
+
+    private static final String NO_TARGET =
+            "no reachable repository in the context file has backups of the replaced cluster";
+
+    /** @param replaced the running cluster's state, if it has a leader */
+    static String describe(
+            Invocation invocation, RestoreParameters restore, Optional<HistoryPoint> replaced, String operation) {
+        if (replaced.isEmpty()) {
+            return "afterward, any readable data that was set aside gets a final backup, with which you can undo the restore";
+        }
+        return FinalBackupTarget.select(invocation, restore, replaced.get(), operation)
+                .map(target -> "afterward, the current data gets a final backup in " + target.description()
+                        + ", with which you can undo the restore")
+                .orElse("NO FINAL BACKUP: " + NO_TARGET + "; to be able to undo the restore, create a backup first");
+    }
+
+    /** Creates the backup unless it exists. A failure is only a warning, because the restore has succeeded. */
+    Optional<RestoreUndo> create(Duration timeLimit) {
+        if (setAside().isEmpty()) {
+            return Optional.empty();
+        }
+        FutureTask<Optional<RestoreUndo>> task = new FutureTask<>(this::run);
+        DaemonThreads.start("final-backup", task);
+        try {
+            return task.get(timeLimit.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            warn("failed: " + ErrorMessages.of(e.getCause()), "");
+        } catch (TimeoutException e) {
+            warn(
+                    "did not finish within " + HumanDuration.format(timeLimit),
+                    " --timeout " + (2 * timeLimit.toHours() + 1) + "h");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            task.cancel(true);
+        }
+        return Optional.empty();
+    }
+
+    private void warn(String outcome, String options) {
+        invocation.warn("the final backup " + outcome
+                + ". Keep the data that was set aside; to try again: raftkvctl op resume " + done.id() + options);
+    }
+
+    private List<RestoreDestination> setAside() {
+        return restore.places().stream()
+                .filter(place -> place.aside() != null
+                        && (place.found() == null || place.found().epoch() != 0))
+                .toList();
+    }
+
+    private Optional<RestoreUndo> run() throws IOException {
+        invocation.info(
+                "The restore is complete. Backing up the old data; if you interrupt this, continue with: raftkvctl op resume "
+                        + done.id());
+        SetAsideLogs logs = SetAsideLogs.of(Parallel.map(setAside(), this::readPosition).stream()
+                .flatMap(Optional::stream)
+                .toList());
+        if (logs.members().isEmpty()) {
+            throw new CtlException(ExitCode.NOT_FOUND, "no node has readable old data");
+        }
+        Survivor newest = logs.members().get(0);
+        Optional<FinalBackupTarget> target = FinalBackupTarget.select(
+                invocation, restore, HistoryPoint.startOfEpoch(newest.clusterId(), newest.epoch()), done.id());
+        if (target.isEmpty()) {
+            invocation.warn("there is no final backup, because " + NO_TARGET + "; to create one, run this as root on "
+                    + newest.node() + ": raftkv-agent offline backup --whole-log "
+                    + PosixQuoting.argument(directoryOf(newest).toString()) + " before-restore.tar.gz");
+            return Optional.empty();
+        }
+        Optional<StoredFinalBackup> earlier = target.get().find();
+        StoredFinalBackup stored = earlier.isPresent() ? earlier.get() : store(target.get(), logs.members());
+        stored.entry().ifPresent(entry -> new SuccessionRecorder(invocation, done).afterFinalBackup(restore, entry));
+        return Optional.of(new RestoreUndo(
+                stored.arguments().get(0),
+                command(stored),
+                stored.entry()
+                        .flatMap(CatalogEntry::keptUntil)
+                        .map(Instant::toString)
+                        .orElse(null),
+                logs.reachesEveryAcknowledgedWrite(stored.last())));
+    }
+
+    private Optional<Survivor> readPosition(RestoreDestination place) {
+        try {
+            return new OfflineRecoveryRunner(
+                            invocation, NodeArgument.entry(invocation.context(), place.node()), place.aside())
+                    .readPosition();
+        } catch (CtlException e) {
+            invocation.warn("the final backup cannot use the old data of " + place.node() + ": " + e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /** Backs up the first source whose data is intact, including the log entries that are not known to be committed. */
+    private StoredFinalBackup store(FinalBackupTarget target, List<Survivor> sources) throws IOException {
+        Survivor source = sources.get(0);
+        Path directory = directoryOf(source);
+        BackupFetcher origin = new OfflineBackupFetcher(
+                invocation.hosts().offlineAgent(NodeArgument.entry(invocation.context(), source.node())),
+                directory.toString(),
+                true,
+                Optional.of(directory.getParent().toString()));
+        long stoppedMillis = done.steps()
+                .get(RestoreParameters.STOP_STEP - 1)
+                .endedMillis()
+                .orElse(done.ended().orElseThrow().atMillis());
+        try (StepProgressDisplay progress = new StepProgressDisplay(invocation.output())) {
+            return target.store(origin, Instant.ofEpochMilli(stoppedMillis), progress::step);
+        } catch (CtlException e) {
+            if (e.exitCode() != ExitCode.DAMAGED || sources.size() == 1) {
+                throw e;
+            }
+            invocation.warn("the final backup cannot use the old data of " + source.node() + ": " + e.getMessage());
+            return store(target, sources.subList(1, sources.size()));
+        }
+    }
+
+    private Path directoryOf(Survivor member) {
+        return Path.of(
+                restore.places().get(restore.nodes().indexOf(member.node())).aside());
+    }
+
+    private String command(StoredFinalBackup stored) {
+        List<String> words = new ArrayList<>(List.of("raftkvctl", "restore", "run"));
+        words.addAll(stored.arguments());
+        words.addAll(List.of("--context", restore.cluster()));
+        List<String> excluded = restore.excludedFrom(invocation.context());
+        if (!excluded.isEmpty()) {
+            words.addAll(List.of("--without", String.join(",", excluded)));
+        }
+        return words.stream().map(PosixQuoting::argument).collect(Collectors.joining(" "));
+    }
+}

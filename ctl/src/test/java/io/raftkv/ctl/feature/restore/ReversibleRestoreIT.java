@@ -1,0 +1,116 @@
+package io.raftkv.ctl.feature.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.api.Json;
+import io.raftkv.ctl.testing.CtlRun;
+import io.raftkv.ctl.testing.KillableCtl;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Undoes restores of real clusters with the command that they print. */
+final class ReversibleRestoreIT {
+    @TempDir
+    private Path home;
+
+    private KillableCtl ctl;
+
+    private void start(int nodes) {
+        ctl = new KillableCtl(home, new Random(1));
+        ctl.succeed("playground", "start", "--nodes", Integer.toString(nodes));
+        ctl.succeed("context", "use", "playground");
+        ctl.succeed("kv", "put", "backed-up", "1");
+    }
+
+    @AfterEach
+    void stop() {
+        ctl.ctl("playground", "stop");
+    }
+
+    @Test
+    void shouldReturnToTheLastWriteAndNeverSelectTheFinalBackupAsLatest() throws IOException {
+        start(1);
+        ctl.succeed("repo", "init", home + "/repository", "--name", "main", "--encrypt", "--key-file", home + "/key");
+        String backup = ctl.succeed("backup", "create", "-o", "name").out().strip();
+        ctl.succeed("kv", "put", "later", "2");
+
+        CtlRun restore = ctl.succeed("restore", "run", "latest", "--yes");
+
+        assertThat(keys()).containsExactly("backed-up");
+        assertThat(restore.out()).contains("to undo this restore (pruning keeps the final backup until ");
+        ctl.succeed("backup", "prune", "--keep-last", "1", "--yes");
+        assertThat(Json.mapper()
+                        .readTree(ctl.succeed("backup", "list", "-o", "json").out())
+                        .findValuesAsText("archive"))
+                .hasSize(2)
+                .allMatch(archive -> archive.endsWith(".enc"));
+        assertThat(ctl.succeed("restore", "plan", "latest").out())
+                .contains(backup + ".tar.gz", "is not used: it is the final backup");
+        ctl.succeed("kv", "put", "after-restore", "3");
+
+        CtlRun undo = undo(restore);
+
+        assertThat(keys()).containsExactly("backed-up", "later");
+        assertThat(undo.out()).contains("to undo this restore");
+        ctl.succeed("backup", "create");
+        assertThat(ctl.succeed("backup", "branch", "list").out())
+                .contains("retired")
+                .doesNotContain("open");
+    }
+
+    @Test
+    @Tag("release-ctl")
+    void shouldWarnIfTheFinalBackupFailsAndCreateItOnResume() throws IOException {
+        start(2);
+        ctl.succeed("repo", "init", home + "/repository", "--name", "main");
+        ctl.succeed("backup", "create");
+        ctl.succeed("kv", "put", "later", "2");
+        Path incoming = home.resolve("repository/incoming");
+        Files.delete(incoming);
+        Files.createFile(incoming);
+
+        CtlRun restore = ctl.succeed("restore", "run", "latest", "--yes");
+
+        String operation = ctl.operations().get(0);
+        assertThat(restore.err()).contains("the final backup failed", "to try again: raftkvctl op resume " + operation);
+        assertThat(restore.out()).doesNotContain("to undo");
+        Files.delete(incoming);
+        Files.createDirectory(incoming);
+        CtlRun resumed = ctl.succeed("op", "resume", operation);
+        assertThat(resumed.out()).as(resumed.err()).contains("to undo");
+        assertThat(ctl.succeed("op", "resume", operation).out()).isEqualTo(resumed.out());
+        undo(resumed);
+        assertThat(keys()).containsExactly("backed-up", "later");
+    }
+
+    @Test
+    @Tag("release-ctl")
+    void shouldUndoARestoreFromAFileWhoseBootstrapNodeWasBehind() {
+        start(3);
+        ctl.succeed("backup", "create", home + "/backup.tar.gz");
+        ctl.succeed("node", "stop", "node1", "--yes");
+        ctl.succeed("kv", "put", "later", "2");
+
+        CtlRun restore = ctl.succeed("restore", "run", home + "/backup.tar.gz", "--yes");
+        undo(restore);
+
+        assertThat(restore.out()).contains("(the final backup is kept until you delete it)");
+        assertThat(keys()).containsExactly("backed-up", "later");
+    }
+
+    private CtlRun undo(CtlRun restore) {
+        String lastLine = restore.outLines().get(restore.outLines().size() - 1);
+        return ctl.succeed((lastLine.replaceFirst(".*: raftkvctl ", "") + " --yes").split(" "));
+    }
+
+    private List<String> keys() {
+        return ctl.succeed("kv", "list", "-o", "name").outLines();
+    }
+}
