@@ -36,6 +36,11 @@ record AnnouncedLoss(long epochBefore, long epochAfter, long keptUntilMillis, bo
                                 .isPresent()));
     }
 
+    /** Every write before the restore returns. Only the writes between the restore and its undo are replaced. */
+    static AnnouncedLoss ofUndoneRestore(long epochBefore, long epochAfter) {
+        return new AnnouncedLoss(epochBefore, epochAfter, Long.MAX_VALUE, true);
+    }
+
     boolean covers(ClientRequest write) {
         return write.epoch() != epochAfter
                 && (write.epoch() == epochBefore ? write.endMillis() >= keptUntilMillis : rolledBack);

@@ -38,6 +38,33 @@ enum Procedure {
         }
     },
 
+    /** Restores the cluster, and then runs the command in the last line of the output. */
+    UNDONE_RESTORE(List.of(Interruption.NONE), Condition.DOWN) {
+        @Override
+        boolean appliesTo(Condition condition) {
+            return condition == Condition.NONE || condition == Condition.DOWN;
+        }
+
+        @Override
+        String command(Scene scene) {
+            return RESTORE.command(scene);
+        }
+
+        @Override
+        void finish(Scene scene) throws Exception {
+            String undo = scene.workstation()
+                    .lastResult()
+                    .find("to undo this restore \\(pruning keeps .*\\): (.*)\\n\\z")
+                    .orElseThrow();
+            scene.workstation().require(undo + " --yes && raftkvctl backup create");
+            assertThat(scene.workstation()
+                            .queryJson("raftkvctl backup branch list")
+                            .findValuesAsText("state"))
+                    .contains("retired")
+                    .doesNotContain("open");
+        }
+    },
+
     RESTORE_KEYS(Interruption.REPEATABLE) {
         @Override
         void prepare(Scene scene) throws Exception {
@@ -207,6 +234,17 @@ enum Procedure {
         String command(Scene scene) {
             return "raftkvctl compact --yes";
         }
+
+        @Override
+        boolean isComplete(CommandResult result) {
+            // Earlier rounds leave data that was set aside, which the command reports but never deletes.
+            return result.succeeded()
+                    || (result.is(ExitCode.PARTIAL)
+                            && result.output()
+                                    .lines()
+                                    .filter(line -> line.startsWith("warning"))
+                                    .allMatch(line -> line.contains("set-aside data is never deleted")));
+        }
     },
 
     CERTIFICATES(Interruption.REPEATABLE) {
@@ -283,9 +321,7 @@ enum Procedure {
 
         @Override
         String command(Scene scene) {
-            return "raftkvctl recover cluster "
-                    + String.join(" ", newHosts(scene))
-                    + " --kit lab.kit --passphrase-file passphrase --package agent.deb --yes";
+            return clusterRecovery(newHosts(scene));
         }
 
         /** A second administrator knows only the original host names, and a lost node needs a spare host. */
@@ -309,6 +345,49 @@ enum Procedure {
             scene.workstation().require("systemctl restart client-watcher client-lock1 client-lock2");
             scene.deployment().installContinuousBackup();
         }
+    },
+
+    /** A cluster grows and shrinks during one backup chain. It is then lost, and recovered on its own hosts. */
+    SHRUNK_TOTAL_LOSS(List.of(Interruption.NONE), Condition.NONE) {
+        @Override
+        void prepare(Scene scene) throws Exception {
+            Workstation workstation = scene.workstation();
+            workstation.require(
+                    "mount -o remount,size=1g /srv && rm -rf bulk && mkdir bulk && head -c 64M /dev/urandom | split -b 128K - bulk/");
+            workstation.require(
+                    "raftkvctl kv import --dir bulk --prefix bulk/ && raftkvctl kv delete --prefix bulk/ --yes");
+            workstation.run("raftkvctl compact --yes");
+            workstation.require("raftkvctl backup create");
+            TOTAL_LOSS.prepare(scene);
+        }
+
+        @Override
+        boolean appliesTo(Condition condition) {
+            return condition == Condition.NONE;
+        }
+
+        @Override
+        List<String> lostHosts(Scene scene) {
+            return scene.before().members();
+        }
+
+        @Override
+        List<String> newHosts(Scene scene) {
+            return scene.before().members();
+        }
+
+        @Override
+        String command(Scene scene) {
+            return clusterRecovery(newHosts(scene));
+        }
+
+        @Override
+        void finish(Scene scene) throws Exception {
+            assertThat(scene.workstation().lastResult().output())
+                    .as("the plan needs no space for the deleted data")
+                    .containsPattern("the restore unpacks (\\S+ KiB|\\d\\.\\d MiB)");
+            TOTAL_LOSS.finish(scene);
+        }
     };
 
     private final List<Interruption> interruptions;
@@ -318,6 +397,11 @@ enum Procedure {
     Procedure(List<Interruption> interruptions, Condition... prescribedFor) {
         this.interruptions = interruptions;
         this.prescribedFor = List.of(prescribedFor);
+    }
+
+    static String clusterRecovery(List<String> hosts) {
+        return "raftkvctl recover cluster " + String.join(" ", hosts)
+                + " --kit lab.kit --passphrase-file passphrase --package agent.deb --yes";
     }
 
     static String quorumRecovery(Scene scene, List<String> lost) {

@@ -72,8 +72,10 @@ final class Round {
         restoreSize();
 
         ClusterView after = deployment.view();
-        AnnouncedLoss loss =
-                AnnouncedLoss.of(workstation.drainResults(), scene.before().epoch(), after.epoch(), faultMillis);
+        List<CommandResult> results = workstation.drainResults();
+        AnnouncedLoss loss = spec.procedure() == Procedure.UNDONE_RESTORE
+                ? AnnouncedLoss.ofUndoneRestore(scene.before().epoch(), after.epoch())
+                : AnnouncedLoss.of(results, scene.before().epoch(), after.epoch(), faultMillis);
         model.verify(loss);
         new BackupCheck(workstation, model).verify(random);
         resolveFork(after);

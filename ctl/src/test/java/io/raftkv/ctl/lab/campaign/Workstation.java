@@ -114,6 +114,10 @@ final class Workstation {
         return JSON.readTree(query(command + " -o json"));
     }
 
+    CommandResult lastResult() {
+        return results.get(results.size() - 1);
+    }
+
     /** Returns the results since the previous call. */
     List<CommandResult> drainResults() {
         List<CommandResult> drained = List.copyOf(results);
