@@ -189,6 +189,7 @@
               <skip>false</skip>
               <includes>
                 <include>io/raftkv/auth/Tokens*</include>
+                <include>io/raftkv/http/RawClient*</include>
                 <include>io/raftkv/linearizability/**</include>
                 <include>io/raftkv/it/clients/**</include>
                 <include>io/raftkv/it/cluster/**</include>
