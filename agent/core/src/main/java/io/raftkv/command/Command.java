@@ -74,7 +74,7 @@ public sealed interface Command {
     }
 
     /**
-     * The first command of a new epoch. Raises the revision counter so that revisions lost in a restore are never
+     * The first command of a new epoch. Raises the revision counter so that revisions lost in a restore are not
      * reused. Has no effect if the epoch is already open.
      *
      * <p>An epoch's number is the second in which it was opened, and each second has its own range of 2^21 revisions,

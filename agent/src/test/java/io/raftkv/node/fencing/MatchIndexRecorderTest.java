@@ -3,6 +3,7 @@ package io.raftkv.node.fencing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.command.Bytes;
+import io.raftkv.command.ClockReading;
 import io.raftkv.command.Command;
 import io.raftkv.command.CommandCodec;
 import io.raftkv.command.CommandGroup;
@@ -12,11 +13,25 @@ import io.raftkv.command.Mutation;
 import io.raftkv.command.StateHeader;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.node.cluster.HelloFixture;
+import io.raftkv.node.cluster.LeaderTracker;
 import io.raftkv.node.cluster.MemberIntent;
 import io.raftkv.node.cluster.MemberRecord;
 import io.raftkv.node.cluster.MemberRecordCache;
+import io.raftkv.node.cluster.MembershipWriter;
 import io.raftkv.node.member.TestNodeDescriptions;
+import io.raftkv.node.write.CommandSubmitter;
+import io.raftkv.raft.EngineRole;
+import io.raftkv.raft.EngineStatus;
+import io.raftkv.raft.Membership;
 import io.raftkv.raft.PeerAddress;
+import io.raftkv.raft.PeerProgress;
+import io.raftkv.raft.ProposalResult;
+import io.raftkv.raft.Proposer;
+import io.raftkv.raft.ProposerListener;
+import io.raftkv.raft.ProposerOptions;
+import io.raftkv.raft.RaftEngineStub;
+import io.raftkv.statemachine.KvStateMachine;
+import io.raftkv.statemachine.MemoryKeySpace;
 import io.raftkv.statemachine.StoredValue;
 import io.raftkv.wal.Wal;
 import io.raftkv.wal.WalEntry;
@@ -26,9 +41,14 @@ import io.raftkv.wal.WalOptions;
 import io.raftkv.wal.WalRecovery;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,6 +75,48 @@ final class MatchIndexRecorderTest {
                 .isFalse();
         assertThat(MatchIndexRecorder.shouldWrite(reached(10, 4), reached(11, 11), false))
                 .isTrue();
+    }
+
+    @Test
+    void shouldRecordAWriteThatOvertakesTheRecordAndThenStayIdle() {
+        OvertakingEngine engine = new OvertakingEngine();
+        MemberRecordCache members = new MemberRecordCache();
+        Mutation.Put follower = (Mutation.Put) member("node2");
+        members.onApplied(follower.key(), new StoredValue(1, follower.value()));
+        LeaderTracker leader = new LeaderTracker(engine, members);
+        Duration timeout = Duration.ofSeconds(30);
+        AtomicLong nanos = new AtomicLong();
+        try (Proposer proposer = new Proposer(
+                engine,
+                new ProposerOptions(true, 100, 1 << 20, Duration.ZERO, 100),
+                () -> 1,
+                () -> ClockReading.NONE,
+                ProposerListener.NONE)) {
+            MembershipWriter writer = new MembershipWriter(
+                    engine, new CommandSubmitter(proposer, leader::writeFailure, timeout), leader, () -> true, timeout);
+            MatchIndexRecorder recorder = new MatchIndexRecorder(
+                    HelloFixture.SELF,
+                    engine,
+                    null,
+                    members,
+                    engine.record,
+                    writer,
+                    () -> true,
+                    () -> engine.state.header().revision(),
+                    nanos::get);
+            recorder.recordIfDue();
+            engine.applyClientWrite();
+
+            for (int second = 0; second < 5; second++) {
+                nanos.addAndGet(Duration.ofSeconds(1).toNanos());
+                recorder.recordIfDue();
+            }
+        }
+
+        assertThat(engine.record.matchIndexOf(NODE2))
+                .as("the index of the second write")
+                .isGreaterThanOrEqualTo(2);
+        assertThat(engine.lastIndex).as("two writes and two records").isEqualTo(4);
     }
 
     /** A member that restarts without a leader has applied nothing of its log, and is asked for its vote at once. */
@@ -118,5 +180,48 @@ final class MatchIndexRecorderTest {
     private static WalEntry entry(long index, Mutation mutation) {
         Command write = new Command.Write(KeyNamespace.SYSTEM, List.of(), List.of(mutation));
         return new WalEntry(1, index, WalEntryType.DATA, 5, CommandCodec.encode(new CommandGroup(5, List.of(write))));
+    }
+
+    /** A leader with an up-to-date follower. It commits a second client write just before the first record. */
+    private static final class OvertakingEngine extends RaftEngineStub {
+        final MemoryKeySpace state = new MemoryKeySpace();
+        final MatchIndexCache record = new MatchIndexCache();
+        private final KvStateMachine machine = new KvStateMachine(state);
+        long lastIndex;
+
+        @Override
+        public EngineStatus status() {
+            return new EngineStatus(
+                    EngineRole.LEADER,
+                    Optional.empty(),
+                    1,
+                    lastIndex,
+                    lastIndex,
+                    lastIndex,
+                    new Membership(List.of(new PeerAddress("node1", 7000), NODE2), List.of()));
+        }
+
+        @Override
+        public Map<PeerAddress, PeerProgress> progress() {
+            return Map.of(NODE2, new PeerProgress(lastIndex, 0, false));
+        }
+
+        @Override
+        public CompletableFuture<ProposalResult> propose(CommandGroup group) {
+            if (lastIndex == 1) {
+                applyClientWrite();
+            }
+            LogPosition position = new LogPosition(1, ++lastIndex);
+            KvStateMachine.AppliedEntry applied = machine.apply(position, group);
+            applied.changes().forEach((key, value) -> record.onApplied(key.key(), value));
+            return CompletableFuture.completedFuture(
+                    new ProposalResult(position, applied.results(), System.nanoTime(), 0));
+        }
+
+        void applyClientWrite() {
+            Command write = new Command.Write(
+                    KeyNamespace.DATA, List.of(), List.of(new Mutation.Put(Bytes.utf8("key"), Bytes.EMPTY)));
+            machine.apply(new LogPosition(1, ++lastIndex), new CommandGroup(1, List.of(write)));
+        }
     }
 }

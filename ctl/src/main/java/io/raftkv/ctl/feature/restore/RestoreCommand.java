@@ -54,13 +54,15 @@ public final class RestoreCommand extends GroupCommand {
                 "For a point-in-time restore, use --to-time or --to-index with any point that the backups cover.",
                 "Every archive is verified before any node is stopped. The existing data is moved to"
                         + " another directory, not deleted.",
+                "After a cluster restore, that data gets a final backup, and the last line shows how to undo the restore.",
                 "If the restore is interrupted, resume it with 'raftkvctl op resume' or roll it back with 'raftkvctl"
                         + " op abort'.",
                 "Exits with code 6 if the target cluster contains keys and its cluster ID differs from the backup's."
                         + " To replace its data anyway, pass the target cluster's ID to --confirm.",
                 "Exits with code 9 if an agent is using the data directory, 11 if an archive is corrupt,"
                         + " or 12 if the restore failed and was rolled back. Exits with code 20 if no backup"
-                        + " covers the index or time, and reports the nearest restorable points."
+                        + " covers the index or time, and reports the nearest restorable points. Exits with code 18 if a"
+                        + " host has too little disk space."
             },
             footer = {
                 "raftkvctl restore run latest --repo main",

@@ -21,13 +21,14 @@ public record RecoveryWindow(String clusterId, List<RecoveryRange> ranges) {
     public static final String NO_INCREMENTALS = "no incremental backups were taken, or they were pruned or deleted";
 
     /**
-     * Computes the window of one history of a cluster.
+     * Computes the window of one history of a cluster. Final backups are omitted, because they expire on their own schedule.
      *
      * @param present the entries whose archives exist
      */
     public static RecoveryWindow of(String clusterId, BackupHistory history, List<CatalogEntry> present) {
         List<CatalogEntry> entries = history.branches().stream()
                 .flatMap(branch -> branch.entries().stream())
+                .filter(entry -> !entry.undoesRestore())
                 .toList();
         BackupChainResolver chains = BackupChainResolver.of(present, history);
         Deque<RecoveryRange> ranges = new ArrayDeque<>();
@@ -46,7 +47,9 @@ public record RecoveryWindow(String clusterId, List<RecoveryRange> ranges) {
     private static List<BackupChain> chainsOldestFirst(BackupHistory history, List<CatalogEntry> present) {
         List<BackupChain> chains = new ArrayList<>();
         for (BackupBranch branch : history.withOneBranchPerEpoch().branches()) {
-            List<CatalogEntry> own = present.stream().filter(branch::contains).toList();
+            List<CatalogEntry> own = present.stream()
+                    .filter(entry -> branch.contains(entry) && !entry.undoesRestore())
+                    .toList();
             chains.addAll(0, BackupChainResolver.of(own).longestVerified());
         }
         return chains;
