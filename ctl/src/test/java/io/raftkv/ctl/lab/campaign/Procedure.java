@@ -352,10 +352,12 @@ enum Procedure {
         @Override
         void prepare(Scene scene) throws Exception {
             Workstation workstation = scene.workstation();
-            workstation.require(
-                    "mount -o remount,size=1g /srv && rm -rf bulk && mkdir bulk && head -c 64M /dev/urandom | split -b 128K - bulk/");
-            workstation.require(
-                    "raftkvctl kv import --dir bulk --prefix bulk/ && raftkvctl kv delete --prefix bulk/ --yes");
+            // The values are small and sequential, because the lab's agents encrypt slowly without the optimizing
+            // compiler.
+            workstation.require("for key in $(seq 256); do head -c 32K /dev/urandom | curl -fsS -X PUT --data-binary @-"
+                    + " --cacert .config/raftkvctl/ca/lab/ca.pem --oauth2-bearer $(<.config/raftkvctl/tokens/lab)"
+                    + " https://" + scene.before().leader() + ":8080/keys/bulk/$key >/dev/null || exit; done");
+            workstation.require("raftkvctl kv delete --prefix bulk/ --yes");
             workstation.run("raftkvctl compact --yes");
             workstation.require("raftkvctl backup create");
             TOTAL_LOSS.prepare(scene);
@@ -385,7 +387,7 @@ enum Procedure {
         void finish(Scene scene) throws Exception {
             assertThat(scene.workstation().lastResult().output())
                     .as("the plan needs no space for the deleted data")
-                    .containsPattern("the restore unpacks (\\S+ KiB|\\d\\.\\d MiB)");
+                    .containsPattern("the restore unpacks \\S+KiB");
             TOTAL_LOSS.finish(scene);
         }
     };
