@@ -47,11 +47,10 @@ public record RecoveryWindow(String clusterId, List<RecoveryRange> ranges) {
     private static List<BackupChain> chainsOldestFirst(BackupHistory history, List<CatalogEntry> present) {
         List<BackupChain> chains = new ArrayList<>();
         for (BackupBranch branch : history.withOneBranchPerEpoch().branches()) {
-            List<CatalogEntry> own = present.stream()
-                    .filter(entry -> branch.contains(entry) && !entry.undoesRestore())
-                    .toList();
+            List<CatalogEntry> own = present.stream().filter(branch::contains).toList();
             chains.addAll(0, BackupChainResolver.of(own).longestVerified());
         }
+        chains.removeIf(chain -> chain.end().undoesRestore());
         return chains;
     }
 

@@ -172,6 +172,23 @@ final class RestoreAdoptionTest {
     }
 
     @Test
+    void shouldOnlyWarnIfTheFinalBackupHangs() throws IOException {
+        try (TwoAdministrators team = team(RestoreOperation::new, true)) {
+            team.run(FIRST, restore(FIRST), ID);
+            Files.writeString(directory.resolve("agent"), "#!/bin/sh\nwhile [ -e \"$0\" ]; do sleep 1; done\n");
+
+            team.as(
+                    SECOND,
+                    invocation -> assertThat(new FinalBackup(invocation, restore(SECOND), recorded(invocation))
+                                    .create(Duration.ofMillis(200)))
+                            .isEmpty());
+
+            assertThat(team.output()).contains("the final backup did not finish", "op resume " + ID + " --timeout 1h");
+            assertInNewEpoch();
+        }
+    }
+
+    @Test
     void shouldFinishAQuorumRecoveryAfterEachStep() {
         afterEachStep(6, loss -> {
             try (TwoAdministrators team = team(RecoverOperation::new, true)) {
