@@ -166,15 +166,16 @@ final class ForkedHistoryIT {
         assertThat(ctl.succeed("restore", "plan", "latest").out()).contains(third);
     }
 
-    /** Kills the restore in its last step, and starts the restored node in case that step had not done so yet. */
+    /** Kills the restore in its last step, once that step has lifted the start guard and started the node. */
     private String restoreWithoutCompleting(String backup) throws Exception {
         int steps = json("restore", "plan", backup).required("steps").size();
         Process restore = ctl.start("restore", "run", backup, "--yes");
         String id = ctl.awaitOperation(restore);
         Await.closely(
-                () -> "the last step begins",
+                () -> "the restored node starts",
                 KillableCtl.STEP_MAX,
-                () -> Collections.frequency(ctl.recordTypes(id), "intended") == steps);
+                () -> Collections.frequency(ctl.recordTypes(id), "intended") == steps
+                        && Files.exists(data().resolve("raft")));
         restore.destroyForcibly().waitFor();
         ctl.ctl("playground", "start", "node1");
         return id;
