@@ -9,4 +9,6 @@ final class EncodedInitialState {
     long revision;
     long bytes;
     int readers;
+    /** The client that is charged for the memory. */
+    Object client;
 }

@@ -21,12 +21,20 @@ final class EventBatch {
 
     /** @return false if the batch is full and the change was not added */
     boolean add(KeyChangeEvent change) {
-        if (bytes >= TARGET_BYTES && (watchSpec.format().isSplittable() || !isSameCommand(change))) {
-            firstRejected = change;
+        if (bytes >= TARGET_BYTES && tryEndBefore(change)) {
             return false;
         }
         changes.add(change);
         bytes += change.estimatedBytes(watchSpec.values());
+        return true;
+    }
+
+    /** @return false if the batch is empty, or would end within a command that its format cannot split */
+    boolean tryEndBefore(KeyChangeEvent change) {
+        if (changes.isEmpty() || (isSameCommand(change) && !watchSpec.format().isSplittable())) {
+            return false;
+        }
+        firstRejected = change;
         return true;
     }
 

@@ -24,51 +24,56 @@ final class InitialStateLoader {
 
     private final WatchBackend node;
     private final Executor executor;
-    private final long maxHeldBytes;
+    private final UnsentBytesBudget budget;
+    private final WatcherQueue queue;
     private final BiConsumer<Watcher, Throwable> onLoaded;
     private final Map<WatchSpec, Set<Watcher>> waiting = new LinkedHashMap<>();
     private int activeReads;
-    private long heldBytes;
 
     /**
      * @param executor the executor of {@link WatchHub}
-     * @param maxHeldBytes no read starts while this many bytes are waiting to be sent to clients
+     * @param maxHeldBytes the limit for initial states that are waiting to be sent to clients
      * @param onLoaded notified when a watcher's initial state has loaded or failed
      */
     InitialStateLoader(
             WatchBackend node, Executor executor, long maxHeldBytes, BiConsumer<Watcher, Throwable> onLoaded) {
         this.node = node;
         this.executor = executor;
-        this.maxHeldBytes = maxHeldBytes;
+        this.budget = new UnsentBytesBudget(maxHeldBytes);
+        this.queue = new WatcherQueue(budget);
         this.onLoaded = onLoaded;
     }
 
     void enqueue(Watcher watcher) {
+        queue.add(watcher);
         waiting.computeIfAbsent(watcher.request.subject(), first -> new LinkedHashSet<>())
                 .add(watcher);
     }
 
     /** Releases the initial state after the watcher has received it or no longer needs it. */
     void release(Watcher watcher) {
+        queue.remove(watcher);
         waiting.computeIfPresent(watcher.request.subject(), (watchSpec, watchers) -> {
             watchers.remove(watcher);
             return watchers.isEmpty() ? null : watchers;
         });
         if (watcher.initialState != null && --watcher.initialState.readers == 0) {
-            heldBytes -= watcher.initialState.bytes;
+            budget.release(watcher.initialState.client, watcher.initialState.bytes);
         }
         watcher.initialState = null;
     }
 
-    boolean isBlockedOnMemory() {
-        return heldBytes >= maxHeldBytes && !waiting.isEmpty();
+    /** Returns whether other watchers wait for the memory of this watcher's initial state. */
+    boolean isBlockedBy(Watcher watcher) {
+        return watcher.initialState != null && !queue.isEmpty() && !budget.admits(watcher.initialState.client);
     }
 
     /** Starts as many queued reads as the concurrency and memory limits allow. */
     void read() {
-        while (!waiting.isEmpty() && activeReads < MAX_CONCURRENT_READS && heldBytes < maxHeldBytes) {
-            WatchSpec watchSpec = waiting.keySet().iterator().next();
+        while (activeReads < MAX_CONCURRENT_READS && queue.hasNext()) {
+            WatchSpec watchSpec = queue.next().request.subject();
             Set<Watcher> watchers = waiting.remove(watchSpec);
+            watchers.forEach(queue::remove);
             activeReads++;
             node.readRange(watchSpec.range(), watchSpec.values(), MAX_KEYS, MAX_BYTES)
                     .thenApply(content -> encode(watchSpec, content))
@@ -86,7 +91,10 @@ final class InitialStateLoader {
                 watcher.position = read.revision;
                 watcher.initialState = read;
                 watcher.nextPart = 0;
-                heldBytes += watcher.initialState.readers++ == 0 ? watcher.initialState.bytes : 0;
+                if (read.readers++ == 0) {
+                    read.client = watcher.client;
+                    budget.acquire(read.client, read.bytes);
+                }
             }
             onLoaded.accept(watcher, failure);
         }

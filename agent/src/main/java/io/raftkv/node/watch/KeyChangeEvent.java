@@ -49,6 +49,20 @@ public record KeyChangeEvent(
                 revision, 0, 0, 0, kind, key, value != null && kind == KeyChangeKind.PUT ? value : Bytes.EMPTY);
     }
 
+    /** Returns this event without the values that a watch does not need. */
+    KeyChangeEvent limitedTo(WatchSpec spec) {
+        return new KeyChangeEvent(
+                revision,
+                previous,
+                bookmark,
+                committedNanos,
+                kind,
+                key,
+                spec.values() ? value : Bytes.EMPTY,
+                spec.format().needsStoredValues() ? stored : null,
+                spec.format().needsReplacedValues() ? replaced : null);
+    }
+
     /** Returns the estimated wire size. */
     int estimatedBytes(boolean withValue) {
         int valueBytes = (stored == null ? value : stored.value()).length()

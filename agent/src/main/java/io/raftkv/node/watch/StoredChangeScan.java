@@ -7,64 +7,69 @@ import io.raftkv.statemachine.RevisionsRecord;
 import io.raftkv.statemachine.StoredValue;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.function.Predicate;
 
-/** Reads a watcher's next response from the revision history. Each instance is used once. */
+/** Reads changes from the revision history, as {@link WatchBuffer#read} does from memory. Each instance is used once. */
 final class StoredChangeScan {
-    /** Keeps each scan short if few changes are in the watched range. */
-    private static final int SCANNED_MAX = 10_000;
+    /** Keeps each scan short if few changes are in the watched ranges. */
+    static final int SCANNED_MAX = 10_000;
 
     private final KeySpaceReader view;
-    private final WatchSpec spec;
-    private final EventBatch batch;
+    private final boolean needsReplacedValues;
     private final long startNanos;
-    /** The current command's changes in the range. They become events once the command's last revision is known. */
+    private final Predicate<Bytes> keyFilter;
+    private final Predicate<KeyChangeEvent> visitor;
+    /** The current command's changes. They become events once the command's last revision is known. */
     private final List<ChangeRecord> command = new ArrayList<>();
 
     private long scannedRevision;
     private int scanned;
     private boolean complete = true;
 
-    StoredChangeScan(KeySpaceReader view, WatchSpec spec, long startNanos) {
+    StoredChangeScan(
+            KeySpaceReader view,
+            boolean needsReplacedValues,
+            long startNanos,
+            Predicate<Bytes> keyFilter,
+            Predicate<KeyChangeEvent> visitor) {
         this.view = view;
-        this.spec = spec;
-        this.batch = new EventBatch(spec);
+        this.needsReplacedValues = needsReplacedValues;
         this.startNanos = startNanos;
+        this.keyFilter = keyFilter;
+        this.visitor = visitor;
     }
 
     /**
-     * Returns the first changes in (after, upTo], or empty if some have been compacted.
+     * Visits the first changes to matching keys in (after, upTo], until the visitor returns false.
      *
-     * @param upTo a revision at the end of a command
+     * @param upTo a revision whose command is read to its end
+     * @return the revision that the scan reached, which is {@code after} if changes have been compacted
      */
-    Optional<PreparedResponse> read(long after, long upTo) {
+    long read(long after, long upTo) {
         if (after + 1 < RevisionsRecord.read(view).orElseThrow().floor()) {
-            return Optional.empty();
+            return after;
         }
-        ChangeRecord.scan(view, after, upTo, this::visit);
-        if (complete) {
-            addCommand();
-        }
-        return Optional.of(PreparedResponse.of(spec, batch, complete ? upTo : scannedRevision));
+        ChangeRecord.scan(
+                view, after, Long.MAX_VALUE, change -> !(change.first() && change.revision() > upTo) && visit(change));
+        visitCommand();
+        return complete ? upTo : scannedRevision;
     }
 
     private boolean visit(ChangeRecord change) {
-        if (change.first() && (!addCommand() || scanned >= SCANNED_MAX)) {
+        if (change.first() && (!visitCommand() || scanned >= SCANNED_MAX)) {
             complete = false;
             return false;
         }
         scanned++;
         scannedRevision = change.revision();
-        if (spec.range().contains(change.key())) {
-            command.add(change);
-        }
-        return true;
+        return command.add(change);
     }
 
-    private boolean addCommand() {
-        boolean fits = command.stream().allMatch(change -> batch.add(event(change)));
+    private boolean visitCommand() {
+        boolean more =
+                command.stream().allMatch(change -> !keyFilter.test(change.key()) || visitor.test(event(change)));
         command.clear();
-        return fits;
+        return more;
     }
 
     private KeyChangeEvent event(ChangeRecord change) {
@@ -77,8 +82,8 @@ final class StoredChangeScan {
                 startNanos,
                 kind,
                 change.key(),
-                kind == KeyChangeKind.PUT && spec.values() ? stored.value() : Bytes.EMPTY,
-                spec.format().needsStoredValues() ? stored : null,
-                spec.format().needsReplacedValues() ? change.loadBefore(view) : null);
+                kind == KeyChangeKind.PUT ? stored.value() : Bytes.EMPTY,
+                stored,
+                needsReplacedValues ? change.loadBefore(view) : null);
     }
 }

@@ -4,16 +4,15 @@ import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.auth.AuthException;
 import io.raftkv.command.Bytes;
+import io.raftkv.command.KeyRange;
 import io.raftkv.node.revision.RevisionErrors;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
@@ -46,20 +45,22 @@ final class WatchDispatcher {
 
     private final WatchBuffer buffer;
     private final LongSupplier nanoClock;
-    private final long maxHeldBytes;
-    private final WatchedRangeIndex watchIndex = new WatchedRangeIndex();
+    private final UnsentBytesBudget budget;
+    private final WatchedRangeIndex<WatchTopic> watchIndex = new WatchedRangeIndex<>();
     private final InitialStateLoader initialStateLoader;
-    private final StoredChangeLoader storedChanges;
     private final WatchBackend node;
-    /** Holds each watcher at most once, so {@code watch.max_streams} bounds it. */
-    private final Queue<Watcher> readyQueue = new ArrayDeque<>();
+    private final Executor executor;
+    private final WatcherQueue readyQueue;
+    private final CatchUpQueue bufferQueue;
+    /** The watchers that are behind the watch buffer or need complete values. */
+    private final CatchUpQueue historyQueue;
     /** The responses encoded in the current pass. */
     private final Map<WatchCursor, PreparedResponse> prepared = new HashMap<>();
 
     /** The revision up to which changes have been dispatched to topics. Always at a command boundary. */
     private long dispatchedRevision;
 
-    private long heldBytes;
+    private boolean readingHistory;
 
     /** The new changes of one topic. */
     private static final class TopicChanges {
@@ -109,10 +110,12 @@ final class WatchDispatcher {
             WatchBuffer buffer, WatchBackend node, Executor executor, LongSupplier nanoClock, long maxHeldBytes) {
         this.buffer = buffer;
         this.nanoClock = nanoClock;
-        this.maxHeldBytes = maxHeldBytes;
+        this.budget = new UnsentBytesBudget(maxHeldBytes);
+        this.readyQueue = new WatcherQueue(budget);
+        this.bufferQueue = new CatchUpQueue(budget);
+        this.historyQueue = new CatchUpQueue(budget);
         this.initialStateLoader = new InitialStateLoader(node, executor, maxHeldBytes, this::onLoaded);
-        this.storedChanges = new StoredChangeLoader(
-                node, executor, this::onChangesLoaded, (watcher, failure) -> end(watcher, terminationFor(failure)));
+        this.executor = executor;
         this.node = node;
     }
 
@@ -122,7 +125,9 @@ final class WatchDispatcher {
         if (watchIndex.all().isEmpty()) {
             dispatchedRevision = buffer.newest();
         }
-        watcher.topic = watchIndex.add(request.subject().range(), watcher, dispatchedRevision);
+        KeyRange range = request.subject().range();
+        watcher.topic = watchIndex.computeIfAbsent(range, () -> new WatchTopic(range, dispatchedRevision));
+        watcher.topic.watchers.add(watcher);
         watcher.stage = WatcherStage.FOLLOWING;
         long newest = buffer.newest();
         watcher.position = request.after().orElse(newest);
@@ -140,8 +145,12 @@ final class WatchDispatcher {
 
     /** Returns the lowest revision after which this node has the watcher's changes. */
     private long oldestPosition(Watcher watcher) {
-        long stored = node.historyFloor().map(floor -> floor - 1).orElse(Long.MAX_VALUE);
+        long stored = oldestStoredPosition();
         return needsHistory(watcher) ? stored : Math.min(stored, buffer.oldest());
+    }
+
+    private long oldestStoredPosition() {
+        return node.historyFloor().map(floor -> floor - 1).orElse(Long.MAX_VALUE);
     }
 
     private static boolean needsHistory(Watcher watcher) {
@@ -166,7 +175,7 @@ final class WatchDispatcher {
 
     /** Handles completion of the watcher's in-flight write. */
     void onSent(Watcher watcher) {
-        heldBytes -= watcher.writingBytes;
+        budget.release(watcher.client, watcher.writingBytes);
         watcher.writingBytes = 0;
         watcher.writing = false;
         if (watcher.initialState != null && watcher.nextPart == watcher.initialState.parts.size()) {
@@ -205,23 +214,28 @@ final class WatchDispatcher {
     void close(Watcher watcher) {
         leave(watcher);
         initialStateLoader.release(watcher);
-        heldBytes -= watcher.writingBytes;
+        readyQueue.remove(watcher);
+        budget.release(watcher.client, watcher.writingBytes);
         watcher.writingBytes = 0;
         watcher.stage = WatcherStage.CLOSED;
     }
 
     private void leave(Watcher watcher) {
-        storedChanges.release(watcher);
+        bufferQueue.remove(watcher);
+        historyQueue.remove(watcher);
         if (watcher.topic != null) {
-            watchIndex.remove(watcher.topic, watcher);
+            watcher.topic.watchers.remove(watcher);
+            if (watcher.topic.watchers.isEmpty()) {
+                watchIndex.remove(watcher.topic.range);
+            }
             watcher.topic = null;
         }
     }
 
-    /** Returns whether any watcher is waiting because too much data is in flight to others. */
-    boolean isBlockedOnMemory() {
-        return (heldBytes >= maxHeldBytes && (!readyQueue.isEmpty() || storedChanges.hasWaiters()))
-                || initialStateLoader.isBlockedOnMemory();
+    /** Returns whether other watchers wait for memory that this watcher's client holds. */
+    boolean isBlockedBy(Watcher watcher) {
+        boolean hasWaiters = !(readyQueue.isEmpty() && bufferQueue.isEmpty() && historyQueue.isEmpty());
+        return (hasWaiters && !budget.admits(watcher.client)) || initialStateLoader.isBlockedBy(watcher);
     }
 
     /**
@@ -232,17 +246,71 @@ final class WatchDispatcher {
     boolean deliver() {
         dispatch();
         long until = nanoClock.getAsLong() + CATCH_UP_BUDGET_NANOS;
-        while (!readyQueue.isEmpty() && heldBytes < maxHeldBytes && nanoClock.getAsLong() - until < 0) {
-            Watcher watcher = readyQueue.remove();
-            watcher.queued = false;
+        while (readyQueue.hasNext() && nanoClock.getAsLong() - until < 0) {
+            Watcher watcher = readyQueue.next();
+            readyQueue.remove(watcher);
             serve(watcher, List.of());
         }
         prepared.clear();
+        catchUpFromBuffer();
+        catchUpFromHistory();
         initialStateLoader.read();
-        if (heldBytes < maxHeldBytes) {
-            storedChanges.read(dispatchedRevision, nanoClock.getAsLong());
+        return readyQueue.hasNext() || bufferQueue.hasNext();
+    }
+
+    private void catchUpFromBuffer() {
+        bufferQueue.removeBelow(buffer.oldest()).forEach(historyQueue::add);
+        if (bufferQueue.hasNext()) {
+            CatchUpScan scan = bufferQueue.next(dispatchedRevision);
+            scan.read(buffer);
+            sendScanned(scan, bufferQueue);
         }
-        return !readyQueue.isEmpty() && heldBytes < maxHeldBytes;
+    }
+
+    /** Runs one scan at a time on the reader pool. Watchers that arrive meanwhile share the next scan. */
+    private void catchUpFromHistory() {
+        if (readingHistory || historyQueue.isEmpty()) {
+            return;
+        }
+        historyQueue.removeBelow(oldestStoredPosition()).forEach(this::handleCompacted);
+        if (historyQueue.hasNext()) {
+            CatchUpScan scan = historyQueue.next(dispatchedRevision);
+            long startNanos = nanoClock.getAsLong();
+            node.lookUp(view -> scan.read(view, startNanos))
+                    .whenComplete((read, failure) -> executor.execute(() -> onHistoryRead(scan, failure)));
+            readingHistory = true;
+        }
+    }
+
+    private void onHistoryRead(CatchUpScan scan, Throwable failure) {
+        readingHistory = false;
+        if (failure == null) {
+            sendScanned(scan, historyQueue);
+        } else {
+            WatchTermination reason = terminationFor(failure);
+            scan.cursors().forEach(cursor -> historyQueue.watchersAt(cursor).forEach(watcher -> end(watcher, reason)));
+        }
+    }
+
+    private void sendScanned(CatchUpScan scan, CatchUpQueue queue) {
+        for (WatchCursor cursor : scan.cursors()) {
+            try {
+                sendToWaiters(scan.response(cursor), cursor, queue);
+            } catch (ApiException tooLarge) {
+                queue.watchersAt(cursor).forEach(watcher -> end(watcher, terminationFor(tooLarge)));
+            }
+        }
+    }
+
+    private void sendToWaiters(PreparedResponse response, WatchCursor cursor, CatchUpQueue queue) {
+        for (Watcher watcher : queue.watchersAt(cursor)) {
+            if (!watcher.watchSink.isAuthorized()) {
+                end(watcher, REVOKED);
+            } else if (budget.admits(watcher.client)) {
+                queue.remove(watcher);
+                send(watcher, response);
+            }
+        }
     }
 
     private void dispatch() {
@@ -275,7 +343,7 @@ final class WatchDispatcher {
         for (Watcher watcher : watchers) {
             if (watcher.position == topicChanges.baseRevision
                     && topicChanges.isComplete()
-                    && heldBytes < maxHeldBytes) {
+                    && budget.admits(watcher.client)) {
                 serve(watcher, topicChanges.changes);
             } else {
                 enqueue(watcher);
@@ -286,8 +354,7 @@ final class WatchDispatcher {
     private void enqueue(Watcher watcher) {
         if (watcher.writing) {
             watcher.wakeAfterWrite = true;
-        } else if (!watcher.queued) {
-            watcher.queued = true;
+        } else {
             readyQueue.add(watcher);
         }
     }
@@ -330,27 +397,12 @@ final class WatchDispatcher {
     }
 
     private void sendChanges(Watcher watcher, List<KeyChangeEvent> cached) {
-        PreparedResponse next = needsHistory(watcher)
-                ? null
-                : prepared.computeIfAbsent(WatchCursor.of(watcher), cursor -> prepare(cursor, watcher.topic, cached));
-        if (next != null) {
-            send(watcher, next);
-        } else if (node.historyFloor().isPresent()) {
-            storedChanges.enqueue(watcher);
+        if (needsHistory(watcher)) {
+            historyQueue.add(watcher);
+        } else if (cached.isEmpty()) {
+            bufferQueue.add(watcher);
         } else {
-            handleCompacted(watcher);
-        }
-    }
-
-    private void onChangesLoaded(Watcher watcher, Optional<PreparedResponse> next) {
-        if (!watcher.watchSink.isAuthorized()) {
-            end(watcher, REVOKED);
-        } else if (next.isEmpty()) {
-            handleCompacted(watcher);
-        } else if (heldBytes >= maxHeldBytes) {
-            enqueue(watcher);
-        } else {
-            send(watcher, next.get());
+            send(watcher, prepared.computeIfAbsent(WatchCursor.of(watcher), cursor -> prepare(cursor, cached)));
         }
     }
 
@@ -368,29 +420,25 @@ final class WatchDispatcher {
                 watcher.subscription);
     }
 
-    /** @return the response, or {@code null} if the position is no longer buffered */
-    private PreparedResponse prepare(WatchCursor cursor, WatchTopic topic, List<KeyChangeEvent> cached) {
+    private PreparedResponse prepare(WatchCursor cursor, List<KeyChangeEvent> cached) {
         EventBatch eventBatch = new EventBatch(cursor.subject());
         for (KeyChangeEvent change : cached) {
             if (!eventBatch.add(change)) {
                 break;
             }
         }
-        if (cached.isEmpty()
-                && !buffer.read(cursor.position(), topic.lastChange, topic.range::contains, eventBatch::add)) {
-            return null;
-        }
+
         return PreparedResponse.of(cursor.subject(), eventBatch, dispatchedRevision);
     }
 
     /** @param more whether more data is pending for the watcher */
     private void beginWrite(Watcher watcher, int bytes, boolean more) {
-        heldBytes += bytes;
+        budget.acquire(watcher.client, bytes);
         watcher.writingBytes = bytes;
         watcher.writing = true;
         watcher.writingSinceNanos = nanoClock.getAsLong();
         // Near the limit, other watchers wait for the memory that this write holds.
-        watcher.wakeAfterWrite = more || heldBytes >= maxHeldBytes / 2;
+        watcher.wakeAfterWrite = more || budget.isHalfFull();
     }
 
     /** Resets or ends a watcher whose position is outside the watch buffer and the revision history. */

@@ -16,6 +16,11 @@ public interface WatchSink {
     /** Disconnects a client that is not reading. The subscription is already closed. */
     void disconnect();
 
+    /** Returns a key that is equal for all watches of one client. Called once, on the thread that opens the watch. */
+    default Object client() {
+        return this;
+    }
+
     /** Returns whether the watch continues on a drained node, until the node stops. */
     default boolean survivesDrain() {
         return false;

@@ -2,67 +2,63 @@ package io.raftkv.node.watch;
 
 import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyRange;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /**
  * Indexes watched ranges to find those that contain a key. Single keys are looked up by hash. Other ranges are indexed
  * by their keys' common prefix, so a change costs one lookup per distinct prefix length.
  */
-final class WatchedRangeIndex {
-    private final Map<KeyRange, WatchTopic> all = new HashMap<>();
-    private final Map<Bytes, WatchTopic> byKey = new HashMap<>();
-    private final Map<Bytes, List<WatchTopic>> byPrefix = new HashMap<>();
-    /** The number of topics for each prefix length. */
+final class WatchedRangeIndex<T> {
+    private final Map<KeyRange, T> all = new HashMap<>();
+    private final Map<Bytes, T> byKey = new HashMap<>();
+    private final Map<Bytes, Map<KeyRange, T>> byPrefix = new HashMap<>();
+    /** The number of ranges for each prefix length. */
     private final SortedMap<Integer, Integer> prefixLengths = new TreeMap<>();
 
-    /** @param revision the revision up to which changes have been dispatched */
-    WatchTopic add(KeyRange range, Watcher watcher, long revision) {
-        WatchTopic topic = all.get(range);
-        if (topic == null) {
-            topic = new WatchTopic(range, revision);
-            all.put(range, topic);
+    T computeIfAbsent(KeyRange range, Supplier<T> factory) {
+        T value = all.get(range);
+        if (value == null) {
+            value = factory.get();
+            all.put(range, value);
             if (range.isSingleKey()) {
-                byKey.put(range.start(), topic);
+                byKey.put(range.start(), value);
             } else {
                 Bytes prefix = prefixOf(range);
-                byPrefix.computeIfAbsent(prefix, unseen -> new ArrayList<>(1)).add(topic);
+                byPrefix.computeIfAbsent(prefix, unseen -> new LinkedHashMap<>(2))
+                        .put(range, value);
                 prefixLengths.merge(prefix.length(), 1, Integer::sum);
             }
         }
-        topic.watchers.add(watcher);
-        return topic;
+        return value;
     }
 
-    void remove(WatchTopic topic, Watcher watcher) {
-        topic.watchers.remove(watcher);
-        if (!topic.watchers.isEmpty()) {
+    void remove(KeyRange range) {
+        all.remove(range);
+        if (range.isSingleKey()) {
+            byKey.remove(range.start());
             return;
         }
-        all.remove(topic.range);
-        if (topic.range.isSingleKey()) {
-            byKey.remove(topic.range.start());
-            return;
-        }
-        Bytes prefix = prefixOf(topic.range);
-        byPrefix.get(prefix).remove(topic);
-        byPrefix.remove(prefix, List.of());
+        Bytes prefix = prefixOf(range);
+        byPrefix.get(prefix).remove(range);
+        byPrefix.remove(prefix, Map.of());
         prefixLengths.compute(prefix.length(), (length, count) -> count == 1 ? null : count - 1);
     }
 
-    Collection<WatchTopic> all() {
+    Collection<T> all() {
         return all.values();
     }
 
-    /** Adds the topics that contain the key to {@code matches}. */
-    void find(Bytes key, List<WatchTopic> matches) {
-        WatchTopic exact = byKey.get(key);
+    /** Adds the values of the ranges that contain the key to {@code matches}. */
+    void find(Bytes key, List<T> matches) {
+        T exact = byKey.get(key);
         if (exact != null) {
             matches.add(exact);
         }
@@ -70,11 +66,11 @@ final class WatchedRangeIndex {
             if (length > key.length()) {
                 break;
             }
-            for (WatchTopic topic : byPrefix.getOrDefault(truncate(key, length), List.of())) {
-                if (topic.range.contains(key)) {
-                    matches.add(topic);
+            byPrefix.getOrDefault(truncate(key, length), Map.of()).forEach((range, value) -> {
+                if (range.contains(key)) {
+                    matches.add(value);
                 }
-            }
+            });
         }
     }
 

@@ -5,6 +5,9 @@ final class Watcher {
 
     final WatchRequest request;
     final WatchSink watchSink;
+    /** See {@link WatchSink#client}. */
+    final Object client;
+
     final WatchSubscription subscription;
     final long openedNanos;
 
@@ -21,8 +24,8 @@ final class Watcher {
 
     boolean awaitingReadIndex;
     boolean bookmarkPending;
-    boolean queued;
-    /** True while the next changes are being read from the revision history. */
+
+    /** True while the watcher is in a {@link CatchUpQueue}. */
     boolean loadingChanges;
 
     long loadingSinceNanos;
@@ -43,6 +46,7 @@ final class Watcher {
     Watcher(WatchRequest request, WatchSink watchSink, WatchSubscription subscription, long nowNanos) {
         this.request = request;
         this.watchSink = watchSink;
+        this.client = watchSink.client();
         this.subscription = subscription;
         this.openedNanos = nowNanos;
     }

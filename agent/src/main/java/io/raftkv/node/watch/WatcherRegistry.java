@@ -147,18 +147,22 @@ final class WatcherRegistry {
             endAll(PARTITIONED);
         }
         checkServingGate();
-        long writeNanos = watchDispatcher.isBlockedOnMemory()
-                ? LOW_MEMORY_WRITE_TIMEOUT_NANOS
-                : limits.write().toNanos();
+
         List<Watcher> stalled = new ArrayList<>();
         for (Watcher watcher : all) {
-            if (watcher.writing && now - watcher.writingSinceNanos >= writeNanos) {
+            if (watcher.writing && now - watcher.writingSinceNanos >= writeTimeoutNanos(watcher)) {
                 stalled.add(watcher);
             } else if (watcher.isLive()) {
                 check(watcher, now);
             }
         }
         stalled.forEach(this::disconnect);
+    }
+
+    private long writeTimeoutNanos(Watcher watcher) {
+        return watchDispatcher.isBlockedBy(watcher)
+                ? LOW_MEMORY_WRITE_TIMEOUT_NANOS
+                : limits.write().toNanos();
     }
 
     private void check(Watcher watcher, long now) {

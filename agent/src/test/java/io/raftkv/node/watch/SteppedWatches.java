@@ -11,6 +11,7 @@ import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.KeyRange;
 import io.raftkv.command.LogPosition;
 import io.raftkv.command.Mutation;
+import io.raftkv.command.StateHeader;
 import io.raftkv.statemachine.ApplyResult;
 import io.raftkv.statemachine.CommittedEntry;
 import io.raftkv.statemachine.KeyChange;
@@ -18,6 +19,8 @@ import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.KvStateMachine;
 import io.raftkv.statemachine.MemoryKeySpace;
 import io.raftkv.statemachine.RevisionsRecord;
+import io.raftkv.statemachine.ScanVisitor;
+import io.raftkv.statemachine.StoredValue;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -48,6 +51,11 @@ final class SteppedWatches implements WatchBackend {
 
     int roundsAsked;
     int readings;
+    /** The number of records that scans of the revision history have visited. */
+    int scannedRecords;
+    /** The client of the watches that are opened next. If empty, each watch is its own client. */
+    Optional<String> owner = Optional.empty();
+
     long nanos;
 
     private final KvStateMachine machine = new KvStateMachine(state, change -> {
@@ -56,8 +64,9 @@ final class SteppedWatches implements WatchBackend {
         }
     });
     private final List<WatchResponse> encoded = new ArrayList<>();
-    private final WatchEncoder lines = new Numbering(true);
-    private final WatchEncoder object = new Numbering(false);
+    private final WatchEncoder lines = new Numbering(true, false);
+    private final WatchEncoder complete = new Numbering(false, true);
+    private final WatchEncoder object = new Numbering(false, false);
 
     SteppedWatches() {
         watchHub = new WatchHub(this, 0, WatchLimits.of(WatchBuffer.MIN_BYTES, 32 * HELD_BYTES), () -> nanos);
@@ -66,9 +75,16 @@ final class SteppedWatches implements WatchBackend {
     /** Encodes news as their number, with the size that they would have. */
     private final class Numbering implements WatchEncoder {
         private final boolean divisible;
+        private final boolean stored;
 
-        Numbering(boolean divisible) {
+        Numbering(boolean divisible, boolean stored) {
             this.divisible = divisible;
+            this.stored = stored;
+        }
+
+        @Override
+        public boolean needsStoredValues() {
+            return stored;
         }
 
         @Override
@@ -97,6 +113,11 @@ final class SteppedWatches implements WatchBackend {
         boolean stalled;
         boolean disconnected;
         private boolean writing;
+
+        @Override
+        public Object client() {
+            return owner.isPresent() ? owner.get() : this;
+        }
 
         @Override
         public boolean isAuthorized() {
@@ -155,6 +176,15 @@ final class SteppedWatches implements WatchBackend {
         return client;
     }
 
+    /** Opens a watch that needs complete values and unsplit commands, as the etcd API does. */
+    Client openComplete(KeyRange range, long after) {
+        Client client = new Client();
+        client.subscription = watchHub.register(
+                new WatchRequest(new WatchSpec(range, true, complete), Optional.of(after), false, Optional.empty()),
+                client);
+        return client;
+    }
+
     int encodings() {
         return encoded.size();
     }
@@ -194,9 +224,14 @@ final class SteppedWatches implements WatchBackend {
     /** Enough turns for all that can be done without time passing, such as a content in many parts. */
     void settle() {
         for (int i = 0; i < 50; i++) {
-            watchHub.runOnce();
-            Optional.ofNullable(lookUps.poll()).ifPresent(Runnable::run);
+            step();
         }
+    }
+
+    /** Runs one pass of the hub, which includes at most one scan of the buffer, and one read of the history. */
+    void step() {
+        watchHub.runOnce();
+        Optional.ofNullable(lookUps.poll()).ifPresent(Runnable::run);
     }
 
     void pass(Duration time) {
@@ -240,6 +275,31 @@ final class SteppedWatches implements WatchBackend {
 
     @Override
     public <T> CompletableFuture<T> lookUp(Function<KeySpaceReader, T> query) {
-        return CompletableFuture.supplyAsync(() -> query.apply(state), lookUps::add);
+        return CompletableFuture.supplyAsync(() -> query.apply(new CountingReader()), lookUps::add);
+    }
+
+    private final class CountingReader implements KeySpaceReader {
+        @Override
+        public StoredValue get(KeyNamespace namespace, Bytes key) {
+            return state.get(namespace, key);
+        }
+
+        @Override
+        public StateHeader header() {
+            return state.header();
+        }
+
+        @Override
+        public Bytes local(String name) {
+            return state.local(name);
+        }
+
+        @Override
+        public void scan(KeyNamespace namespace, KeyRange range, boolean reverse, ScanVisitor visitor) {
+            state.scan(namespace, range, reverse, (key, value) -> {
+                scannedRecords++;
+                return visitor.visit(key, value);
+            });
+        }
     }
 }

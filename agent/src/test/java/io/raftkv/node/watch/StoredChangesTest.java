@@ -67,6 +67,35 @@ final class StoredChangesTest {
         assertThat(eventsAtProgress.lastKey()).isEqualTo(node.revision());
     }
 
+    @RepeatedTest(5)
+    void shouldGiveEachWatcherOfASharedScanItsOwnChangesInWholeCommands(RepetitionInfo seed) {
+        Random random = new Random(seed.getCurrentRepetition());
+        List<Runnable> checks = new ArrayList<>();
+        for (int i = 0; i < 30; i++) {
+            node.apply(write(random));
+        }
+        for (int i = 0; i < 60; i++) {
+            KeyRange range =
+                    KeyRange.prefix(Bytes.utf8(List.of("", "a", "a1", "b2").get(random.nextInt(4))));
+            long after = random.nextLong(node.revision());
+            SteppedWatches.Client client = node.openComplete(range, after);
+            checks.add(() -> {
+                assertThat(client.got)
+                        .allMatch(response -> response.bookmark().isPresent())
+                        .flatMap(WatchResponse::changes)
+                        .map(KeyChangeEvent::revision)
+                        .isEqualTo(node.log.stream()
+                                .filter(change -> change.revision() > after && range.contains(change.key()))
+                                .map(KeyChange::revision)
+                                .toList());
+            });
+        }
+
+        node.pass(Duration.ofSeconds(3));
+
+        checks.forEach(Runnable::run);
+    }
+
     @Test
     void shouldResumeAtTheFloorButNotBelowIt() {
         node.put("a", 1);

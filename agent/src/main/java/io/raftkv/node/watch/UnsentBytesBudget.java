@@ -1,0 +1,50 @@
+package io.raftkv.node.watch;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Limits the memory of responses that clients have not read yet. If one client has filled the limit, the other clients
+ * share a reserve of half its size. Confined to the {@link WatchHub} thread.
+ */
+final class UnsentBytesBudget {
+    private final long limitBytes;
+    private final Map<Object, Long> byClient = new HashMap<>();
+    private long totalBytes;
+    /** The last client whose usage grew beyond that of its predecessor in this field. */
+    private Object heaviest;
+
+    UnsentBytesBudget(long limitBytes) {
+        this.limitBytes = limitBytes;
+    }
+
+    /** Returns whether the client may be sent another response, of any size. */
+    boolean admits(Object client) {
+        return totalBytes < limitBytes || !(client.equals(heaviest) || isExhausted());
+    }
+
+    /** Returns whether no client is admitted. */
+    boolean isExhausted() {
+        return totalBytes >= limitBytes && totalBytes - bytesOf(heaviest) >= limitBytes / 2;
+    }
+
+    boolean isHalfFull() {
+        return totalBytes >= limitBytes / 2;
+    }
+
+    void acquire(Object client, long bytes) {
+        totalBytes += bytes;
+        if (bytes > 0 && byClient.merge(client, bytes, Long::sum) > bytesOf(heaviest)) {
+            heaviest = client;
+        }
+    }
+
+    void release(Object client, long bytes) {
+        totalBytes -= bytes;
+        byClient.computeIfPresent(client, (same, held) -> held == bytes ? null : held - bytes);
+    }
+
+    private long bytesOf(Object client) {
+        return byClient.getOrDefault(client, 0L);
+    }
+}
