@@ -44,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class MonitoringIT {
     private static final Path MONITORING =
             Path.of("../packaging/monitoring").toAbsolutePath().normalize();
+    private static final List<String> RULE_FILES = List.of("raftkv_alerts.yml", "raftkv_more_alerts.yml");
     private static final Duration DATA_MAX = Duration.ofMinutes(1);
     /** Members that are down are missing soon, too; and who reads what is not there never reads it from the cache. */
     private static final Set<String> FOLLOWING = Set.of("RaftMembersDown", "LowCacheHitRate");
@@ -83,6 +84,10 @@ final class MonitoringIT {
     void shouldShowDataInEveryPanelAndNoAlertOnAHealthyCluster() throws Exception {
         succeed("playground", "start", "--nodes", "3");
         Path configuration = generate();
+        for (String rules : RULE_FILES) {
+            Path file = configuration.resolveSibling(rules);
+            Files.writeString(file, Files.readString(file).replaceAll("interval: \\d+[sm]", "interval: 1s"));
+        }
 
         try (PrometheusServer server = PrometheusServer.start(configuration, home);
                 PrometheusClient prometheus = new PrometheusClient(server.url(), ClientTlsFiles.NONE, DATA_MAX)) {
@@ -109,14 +114,7 @@ final class MonitoringIT {
             }
             CtlRun check = ctl("monitor", "check", "--prometheus", server.url(), "--context", "playground");
             assertThat(check.code()).as(check.out() + check.err()).isEqualTo(ExitCode.OK);
-            assertThat(prometheus.alertingRules()).allSatisfy(rule -> {
-                assertThat(rule.path("health").asText()).as(rule.toString()).isNotEqualTo("err");
-                String name = rule.path("name").asText();
-                // Alerts about latency and disk space depend on the machine, which runs other tests too.
-                if (!name.matches(".*(Slow|Latency|DataDiskFills).*")) {
-                    assertThat(rule.path("alerts")).as(name).isEmpty();
-                }
-            });
+            awaitNoAlert(prometheus);
 
             succeed("playground", "kill", "node2");
             Await.that(
@@ -138,13 +136,34 @@ final class MonitoringIT {
         }
     }
 
+    /** An evaluation between the nodes' first scrapes counts too few members, and its alert is pending until the next one. */
+    private static void awaitNoAlert(PrometheusClient prometheus) throws Exception {
+        AtomicReference<List<JsonNode>> active = new AtomicReference<>();
+        try {
+            Await.that("every rule has been evaluated without an alert", DATA_MAX, () -> {
+                active.set(prometheus.alertingRules().stream()
+                        .filter(rule -> !rule.path("health").asText().equals("ok") || isUnexpectedAlert(rule))
+                        .toList());
+                return active.get().isEmpty();
+            });
+        } catch (AssertionError e) {
+            throw new AssertionError(e.getMessage() + ", except: " + active, e);
+        }
+    }
+
+    /** Alerts about latency and disk space depend on the machine, which runs other tests too. */
+    private static boolean isUnexpectedAlert(JsonNode rule) {
+        return !rule.path("alerts").isEmpty()
+                && !rule.path("name").asText().matches(".*(Slow|Latency|DataDiskFills).*");
+    }
+
     /** In a thirtieth of the time: what has to last for a minute lasts for two seconds. */
     @Test
     @Tag("release-ctl")
     void shouldFireAlertsDuringRealFault() throws Exception {
         succeed("playground", "start", "--nodes", "3");
         Path configuration = generate();
-        for (String rules : List.of("raftkv_alerts.yml", "raftkv_more_alerts.yml")) {
+        for (String rules : RULE_FILES) {
             Path file = configuration.resolveSibling(rules);
             Files.writeString(
                     file,
