@@ -1378,6 +1378,30 @@ paths:
               schema: {$ref: '#/components/schemas/AccessStatus'}
         default: {$ref: '#/components/responses/Error'}
 
+  /admin/usage:
+    get:
+      operationId: getUsage
+      tags: [monitoring]
+      summary: Show the clients that use the most of this node
+      security: [{bearer: [admin]}]
+      parameters:
+        - name: prefixes
+          in: query
+          description: Whether to include the largest key prefixes.
+          schema: {type: boolean, default: false}
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: This node's usage.
+          headers:
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Usage'}
+        default: {$ref: '#/components/responses/Error'}
+
   /admin/audit:
     get:
       operationId: getAuditLog
@@ -3011,6 +3035,43 @@ components:
           type: boolean
           description: Whether the value is expected to differ between nodes.
 
+    ClientUsage:
+      type: object
+      required: [amount]
+      properties:
+        token: {type: string, description: "The token's name or the JWT's `sub`."}
+        address: {type: string, description: The IP address of clients without credentials.}
+        amount: {type: integer, format: int64}
+    Usage:
+      type: object
+      required: [limits, writers, writers_ms, prefixes]
+      properties:
+        limits:
+          type: array
+          description: The limits that were reached in the last five minutes.
+          items:
+            type: object
+            required: [limit, max, rejected, delayed, ago_ms, top_client]
+            properties:
+              limit: {type: string, description: 'For example, `watches` or `response_memory`.'}
+              max: {type: integer, format: int64, description: The limit without its reserve.}
+              rejected: {type: integer, format: int64, description: The rejected requests or closed connections.}
+              delayed: {type: integer, format: int64, description: How often a request had to wait.}
+              ago_ms: {type: integer, format: int64}
+              top_client: {$ref: '#/components/schemas/ClientUsage'}
+        writers:
+          type: array
+          description: The ten clients that sent the most bytes in writes to this node.
+          items: {$ref: '#/components/schemas/ClientUsage'}
+        writers_ms: {type: integer, format: int64, description: The period that `writers` covers.}
+        prefixes:
+          type: array
+          items:
+            type: object
+            required: [prefix, bytes]
+            properties:
+              prefix: {type: string, description: 'Percent-encoded, except for slashes and colons.'}
+              bytes: {type: integer, format: int64, description: The estimated size in the database files.}
     AccessStatus:
       type: object
       required: [node_id, certificates, unprotected, watched_ms]

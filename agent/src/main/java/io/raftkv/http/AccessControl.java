@@ -77,7 +77,8 @@ public final class AccessControl {
         }
         exchange.caller(caller);
         boolean mayOnlyRead = route.effect() == RouteEffect.READS || route.role() == Role.READ;
-        if (authenticator.enabled() && !anonymousAdmin && (mayOnlyRead || exchange.isParked())) {
+        boolean mayWait = exchange.isParked() || exchange.protocol().waitsAtLimits();
+        if (authenticator.enabled() && !anonymousAdmin && (mayOnlyRead || mayWait)) {
             exchange.setAuthRecheck(new AuthRecheck(credentials, caller, changes));
         }
         boolean allowed = switch (route.audience()) {

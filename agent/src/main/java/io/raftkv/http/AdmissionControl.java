@@ -3,34 +3,40 @@ package io.raftkv.http;
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Role;
+import io.raftkv.api.usage.LimitKind;
 import io.raftkv.auth.Caller;
 import io.raftkv.auth.CallerKind;
+import io.raftkv.limit.Client;
+import io.raftkv.limit.LimitLog;
+import io.raftkv.limit.SharedLimit;
+import java.util.List;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.server.Request;
 
 /** Enforces the rate and concurrency limits, rejecting requests before any work is done for them. */
 public final class AdmissionControl {
-    /** Enough for four followers, each forwarding on all of its connections. */
-    public static final int RESERVED_FOR_MEMBERS = 1024;
 
     private final InFlightRequests inFlight;
     private final ConnectionLimiter connections;
     private final ClientRateLimiter rateLimiter;
     private final ForwardingAuthenticator mark;
+    private final LimitLog log;
 
     /** @param mark identifies requests that another member has already admitted */
     public AdmissionControl(
             InFlightRequests inFlight,
             ConnectionLimiter connections,
             ClientRateLimiter rateLimiter,
-            ForwardingAuthenticator mark) {
+            ForwardingAuthenticator mark,
+            LimitLog log) {
         this.inFlight = inFlight;
         this.connections = connections;
         this.rateLimiter = rateLimiter;
         this.mark = mark;
+        this.log = log;
     }
 
-    /** @throws ApiException OVERLOADED or RATE_LIMITED */
+    /** @throws ApiException RATE_LIMITED */
     void check(Exchange exchange) {
         Request request = exchange.request();
         if (exchange.route().mayWait(exchange.target().query())) {
@@ -41,39 +47,77 @@ public final class AdmissionControl {
             return;
         }
         if (!rateLimiter.admit(request.getConnectionMetaData().getRemoteSocketAddress())) {
+            log.recordRejection(
+                    LimitKind.REQUEST_RATE,
+                    rateLimiter.perSecond(),
+                    () -> Client.ofAddress(exchange.connection().remoteAddress())
+                            .using(rateLimiter.perSecond()));
             throw new ApiException(
                     ErrorCode.RATE_LIMITED,
                     "more than limits.rate_limit = " + rateLimiter.perSecond() + " requests per second");
         }
     }
 
+    /** Determines whose share of the limits an authenticated request uses. */
+    void identifyClient(Exchange exchange) {
+        Client client = clientOf(exchange);
+        exchange.connection().socket().recordClient(client);
+        Route route = exchange.route();
+        boolean control = route.audience() != Route.Audience.PER_KEY
+                || exchange.protocol().isRenewal(route);
+        exchange.client(control ? client.forControl() : client);
+    }
+
     /**
-     * Limits the number of in-flight requests; idle connections never cause a rejection. Must be called after
-     * authentication, because members and administrators may exceed the limit, and operational routes may exceed it
-     * further.
+     * Takes a slot for the request or its watch. Idle connections never cause a rejection.
      *
      * @throws ApiException OVERLOADED
      */
     void checkCapacity(Exchange exchange) {
         HttpFields headers = exchange.request().getHeaders();
-        Caller caller = exchange.caller();
-        boolean member = mark.canVerify() ? mark.isVerifiedIn(headers) : ForwardingAuthenticator.isPresentIn(headers);
-        boolean authenticated = caller.kind() == CallerKind.TOKEN || caller.kind() == CallerKind.JWT;
-        if (member || exchange.isFromMember()) {
+        boolean member = exchange.isFromMember()
+                || (mark.canVerify() ? mark.isVerifiedIn(headers) : ForwardingAuthenticator.isPresentIn(headers));
+        if (member) {
             exchange.connection().socket().markAsMember();
-        } else if (connections.isNearlyExhausted()) {
+        } else if (!exchange.connection().isMultiplexed() && connections.isNearlyExhausted()) {
             exchange.response().header(HttpFields.CONNECTION_CLOSE);
         }
-        int limit = Math.min(connections.max(), InFlightRequests.EXCHANGES_MAX);
-        if (!exchange.route().isData()) {
-            limit += RESERVED_FOR_MEMBERS + ConnectionLimiter.RESERVED_FOR_OPERATIONS;
-        } else if (member || (authenticated && caller.hasRole(Role.ADMIN))) {
-            limit += RESERVED_FOR_MEMBERS;
+        exchange.permits().requestSlot(limitsFor(exchange, member));
+    }
+
+    /**
+     * Without a token, only an HTTP/2 connection is a client of its own. An HTTP/1.1 connection carries one request at a
+     * time, so each connection of a heavy client would appear to use little.
+     */
+    private Client clientOf(Exchange exchange) {
+        ClientConnection connection = exchange.connection();
+        if (hasToken(exchange.caller())) {
+            return Client.ofToken(exchange.caller().name());
         }
-        if (!exchange.isParked() && inFlight.count() > limit) {
-            throw new ApiException(
-                    ErrorCode.OVERLOADED,
-                    "more than " + limit + " requests at once (limits.max_connections = " + connections.max() + ")");
+        if (connection.isMultiplexed()) {
+            return connection.socket().asClient();
         }
+        String origin = exchange.isForwarded()
+                ? ForwardedBy.of(exchange.request().getHeaders(), mark).address()
+                : null;
+        return Client.ofAddress(origin == null ? connection.remoteAddress() : origin);
+    }
+
+    private static List<SharedLimit> limitsFor(Exchange exchange, boolean member) {
+        ServerLimits limits = exchange.context().limits();
+        boolean control = exchange.client().control();
+        if (exchange.isParked()) {
+            return List.of(control ? limits.renewalStreams() : limits.watches());
+        }
+        if (member || (hasToken(exchange.caller()) && exchange.caller().hasRole(Role.ADMIN))) {
+            return control
+                    ? List.of(limits.requests(), limits.memberRequests(), limits.controlRequests())
+                    : List.of(limits.requests(), limits.memberRequests());
+        }
+        return control ? List.of(limits.requests(), limits.controlRequests()) : List.of(limits.requests());
+    }
+
+    private static boolean hasToken(Caller caller) {
+        return caller.kind() == CallerKind.TOKEN || caller.kind() == CallerKind.JWT;
     }
 }

@@ -33,6 +33,19 @@ public sealed interface ApiProtocol permits NativeProtocol, ConsulProtocol, Etcd
         return configured;
     }
 
+    /** Returns whether a request is queued when it reaches a limit, because its client would not retry a rejection. */
+    default boolean waitsAtLimits() {
+        return false;
+    }
+
+    /** Returns the length that a body announces in its first {@code received} bytes, or 0 if it announces none. */
+    default long announcedBodyBytes(byte[] body, int received) {
+        return 0;
+    }
+
+    /** Returns whether a route renews a session. */
+    boolean isRenewal(Route route);
+
     /** Returns whether followers may forward a route's writes in batches: they change one key or session. */
     default boolean isBatchable(Route route) {
         return route.hasPathVariable() || route.template().equals(RoutePaths.SESSIONS);

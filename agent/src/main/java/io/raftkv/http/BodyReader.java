@@ -11,8 +11,9 @@ import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.util.thread.Invocable;
 
 /**
- * Reads a size-limited request body without blocking. Memory is reserved from the {@code BodyMemoryBudget} as data arrives,
- * not for the declared length. A truncated body is a failure.
+ * Reads a size-limited request body without blocking. Memory is reserved as data arrives. Only a request that can
+ * wait reserves its whole length at once, so that partly received bodies cannot block each other. A truncated body is
+ * a failure.
  */
 final class BodyReader implements Runnable, Invocable {
     /**
@@ -26,24 +27,19 @@ final class BodyReader implements Runnable, Invocable {
 
     private final Request request;
     private final BodySizeLimit limit;
-    private final BodyMemoryBudget budget;
+    private final Exchange exchange;
     private final Consumer<byte[]> onComplete;
     private final Consumer<Throwable> onFailure;
     private final long contentLength;
 
     private byte[] buffer = EMPTY;
     private int length;
-    private long reservedBytes;
+    private boolean ended;
 
-    BodyReader(
-            Request request,
-            BodySizeLimit limit,
-            BodyMemoryBudget budget,
-            Consumer<byte[]> onComplete,
-            Consumer<Throwable> onFailure) {
-        this.request = request;
+    BodyReader(Exchange exchange, BodySizeLimit limit, Consumer<byte[]> onComplete, Consumer<Throwable> onFailure) {
+        this.request = exchange.request();
         this.limit = limit;
-        this.budget = budget;
+        this.exchange = exchange;
         this.onComplete = onComplete;
         this.onFailure = onFailure;
         this.contentLength = request.getLength();
@@ -57,15 +53,10 @@ final class BodyReader implements Runnable, Invocable {
         run();
     }
 
-    /** Returns the bytes reserved from the budget so far. The exchange's owner releases them on completion. */
-    long reservedBytes() {
-        return reservedBytes;
-    }
-
     @Override
     public void run() {
         try {
-            while (true) {
+            while (!ended) {
                 Content.Chunk chunk = request.read();
                 if (chunk == null) {
                     request.demand(this);
@@ -80,11 +71,13 @@ final class BodyReader implements Runnable, Invocable {
                 } finally {
                     chunk.release();
                 }
-                if (chunk.isLast()) {
-                    break;
+                ended = chunk.isLast();
+                if (!reserveMemory()) {
+                    return;
                 }
             }
         } catch (ApiException e) {
+            buffer = EMPTY;
             onFailure.accept(e);
             return;
         }
@@ -115,16 +108,27 @@ final class BodyReader implements Runnable, Invocable {
     private void grow(int needed) {
         long preferredCapacity =
                 buffer.length == 0 ? Math.min(contentLength, INITIAL_CAPACITY_MAX) : 2L * buffer.length;
-        if (contentLength > 0) {
-            preferredCapacity = Math.min(preferredCapacity, contentLength);
+        long expected = Math.max(contentLength, announcedBytes());
+        if (expected >= needed) {
+            preferredCapacity = Math.min(preferredCapacity, expected);
         }
-        int capacity = (int) Math.max(needed, Math.min(preferredCapacity, limit.bytes()));
-        int additionalBytes = Math.max(capacity, UNCOUNTED_BYTES) - Math.max(buffer.length, UNCOUNTED_BYTES);
-        if (!budget.tryAcquire(additionalBytes)) {
-            throw new ApiException(ErrorCode.OVERLOADED, "too many request bodies are being received at once");
+        buffer = Arrays.copyOf(buffer, (int) Math.max(needed, Math.min(preferredCapacity, limit.bytes())));
+    }
+
+    /** Returns false if the request was queued, in which case reading continues later. */
+    private boolean reserveMemory() {
+        long total = Math.max(buffer.length, announcedBytes());
+        RequestPermits permits = exchange.permits();
+        if (permits.body().tryGrowTo(total - UNCOUNTED_BYTES)) {
+            return true;
         }
-        reservedBytes += additionalBytes;
-        buffer = Arrays.copyOf(buffer, capacity);
+        long retained = Math.min(total, (long) buffer.length + MultiplexedRequest.RECEIVE_WINDOW_BYTES);
+        permits.awaitBodyMemory(total - UNCOUNTED_BYTES, retained, this);
+        return false;
+    }
+
+    private long announcedBytes() {
+        return Math.min(limit.bytes(), exchange.protocol().announcedBodyBytes(buffer, length));
     }
 
     private ApiException tooLarge() {

@@ -4,6 +4,7 @@ import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.auth.AuthException;
 import io.raftkv.command.Bytes;
+import io.raftkv.limit.Permit;
 import io.raftkv.node.cluster.LeaderTracker;
 import java.time.Duration;
 import java.util.Optional;
@@ -34,7 +35,7 @@ public final class ChunkedResponse {
 
     // Each step starts the next, so only one thread at a time uses these fields.
     private Response response;
-    private long reservedBytes;
+
     private long sentBytes;
 
     /**
@@ -55,10 +56,10 @@ public final class ChunkedResponse {
         if (tryReserve(first)) {
             response = exchange.response().stream(contentType);
         } else {
-            exchange.error(ErrorCode.OVERLOADED, ResponseWriter.BUDGET_EXHAUSTED, null);
+            exchange.response().repeatWithMemory(first.content().length());
         }
         if (response == null) {
-            release();
+            closeSource.run();
             return;
         }
         exchange.response().limitStream(DURATION_MAX);
@@ -88,7 +89,7 @@ public final class ChunkedResponse {
             } else if (!exchange.isStillAuthorized()) {
                 abort(new ApiException(ErrorCode.UNAUTHENTICATED, AuthException.INVALID_TOKEN));
             } else if (!tryReserve(chunk)) {
-                abort(new ApiException(ErrorCode.OVERLOADED, ResponseWriter.BUDGET_EXHAUSTED));
+                produceWithMemory(from, chunk.content().length());
             } else {
                 write(chunk);
             }
@@ -97,30 +98,34 @@ public final class ChunkedResponse {
 
     /** Grows the reservation to the largest chunk so far. It never shrinks, so that new responses cannot take it. */
     private boolean tryReserve(ResponseChunk chunk) {
-        long missingBytes = chunk.content().length() - reservedBytes;
-        if (missingBytes > 0 && exchange.context().responseBudget().tryAcquire(missingBytes)) {
-            reservedBytes += missingBytes;
+        return exchange.permits()
+                .response()
+                .tryGrowTo(exchange.response().weight(chunk.content().unsafeArray()));
+    }
+
+    /** The wait needs no timeout, because every response that holds memory has one. */
+    private void produceWithMemory(Bytes from, int bytes) {
+        Permit memory = exchange.permits().response();
+        if (exchange.protocol().waitsAtLimits() && memory.canAwait(bytes)) {
+            memory.recordDelay();
+            memory.await(bytes, () -> produce(from));
+        } else {
+            abort(memory.reject());
         }
-        return chunk.content().length() <= reservedBytes;
     }
 
     private void finish() {
-        release();
+        closeSource.run();
         exchange.response().succeeded();
     }
 
     private void abort(Throwable failure) {
-        release();
+        closeSource.run();
         LOG.warn(
                 "response interrupted request_id={} bytes={} reason={}",
                 exchange.requestId(),
                 sentBytes,
                 failure.toString());
         exchange.response().failed(failure);
-    }
-
-    private void release() {
-        exchange.context().responseBudget().release(reservedBytes);
-        closeSource.run();
     }
 }

@@ -1,6 +1,5 @@
 package io.raftkv.http;
 
-import java.net.InetSocketAddress;
 import java.util.Optional;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.ssl.SslConnection;
@@ -9,6 +8,7 @@ import org.eclipse.jetty.server.Request;
 /** One request's use of its connection. */
 public final class ClientConnection {
     private final Request request;
+    private final ClientSocket socket;
     /** {@code null} for HTTP/1.1. */
     private final MultiplexedRequest stream;
 
@@ -18,6 +18,7 @@ public final class ClientConnection {
     ClientConnection(Request request) {
         this.request = request;
         this.stream = Request.as(request, MultiplexedRequest.class);
+        this.socket = ClientSocket.of(endPoint());
     }
 
     private RawTargetConnection http() {
@@ -25,7 +26,7 @@ public final class ClientConnection {
     }
 
     public ClientSocket socket() {
-        return stream == null ? http().socket() : ClientSocket.of(endPoint());
+        return socket;
     }
 
     String target() {
@@ -42,6 +43,14 @@ public final class ClientConnection {
 
     Optional<String> certificateName() {
         return stream == null ? Optional.empty() : stream.certificateName();
+    }
+
+    /** Runs a task on the connection's thread if the client cancels this HTTP/2 request, as it does at its deadline. */
+    void onReset(Runnable listener) {
+        // A stream's messages are excluded, because their listeners would accumulate for as long as the stream is open.
+        if (request instanceof MultiplexedRequest) {
+            request.addFailureListener(failure -> execute(listener));
+        }
     }
 
     /** Runs a task on the connection's thread. */
@@ -92,9 +101,7 @@ public final class ClientConnection {
     }
 
     String remoteAddress() {
-        return request.getConnectionMetaData().getRemoteSocketAddress() instanceof InetSocketAddress address
-                ? address.getAddress().getHostAddress()
-                : "";
+        return socket.address();
     }
 
     private EndPoint endPoint() {

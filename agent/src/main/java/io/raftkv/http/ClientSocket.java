@@ -1,5 +1,6 @@
 package io.raftkv.http;
 
+import io.raftkv.limit.Client;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
@@ -39,6 +40,9 @@ public final class ClientSocket extends SocketChannelEndPoint {
     };
 
     private final ManagedSelector selector;
+    private final String address;
+    private final int port;
+    private volatile Client lastClient;
     private volatile SelectionKey key;
     private volatile boolean drained;
     private volatile boolean member;
@@ -58,6 +62,9 @@ public final class ClientSocket extends SocketChannelEndPoint {
         super(channel, selector, key, scheduler);
         this.selector = selector;
         this.key = key;
+        this.address = channel.socket().getInetAddress().getHostAddress();
+        this.port = channel.socket().getPort();
+        this.lastClient = Client.ofAddress(address);
     }
 
     /** Returns the socket underlying an endpoint, unwrapping TLS if necessary. */
@@ -90,6 +97,25 @@ public final class ClientSocket extends SocketChannelEndPoint {
         } else {
             execute(task);
         }
+    }
+
+    /** Returns the client's IP address. */
+    String address() {
+        return address;
+    }
+
+    /** Returns the client that consists of only this connection. */
+    Client asClient() {
+        return Client.ofConnection(address, port);
+    }
+
+    void recordClient(Client client) {
+        lastClient = client;
+    }
+
+    /** Returns the token of the last request, or otherwise the address. */
+    Client owner() {
+        return lastClient.owner();
     }
 
     void markAsMember() {

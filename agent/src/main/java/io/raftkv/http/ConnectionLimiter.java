@@ -1,5 +1,8 @@
 package io.raftkv.http;
 
+import io.raftkv.api.usage.ClientUsage;
+import io.raftkv.api.usage.LimitKind;
+import io.raftkv.limit.LimitLog;
 import io.raftkv.metrics.Metrics;
 import io.raftkv.metrics.MetricsCatalog;
 import java.time.Duration;
@@ -9,6 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.EndPoint;
@@ -16,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Enforces {@code limits.max_connections} by closing idle connections, starting with the address that has the most. New
+ * Limits the connections to one port by closing idle connections, starting with the client that has the most. New
  * connections are still accepted, so a client that leaks connections cannot lock out other clients.
  */
 public final class ConnectionLimiter implements Connection.Listener {
@@ -25,11 +31,13 @@ public final class ConnectionLimiter implements Connection.Listener {
     /** A connection that was used more recently is likely to send a request just as it is closed. */
     private static final Duration IDLE_MIN = Duration.ofSeconds(2);
 
-    private static final Duration REPORTED_FOR = Duration.ofMinutes(5);
-    public static final int RESERVED_FOR_OPERATIONS = 256;
-
+    private final LimitKind kind;
+    private final LimitLog log;
     private final int max;
     private final int socketsMax;
+    /** This many sockets are kept free for new connections, and as many again for connections without a watch. */
+    private final int reserve;
+
     private final InFlightRequests inFlight;
     private final Collection<EndPoint> sockets;
     private final Set<RawTargetConnection> open = ConcurrentHashMap.newKeySet();
@@ -38,87 +46,108 @@ public final class ConnectionLimiter implements Connection.Listener {
     private record TopClient(String address, int connections, long seenNanos) {}
 
     /**
+     * @param max the number of connections without a watch above which idle connections are closed
      * @param socketsMax the number of sockets at which the connector stops accepting
      * @param sockets a live view of all sockets, including those that have not completed a TLS handshake
      */
-    public ConnectionLimiter(int max, int socketsMax, InFlightRequests inFlight, Collection<EndPoint> sockets) {
+    public ConnectionLimiter(
+            LimitKind kind,
+            int max,
+            int socketsMax,
+            InFlightRequests inFlight,
+            Collection<EndPoint> sockets,
+            LimitLog log) {
+        this.kind = kind;
+        this.log = log;
         this.max = max;
         this.socketsMax = socketsMax;
+        this.reserve = Math.min(ServerLimits.RESERVED_FOR_CONTROL, socketsMax / 8);
         this.inFlight = inFlight;
         this.sockets = sockets;
     }
 
-    int max() {
-        return max;
-    }
-
     /** Returns whether so few sockets are left that clients must not keep theirs between requests. */
     boolean isNearlyExhausted() {
-        return socketsAboveReserve() > 0;
+        return sockets.size() > socketsMax - reserve;
     }
 
-    private int socketsAboveReserve() {
-        return sockets.size() - socketsMax + Math.min(RESERVED_FOR_OPERATIONS, socketsMax / 8);
-    }
-
-    private int count() {
-        return Math.max(0, sockets.size() - inFlight.parked());
+    private int countWithout(Set<ClientSocket> excluded) {
+        return (int) sockets.stream()
+                .filter(socket -> !excluded.contains(ClientSocket.of(socket)))
+                .count();
     }
 
     /**
-     * Closes excess idle connections. Members' connections stay open, because a write forwarded on a closing connection
+     * Closes excess connections. Members' connections stay open, because a write forwarded on a closing connection
      * would have an unknown outcome.
      */
-    public void closeIdle() {
-        int excess = Math.max(count() - max, socketsAboveReserve());
-        if (excess <= 0) {
+    public void closeExcess() {
+        int watchingMax = socketsMax - 2 * reserve;
+        if (sockets.size() <= Math.min(max, watchingMax)) {
             return;
         }
-        List<Map.Entry<String, List<ClientSocket>>> clients = sockets.stream()
+        Map<Boolean, List<ClientSocket>> byWatch = sockets.stream()
                 .map(ClientSocket::of)
-                .filter(socket -> !socket.isMember())
-                .collect(Collectors.groupingBy(ConnectionLimiter::address))
-                .entrySet()
-                .stream()
-                .sorted(Comparator.comparingInt(client -> -client.getValue().size()))
-                .toList();
-        if (clients.isEmpty()) {
-            return;
-        }
-        report(clients.get(0).getKey(), clients.get(0).getValue().size());
-        Set<ClientSocket> busy = inFlight.busySockets();
-        // The top addresses are charged for the excess even if they are not idle yet, which spares the small clients.
-        for (var client : clients) {
-            client.getValue().stream()
-                    .filter(socket -> !busy.contains(socket) && isIdle(socket))
-                    .limit(Math.max(0, excess))
-                    .forEach(ConnectionLimiter::closeIfStillIdle);
-            excess -= (int) client.getValue().stream()
-                    .filter(socket -> !busy.contains(socket))
-                    .count();
-        }
+                .collect(Collectors.partitioningBy(inFlight.parkedSockets()::contains));
+        List<ClientSocket> watching = byWatch.get(true);
+        // Closing the newest connections has the same effect as refusing them.
+        closeAbove(watchingMax, watching, socket -> -socket.getCreatedTimeStamp(), socket -> true);
+        int othersMax = Math.min(max, socketsMax - reserve - Math.min(watching.size(), watchingMax));
+        closeAbove(othersMax, byWatch.get(false), socket -> -socket.getIdleFor(), ConnectionLimiter::isIdle);
     }
 
-    private static void closeIfStillIdle(ClientSocket socket) {
-        socket.execute(() -> {
-            if (isIdle(socket)) {
-                socket.close();
-            }
-        });
+    /**
+     * Selects the excess from the clients with the most connections. To spare the smaller clients, a selected connection
+     * that cannot be closed yet is not replaced by another, unless it is serving a request and the port is nearly full.
+     *
+     * @param rank orders each client's connections, lowest first
+     */
+    private void closeAbove(
+            int limit, List<ClientSocket> all, ToLongFunction<ClientSocket> rank, Predicate<ClientSocket> canClose) {
+        List<ClientSocket> candidates =
+                all.stream().filter(socket -> !socket.isMember()).toList();
+        if (all.size() <= limit || candidates.isEmpty()) {
+            return;
+        }
+        List<ClientSocket> topAddress =
+                largestFirst(candidates, ClientSocket::address).get(0);
+        report(topAddress.get(0).address(), topAddress.size());
+        List<List<ClientSocket>> clients = largestFirst(candidates, ClientSocket::owner);
+        ClientUsage top = clients.get(0).get(0).owner().using(clients.get(0).size());
+        Set<ClientSocket> active = inFlight.activeSockets();
+        boolean urgent = isNearlyExhausted();
+        clients.stream()
+                // A rank may change at any time, so it is read only once.
+                .flatMap(own -> own.stream()
+                        .map(socket -> Map.entry(rank.applyAsLong(socket), socket))
+                        .sorted(Map.Entry.comparingByKey()))
+                .map(Map.Entry::getValue)
+                .filter(socket -> !urgent || !active.contains(socket))
+                .limit(all.size() - limit)
+                .filter(socket -> !active.contains(socket))
+                .forEach(socket -> socket.execute(() -> {
+                    if (canClose.test(socket)) {
+                        log.recordRejection(kind, limit, () -> top);
+                        socket.close();
+                    }
+                }));
+    }
+
+    private static List<List<ClientSocket>> largestFirst(List<ClientSocket> sockets, Function<ClientSocket, ?> key) {
+        return sockets.stream().collect(Collectors.groupingBy(key)).values().stream()
+                .sorted(Comparator.comparingInt(group -> -group.size()))
+                .toList();
     }
 
     private static boolean isIdle(ClientSocket socket) {
         return socket.getIdleFor() >= IDLE_MIN.toMillis();
     }
 
-    private static String address(ClientSocket socket) {
-        return socket.getChannel().socket().getInetAddress().getHostAddress();
-    }
-
     private void report(String address, int connections) {
         if (recentTopClient().isEmpty()) {
             LOG.warn(
-                    "too many connections, closing idle ones limits.max_connections={} top_address={} top_connections={}",
+                    "too many connections, closing idle ones limit={} max={} top_address={} top_connections={}",
+                    kind.label(),
                     max,
                     address,
                     connections);
@@ -128,14 +157,14 @@ public final class ConnectionLimiter implements Connection.Listener {
 
     private Map<String, Double> recentTopClient() {
         TopClient top = topClient;
-        return top == null || System.nanoTime() - top.seenNanos() > REPORTED_FOR.toNanos()
+        return top == null || System.nanoTime() - top.seenNanos() > LimitLog.RETENTION.toNanos()
                 ? Map.of()
                 : Map.of(top.address(), (double) top.connections());
     }
 
     public void register(Metrics metrics) {
-        metrics.gauge(MetricsCatalog.HTTP_CONNECTIONS, this::count);
-        metrics.gauge(MetricsCatalog.HTTP_CONNECTIONS_MAX, this::max);
+        metrics.gauge(MetricsCatalog.HTTP_CONNECTIONS, () -> countWithout(inFlight.parkedSockets()));
+        metrics.gauge(MetricsCatalog.HTTP_CONNECTIONS_MAX, () -> max);
         metrics.perPeer(MetricsCatalog.HTTP_TOP_CLIENT, this::recentTopClient);
     }
 

@@ -38,6 +38,11 @@ enum ConsulProtocol implements ApiProtocol {
     }
 
     @Override
+    public boolean isRenewal(Route route) {
+        return route.template().startsWith("/v1/session/renew/");
+    }
+
+    @Override
     public boolean mayWait(Route route, String query) {
         return route.parameters().contains(INDEX)
                 && query != null

@@ -5,6 +5,7 @@ import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
 import io.raftkv.api.Role;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
@@ -41,6 +42,25 @@ enum EtcdProtocol implements ApiProtocol {
     @Override
     public BodySizeLimit bodyLimit(Route route, BodySizeLimit configured) {
         return route.role() == Role.PUBLIC ? UNAUTHENTICATED_LIMIT : REQUEST_LIMIT;
+    }
+
+    @Override
+    public boolean waitsAtLimits() {
+        return true;
+    }
+
+    /** A gRPC message begins with a flag and its length. */
+    @Override
+    public long announcedBodyBytes(byte[] body, int received) {
+        int prefixBytes = 1 + Integer.BYTES;
+        return received < prefixBytes
+                ? 0
+                : prefixBytes + Integer.toUnsignedLong(ByteBuffer.wrap(body).getInt(1));
+    }
+
+    @Override
+    public boolean isRenewal(Route route) {
+        return route.template().endsWith("/LeaseKeepAlive") || route.template().endsWith("/LeaseRenew");
     }
 
     @Override

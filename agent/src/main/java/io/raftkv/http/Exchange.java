@@ -7,6 +7,7 @@ import io.raftkv.api.Json;
 import io.raftkv.auth.AuthException;
 import io.raftkv.auth.Caller;
 import io.raftkv.command.Bytes;
+import io.raftkv.limit.Client;
 import io.raftkv.node.cluster.LeaderTracker;
 import io.raftkv.node.write.RequestTrace;
 import java.io.IOException;
@@ -54,6 +55,10 @@ public final class Exchange {
     private ApiProtocol protocol = ApiProtocol.NATIVE;
     private Route route;
     private Caller caller = Caller.ANONYMOUS;
+    private Client client = Client.UNKNOWN;
+    /** {@code null} until the client is known. */
+    private volatile RequestPermits permits;
+
     private boolean fromMember;
     private boolean forwarded;
     private String authorization;
@@ -69,7 +74,7 @@ public final class Exchange {
         this.context = context;
         this.request = request;
         this.connection = new ClientConnection(request);
-        this.body = new RequestBody(request, context.bodyBudget());
+        this.body = new RequestBody(this);
         this.response = new ExchangeResponse(this, requestProgress, response, callback);
         this.requestId = requestId;
     }
@@ -174,6 +179,39 @@ public final class Exchange {
 
     void caller(Caller authenticated) {
         caller = authenticated;
+    }
+
+    /** Returns the client whose share of the node's limits this request uses. */
+    public Client client() {
+        return client;
+    }
+
+    void client(Client identified) {
+        client = identified;
+        permits = new RequestPermits(this);
+    }
+
+    RequestPermits permits() {
+        return permits;
+    }
+
+    /** Returns whether the request is waiting for one of the node's limits. */
+    boolean isQueued() {
+        return permits != null && permits.isQueued();
+    }
+
+    /** Returns the time from which the request timeout runs. A forwarding node waits no longer if the request was queued. */
+    long timeoutStartNanos() {
+        return permits != null && connection.isMultiplexed() ? permits.resumedNanos() : startNanos;
+    }
+
+    /** Calls the endpoint. The call may be repeated as long as the request has had no effect. */
+    void serve() {
+        try {
+            route.handler().serve(this);
+        } catch (RuntimeException e) {
+            rerouteOrFail(e);
+        }
     }
 
     /**
@@ -412,7 +450,9 @@ public final class Exchange {
 
     /** Releases the request's resources and records it, after its response was written or its connection was lost. */
     void finish() {
-        body.releaseBudget();
+        if (permits != null) {
+            permits.close();
+        }
         if (parked) {
             connection.socket().onInput(null);
         }

@@ -1,6 +1,7 @@
 package io.raftkv.http;
 
 import io.raftkv.api.ApiError;
+import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import java.time.Duration;
 import java.util.Optional;
@@ -35,7 +36,7 @@ public final class ExchangeResponse implements Callback {
         this.exchange = exchange;
         this.context = exchange.context();
         this.progress = progress;
-        this.writer = new ResponseWriter(response, context.responseBudget());
+        this.writer = new ResponseWriter(response);
         this.callback = callback;
     }
 
@@ -77,20 +78,37 @@ public final class ExchangeResponse implements Callback {
             }
             return;
         }
-        int reservedBytes = isChargedToBudget(status) ? weight(content) : 0;
-        if (!context.responseBudget().tryAcquire(reservedBytes)) {
-            exchange.error(
-                    exchange.effect() == RouteEffect.READS ? ErrorCode.OVERLOADED : ErrorCode.OUTCOME_UNKNOWN,
-                    ResponseWriter.BUDGET_EXHAUSTED,
-                    null);
-        } else if (progress.claimResponse()) {
-            send(status, contentType, content, extraHeader, reservedBytes);
+        int bytes = isChargedToBudget(status) ? weight(content) : 0;
+        if (bytes == 0 || exchange.permits().response().tryGrowTo(bytes)) {
+            if (progress.claimResponse()) {
+                send(status, contentType, content, extraHeader);
+            }
+        } else if (exchange.effect() == RouteEffect.READS) {
+            repeatWithMemory(bytes);
         } else {
-            context.responseBudget().release(reservedBytes);
+            try {
+                exchange.permits()
+                        .awaitResponseMemory(bytes, bytes, () -> respond(status, contentType, content, extraHeader));
+            } catch (ApiException overloaded) {
+                exchange.error(ErrorCode.OUTCOME_UNKNOWN, overloaded.getMessage(), null);
+            }
         }
     }
 
-    private int weight(byte[] content) {
+    /** Drops a read's result, and repeats the read once the memory is reserved. Rejects a read that cannot wait. */
+    void repeatWithMemory(int bytes) {
+        if (progress.hasResponded()) {
+            return;
+        }
+        try {
+            exchange.permits().awaitResponseMemory(bytes, 0, exchange::serve);
+        } catch (ApiException overloaded) {
+            exchange.fail(overloaded);
+        }
+    }
+
+    /** Returns the response memory that this content needs. */
+    int weight(byte[] content) {
         return exchange.connection().isMultiplexed() && content.length >= MULTIPLEXED_LARGE_BYTES
                 ? content.length
                 : ResponseWriter.weight(content);
@@ -131,7 +149,7 @@ public final class ExchangeResponse implements Callback {
     }
 
     /** Writes the response, usually on the connection's thread, so that the thread that produced it can continue. */
-    private void send(int status, HttpField contentType, byte[] content, HttpField extraHeader, int reservedBytes) {
+    private void send(int status, HttpField contentType, byte[] content, HttpField extraHeader) {
         Runnable sending = () -> {
             if (status >= 400 && sendTranslated(status, content, extraHeader)) {
                 return;
@@ -144,7 +162,7 @@ public final class ExchangeResponse implements Callback {
                 // A buffered response gets a shorter timeout than an idle connection between requests.
                 exchange.connection().setIdleTimeoutUntilComplete(ResponseWriter.WRITE_TIMEOUT.toMillis());
             }
-            writer.send(status, content, reservedBytes, this);
+            writer.send(status, content, this);
         };
         Optional<CompletableFuture<Void>> audited = context.recorder().audit(exchange, status, content);
         if (audited.isPresent()) {
@@ -178,7 +196,7 @@ public final class ExchangeResponse implements Callback {
             untranslatedStatus = status;
             setHeaders(error.contentType(), error.status() == status ? extraHeader : null);
             error.headers().forEach(writer::header);
-            writer.send(error.status(), error.body(), 0, this);
+            writer.send(error.status(), error.body(), this);
         });
         return translated.isPresent();
     }
@@ -219,7 +237,7 @@ public final class ExchangeResponse implements Callback {
         }
         ErrorCode code = ErrorCode.TIMEOUT;
         String message = "no result within " + limit.toMillis() + " ms";
-        if (exchange.requestBody().isBeingRead()) {
+        if (exchange.requestBody().isBeingRead() && !exchange.isQueued()) {
             code = ErrorCode.BAD_REQUEST;
             message = "the body was not complete within " + limit.toMillis() + " ms";
         } else if (progress.isPartlyApplied()
@@ -233,7 +251,7 @@ public final class ExchangeResponse implements Callback {
     /** Sends an error after the response has been claimed. */
     private void sendError(ErrorCode code, String message) {
         byte[] content = ErrorBodyEncoder.of(new ApiError(message, code.name(), exchange.requestId(), null));
-        send(code.httpStatus(), Exchange.JSON, content, null, 0);
+        send(code.httpStatus(), Exchange.JSON, content, null);
     }
 
     /** Called when the response has been written. */
@@ -257,7 +275,7 @@ public final class ExchangeResponse implements Callback {
     }
 
     private void complete(Throwable failure) {
-        writer.releaseBudget();
+
         exchange.finish();
         if (failure == null) {
             callback.succeeded();

@@ -1,60 +1,32 @@
 package io.raftkv.http;
 
-import io.raftkv.api.ApiException;
-import io.raftkv.api.ErrorCode;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
- * Tracks the exchanges in progress, limits their number and times them out. One periodic sweep is cheaper than a timer
- * per exchange. Exchanges that wait for a change are parked and have a separate limit.
+ * Tracks the exchanges in progress and times them out. One periodic sweep is cheaper than a timer per exchange.
+ * Exchanges that wait for a change are parked.
  */
 public final class InFlightRequests {
-    /** Requests above this count are rejected as overload, regardless of {@code limits.max_connections}. */
-    static final int EXCHANGES_MAX = 4096;
+    /** Limits the wait of a queued RPC whose client has set no deadline. */
+    private static final Duration QUEUE_TIMEOUT = Duration.ofMinutes(1);
 
     private final Set<Exchange> exchanges = ConcurrentHashMap.newKeySet();
     private final AtomicInteger count = new AtomicInteger();
     private final Set<Exchange> parked = ConcurrentHashMap.newKeySet();
     private final Duration timeout;
-    private final int parkedMax;
-    /** Watches that share a parked exchange. */
-    private final AtomicInteger multiplexedWatches = new AtomicInteger();
 
-    /** @param parkedMax {@code watch.max_streams} */
-    public InFlightRequests(Duration timeout, int parkedMax) {
+    public InFlightRequests(Duration timeout) {
         this.timeout = timeout;
-        this.parkedMax = parkedMax;
     }
 
-    /** @throws ApiException OVERLOADED */
-    synchronized void park(Exchange exchange) {
-        requireParkingSpace();
+    void park(Exchange exchange) {
         parked.add(exchange);
         remove(exchange);
         exchange.park();
-    }
-
-    /** @throws ApiException OVERLOADED */
-    public synchronized void addMultiplexedWatch() {
-        requireParkingSpace();
-        multiplexedWatches.incrementAndGet();
-    }
-
-    public void removeMultiplexedWatch() {
-        multiplexedWatches.decrementAndGet();
-    }
-
-    private void requireParkingSpace() {
-        if (parked.size() + multiplexedWatches.get() >= parkedMax) {
-            throw new ApiException(
-                    ErrorCode.OVERLOADED,
-                    "more than watch.max_streams = " + parkedMax + " watches and waiting requests");
-        }
     }
 
     public int parked() {
@@ -93,8 +65,17 @@ public final class InFlightRequests {
         return data;
     }
 
-    Set<ClientSocket> busySockets() {
-        return Stream.concat(exchanges.stream(), parked.stream())
+    /** Returns the sockets with a request that is not parked. */
+    Set<ClientSocket> activeSockets() {
+        return socketsOf(exchanges);
+    }
+
+    Set<ClientSocket> parkedSockets() {
+        return socketsOf(parked);
+    }
+
+    private static Set<ClientSocket> socketsOf(Set<Exchange> exchanges) {
+        return exchanges.stream()
                 .map(exchange -> exchange.connection().socket())
                 .collect(Collectors.toSet());
     }
@@ -113,8 +94,9 @@ public final class InFlightRequests {
     }
 
     private void expireIfTimedOut(Exchange exchange, long now) {
-        Duration limit = limit(exchange.route());
-        if (now - exchange.startNanos() > limit.toNanos()) {
+        Duration limit =
+                exchange.isQueued() && exchange.connection().isMultiplexed() ? QUEUE_TIMEOUT : limit(exchange.route());
+        if (now - exchange.timeoutStartNanos() > limit.toNanos()) {
             exchange.response().expire(limit);
         }
     }

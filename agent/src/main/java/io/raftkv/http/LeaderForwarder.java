@@ -186,13 +186,7 @@ public final class LeaderForwarder {
 
     private void serveLocally(Exchange exchange) {
         try {
-            pool.execute(() -> {
-                try {
-                    exchange.route().handler().serve(exchange);
-                } catch (RuntimeException e) {
-                    exchange.rerouteOrFail(e);
-                }
-            });
+            pool.execute(exchange::serve);
         } catch (RejectedExecutionException e) {
             exchange.error(ErrorCode.OVERLOADED, "too many requests are waiting for a thread", null);
         }

@@ -31,6 +31,11 @@ enum NativeProtocol implements ApiProtocol {
     }
 
     @Override
+    public boolean isRenewal(Route route) {
+        return route.template().equals(RoutePaths.SESSIONS) && route.method().equals("PUT");
+    }
+
+    @Override
     public boolean mayWait(Route route, String query) {
         return route.template().equals(RoutePaths.WATCH)
                 || (query != null

@@ -6,22 +6,21 @@ import org.eclipse.jetty.server.Request;
 /** A request's body, which is read within a memory budget, or discarded if the response was sent first. */
 final class RequestBody {
     private final Request request;
-    private final BodyMemoryBudget budget;
+    private final Exchange exchange;
     private byte[] content = Exchange.EMPTY;
     private BodyReader reader;
     private volatile boolean complete;
     private volatile RequestBodyDrainer drainer;
 
-    RequestBody(Request request, BodyMemoryBudget budget) {
-        this.request = request;
-        this.budget = budget;
+    RequestBody(Exchange exchange) {
+        this.exchange = exchange;
+        this.request = exchange.request();
     }
 
     void read(BodySizeLimit limit, Runnable next, Consumer<Throwable> onFailure) {
         reader = new BodyReader(
-                request,
+                exchange,
                 limit,
-                budget,
                 received -> {
                     content = received;
                     complete = true;
@@ -56,11 +55,5 @@ final class RequestBody {
             started.abort();
         }
         return started != null;
-    }
-
-    void releaseBudget() {
-        if (reader != null) {
-            budget.release(reader.reservedBytes());
-        }
     }
 }

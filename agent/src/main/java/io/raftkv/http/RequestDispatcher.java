@@ -96,8 +96,7 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking {
 
     private void accept(Request request, Response response, Callback callback) {
         String requestId = requestIdGenerator.resolve(request.getHeaders().get(Exchange.REQUEST_ID));
-        Exchange exchange = new Exchange(
-                context.forConnection(request.getConnectionMetaData()), request, response, callback, requestId);
+        Exchange exchange = new Exchange(context, request, response, callback, requestId);
         exchange.forwarded(access.isForwarded(request.getHeaders()));
         context.recorder().onStarted(exchange);
         try {
@@ -135,6 +134,7 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking {
         }
         access.check(exchange, route);
         insecureClients.onAdmitted(exchange);
+        admission.identifyClient(exchange);
         if (route.execution() != EndpointExecutionMode.PROBE) {
             admission.checkCapacity(exchange);
             String query = exchange.target().query();
@@ -146,7 +146,7 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking {
                             exchange.isParked()
                                     ? waitingBodyLimit
                                     : exchange.protocol().bodyLimit(route, bodyLimit),
-                            () -> serve(exchange),
+                            () -> exchange.permits().whenAdmitted(() -> serve(exchange)),
                             exchange::fail);
         } else {
             serve(exchange);
@@ -178,21 +178,13 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking {
 
     private void serve(Exchange exchange) {
         if (exchange.route().execution() != EndpointExecutionMode.IN_POOL) {
-            call(exchange);
+            exchange.serve();
             return;
         }
         try {
-            context.pool().execute(() -> call(exchange));
+            context.pool().execute(exchange::serve);
         } catch (RejectedExecutionException e) {
             exchange.error(ErrorCode.OVERLOADED, "too many requests are waiting for a thread", null);
-        }
-    }
-
-    private static void call(Exchange exchange) {
-        try {
-            exchange.route().handler().serve(exchange);
-        } catch (RuntimeException e) {
-            exchange.rerouteOrFail(e);
         }
     }
 }

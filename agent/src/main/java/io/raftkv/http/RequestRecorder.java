@@ -2,6 +2,7 @@ package io.raftkv.http;
 
 import io.raftkv.api.ErrorCode;
 import io.raftkv.auth.AuthFailureReason;
+import io.raftkv.limit.WriterTally;
 import io.raftkv.metrics.HttpMetrics;
 import io.raftkv.metrics.RouteMeter;
 import io.raftkv.metrics.UsageCounters;
@@ -26,6 +27,7 @@ public final class RequestRecorder {
     private final boolean accessLog;
     private final HttpMetrics metrics;
     private final UsageCounters usage;
+    private final WriterTally writers;
     private final AgentAuditLog audit;
     private final WriteFailureDetector writeFailureDetector;
     private final AuthFailureLog rejections = new AuthFailureLog(System::nanoTime);
@@ -42,6 +44,7 @@ public final class RequestRecorder {
             boolean accessLog,
             HttpMetrics metrics,
             UsageCounters usage,
+            WriterTally writers,
             AgentAuditLog audit,
             WriteFailureDetector writeFailureDetector,
             List<Route> routes) {
@@ -50,6 +53,7 @@ public final class RequestRecorder {
         this.accessLog = accessLog;
         this.metrics = metrics;
         this.usage = usage;
+        this.writers = writers;
         this.audit = audit;
         this.writeFailureDetector = writeFailureDetector;
         if (accessLog) {
@@ -76,6 +80,7 @@ public final class RequestRecorder {
         Route route = exchange.route();
         if (route != null && route.isData() && exchange.effect() == RouteEffect.WRITES) {
             writeFailureDetector.record(exchange.response().nativeStatus());
+            tallyWrite(exchange);
         }
         long nanos = System.nanoTime() - exchange.startNanos();
         RouteMeter meter = exchange.route() == null ? metrics.unmatched() : meterOf(route);
@@ -98,6 +103,15 @@ public final class RequestRecorder {
         }
         if (accessLog) {
             AccessLog.write(exchange, nanos);
+        }
+    }
+
+    /** Only the node that the client contacted counts a write, so the nodes' results can be added up. */
+    private void tallyWrite(Exchange exchange) {
+        if (exchange.response().nativeStatus() < 300
+                && !exchange.isForwarded()
+                && !exchange.client().control()) {
+            writers.add(exchange.client(), (long) exchange.target().path().length() + exchange.body().length);
         }
     }
 

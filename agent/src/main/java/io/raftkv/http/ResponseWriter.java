@@ -13,7 +13,6 @@ import org.eclipse.jetty.util.Callback;
  * responses share a memory budget, so that clients that never read cannot exhaust memory.
  */
 final class ResponseWriter {
-    static final String BUDGET_EXHAUSTED = "too many large responses are waiting for slow clients";
 
     /** Smaller responses are not charged to the budget, because a connection has only one at a time. */
     private static final int LARGE_BYTES = 64 << 10;
@@ -24,14 +23,13 @@ final class ResponseWriter {
     private static final Duration WRITE_TIMEOUT_PER_KIBIBYTE = Duration.ofMillis(1000 / 32);
 
     private final Response response;
-    private final BodyMemoryBudget budget;
+
     private int bytes;
-    private int reservedBytes;
+
     private volatile long writeDeadlineNanos;
 
-    ResponseWriter(Response response, BodyMemoryBudget budget) {
+    ResponseWriter(Response response) {
         this.response = response;
-        this.budget = budget;
     }
 
     int status() {
@@ -59,17 +57,13 @@ final class ResponseWriter {
         return content.length < LARGE_BYTES ? 0 : content.length;
     }
 
-    /**
-     * @param reserved the bytes reserved from the budget, which {@link #releaseBudget} releases once the client has
-     *     read the response
-     */
-    void send(int status, byte[] content, int reserved, Callback callback) {
+    void send(int status, byte[] content, Callback callback) {
         response.setStatus(status);
         if (status != 204 && status != 304) {
             response.getHeaders().put(HttpHeader.CONTENT_LENGTH, content.length);
         }
         bytes = content.length;
-        reservedBytes = reserved;
+
         writeDeadlineNanos = System.nanoTime()
                 + WRITE_TIMEOUT.toNanos()
                 + WRITE_TIMEOUT_PER_KIBIBYTE.toNanos() * (content.length >> 10);
@@ -109,11 +103,6 @@ final class ResponseWriter {
 
     void recordStreamedBytes(long streamedBytes) {
         bytes = (int) Math.min(Integer.MAX_VALUE, streamedBytes);
-    }
-
-    /** Releases the reserved bytes after the write has completed or failed. */
-    void releaseBudget() {
-        budget.release(reservedBytes);
     }
 
     /** Returns whether the client has failed to read the response in time. */

@@ -3,9 +3,7 @@ package io.raftkv.http;
 import io.raftkv.node.NodeService;
 import java.util.concurrent.Executor;
 import org.eclipse.jetty.http.HttpField;
-import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.http.PreEncodedHttpField;
-import org.eclipse.jetty.server.ConnectionMetaData;
 
 /** The state shared by all exchanges of one server. */
 public final class ServerContext {
@@ -14,38 +12,17 @@ public final class ServerContext {
     private final NodeService node;
     private final Executor pool;
     private final RequestRecorder recorder;
-    private final BodyMemoryBudget bodyBudget;
-    private final BodyMemoryBudget responseBudget;
+    private final ServerLimits limits;
     private final LeaderForwarder forwarder;
     private volatile ClusterField clusterField = new ClusterField("", null);
 
     public ServerContext(
-            NodeService node,
-            Executor pool,
-            RequestRecorder recorder,
-            BodyMemoryBudget bodyBudget,
-            BodyMemoryBudget responseBudget,
-            LeaderForwarder forwarder) {
+            NodeService node, Executor pool, RequestRecorder recorder, ServerLimits limits, LeaderForwarder forwarder) {
         this.node = node;
         this.pool = pool;
         this.recorder = recorder;
-        this.bodyBudget = bodyBudget;
-        this.responseBudget = responseBudget;
+        this.limits = limits;
         this.forwarder = forwarder;
-    }
-
-    /** Gives each HTTP/2 connection a share of the budgets, because its many streams could otherwise exhaust them. */
-    ServerContext forConnection(ConnectionMetaData connection) {
-        if (connection.getHttpVersion() != HttpVersion.HTTP_2) {
-            return this;
-        }
-        if (connection.getAttribute(ServerContext.class.getName()) instanceof ServerContext known) {
-            return known;
-        }
-        ServerContext own =
-                new ServerContext(node, pool, recorder, bodyBudget.newShare(), responseBudget.newShare(), forwarder);
-        connection.setAttribute(ServerContext.class.getName(), own);
-        return own;
     }
 
     String nodeId() {
@@ -60,13 +37,8 @@ public final class ServerContext {
         return recorder;
     }
 
-    BodyMemoryBudget bodyBudget() {
-        return bodyBudget;
-    }
-
-    /** Returns the budget for large responses that clients have not yet read. */
-    BodyMemoryBudget responseBudget() {
-        return responseBudget;
+    public ServerLimits limits() {
+        return limits;
     }
 
     LeaderForwarder forwarder() {

@@ -1,6 +1,8 @@
 package io.raftkv.http;
 
-/** Charges the small messages that a stream has queued to its connection's response budget. Thread-safe. */
+import io.raftkv.limit.Permit;
+
+/** Charges the small messages that a stream has queued to its client's response memory. Thread-safe. */
 public final class StreamBacklog {
     /** These messages are exempt, so that an exhausted budget does not end well-behaved streams. */
     private static final int UNCOUNTED_MESSAGES = 16;
@@ -8,17 +10,21 @@ public final class StreamBacklog {
     /** Includes the objects that hold a message in a queue. */
     private static final int MESSAGE_BYTES = 512;
 
-    private final BodyMemoryBudget budget;
+    private final Permit memory;
     private int messages;
     private boolean closed;
 
     public StreamBacklog(Exchange stream) {
-        this.budget = stream.context().responseBudget();
+        this.memory = stream.context().limits().responseMemory().permitFor(stream.client());
     }
 
     /** Returns false if the budget is exhausted or the backlog is closed. */
     public synchronized boolean tryAdd() {
-        if (closed || (messages >= UNCOUNTED_MESSAGES && !budget.tryAcquire(MESSAGE_BYTES))) {
+        if (closed) {
+            return false;
+        }
+        if (!memory.tryGrowTo(bytesFor(messages + 1))) {
+            memory.recordRejection();
             return false;
         }
         messages++;
@@ -27,15 +33,17 @@ public final class StreamBacklog {
 
     public synchronized void remove() {
         if (--messages >= UNCOUNTED_MESSAGES) {
-            budget.release(MESSAGE_BYTES);
+            memory.shrinkTo(bytesFor(messages));
         }
     }
 
     /** Releases all remaining messages. */
     public synchronized void close() {
         closed = true;
-        while (messages > 0) {
-            remove();
-        }
+        memory.close();
+    }
+
+    private static long bytesFor(int messages) {
+        return (long) (messages - UNCOUNTED_MESSAGES) * MESSAGE_BYTES;
     }
 }

@@ -161,6 +161,7 @@ final class Agent {
         HttpServer http = HttpServer.start(
                 loaded,
                 new EndpointServices(
+                        node.limitLog(),
                         node.keyValues(),
                         node.sessions(),
                         node.consul(),

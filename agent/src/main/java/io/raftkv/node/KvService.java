@@ -4,6 +4,7 @@ import io.raftkv.command.Bytes;
 import io.raftkv.command.CommandResult;
 import io.raftkv.command.Condition;
 import io.raftkv.command.Mutation;
+import io.raftkv.limit.Client;
 import io.raftkv.node.write.RequestTrace;
 import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.StoredValue;
@@ -23,8 +24,8 @@ public interface KvService {
     /** Applies all mutations in order if every condition holds. See {@link io.raftkv.command.Command.Write}. */
     CompletableFuture<CommandResult> write(List<Condition> conditions, List<Mutation> mutations, RequestTrace trace);
 
-    CompletableFuture<ListPage> list(ListQuery query, ReadConsistency consistency);
+    CompletableFuture<ListPage> list(Client client, ListQuery query, ReadConsistency consistency);
 
     /** Runs a query that may read many keys on a view, which is valid only during the call. */
-    <T> CompletableFuture<T> scan(ReadConsistency consistency, Function<KeySpaceReader, T> query);
+    <T> CompletableFuture<T> scan(Client client, ReadConsistency consistency, Function<KeySpaceReader, T> query);
 }

@@ -14,8 +14,9 @@ import java.util.concurrent.TimeUnit;
  * overload.
  */
 final class ReaderPool implements Executor, AutoCloseable {
-    private static final int QUEUE_CAPACITY = 16_384;
-    private static final int THREADS = Math.max(2, Runtime.getRuntime().availableProcessors());
+    static final int QUEUE_CAPACITY = 16_384;
+    static final int THREADS = Math.max(2, Runtime.getRuntime().availableProcessors());
+    static final String QUEUE_FULL = "too many reads are waiting for the disk";
 
     private final ThreadPoolExecutor pool = new ThreadPoolExecutor(
             THREADS,
@@ -30,7 +31,7 @@ final class ReaderPool implements Executor, AutoCloseable {
         try {
             pool.execute(task);
         } catch (RejectedExecutionException full) {
-            throw new ApiException(ErrorCode.OVERLOADED, "too many reads are waiting for the disk");
+            throw new ApiException(ErrorCode.OVERLOADED, QUEUE_FULL);
         }
     }
 

@@ -8,6 +8,7 @@ import io.raftkv.command.CommandResult;
 import io.raftkv.command.Condition;
 import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.Mutation;
+import io.raftkv.limit.Client;
 import io.raftkv.node.cluster.LeaderTracker;
 import io.raftkv.node.write.CommandSubmitter;
 import io.raftkv.node.write.RequestPhase;
@@ -41,7 +42,7 @@ final class ReplicatedKvService implements KvService, TransactionService {
     private final Supplier<Optional<ApiException>> diskSpaceError;
     private final LeaderTracker leaderTracker;
     private final Executor readers;
-    private final Executor scanners;
+    private final Function<Client, Executor> scanners;
     private final Duration requestTimeout;
     private final ReadBarrier barrier;
     private final StalenessMeter staleness;
@@ -61,7 +62,7 @@ final class ReplicatedKvService implements KvService, TransactionService {
             Supplier<Optional<ApiException>> diskSpaceError,
             LeaderTracker leaderTracker,
             Executor readers,
-            Executor scanners,
+            Function<Client, Executor> scanners,
             Duration requestTimeout) {
         this.writer = writer;
         this.keySpace = keySpace;
@@ -107,8 +108,9 @@ final class ReplicatedKvService implements KvService, TransactionService {
     }
 
     @Override
-    public CompletableFuture<ListPage> list(ListQuery query, ReadConsistency consistency) {
-        return scan(consistency, view -> ListPage.read(view, view.header().revision(), query));
+    public CompletableFuture<ListPage> list(Client client, ListQuery query, ReadConsistency consistency) {
+        return scan(
+                client, consistency, view -> ListPage.read(view, view.header().revision(), query));
     }
 
     @Override
@@ -117,14 +119,15 @@ final class ReplicatedKvService implements KvService, TransactionService {
     }
 
     @Override
-    public <T> CompletableFuture<T> scan(ReadConsistency consistency, Function<KeySpaceReader, T> query) {
-        return readView(consistency, query, scanners);
+    public <T> CompletableFuture<T> scan(
+            Client client, ReadConsistency consistency, Function<KeySpaceReader, T> query) {
+        return readView(consistency, query, scanners.apply(client));
     }
 
     @Override
-    public <T> CompletableFuture<T> scan(KeySpaceView view, Function<KeySpaceReader, T> query) {
+    public <T> CompletableFuture<T> scan(Client client, KeySpaceView view, Function<KeySpaceReader, T> query) {
         try {
-            return read(() -> query.apply(view), scanners);
+            return read(() -> query.apply(view), scanners.apply(client));
         } catch (ApiException overloaded) {
             return CompletableFuture.failedFuture(overloaded);
         }

@@ -9,6 +9,7 @@ import io.raftkv.api.node.VersionResponse;
 import io.raftkv.auth.TokenLookup;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.MemoryBudget;
+import io.raftkv.limit.LimitLog;
 import io.raftkv.node.bootstrap.AgentFormats;
 import io.raftkv.node.bootstrap.PeerClient;
 import io.raftkv.node.bootstrap.StartRefusedException;
@@ -120,7 +121,8 @@ public final class RunningNode implements AutoCloseable {
     private final Optional<WatchHub> watches;
     private final EngineEventDispatcher events;
     private final ReaderPool readers = new ReaderPool();
-    private final ReaderPool scanners = new ReaderPool();
+    private final LimitLog limitLog = new LimitLog(System::nanoTime);
+    private final ScannerPool scanners = new ScannerPool(limitLog);
     private final NodeFencer fence;
     private final RaftEngine engine;
     private final Proposer proposer;
@@ -371,7 +373,7 @@ public final class RunningNode implements AutoCloseable {
                         this::diskSpaceError,
                         leaderTracker,
                         readers,
-                        scanners,
+                        scanners::forClient,
                         timeout);
         keyValues = keysBehind.apply(gate::rejection);
 
@@ -382,7 +384,7 @@ public final class RunningNode implements AutoCloseable {
         ExpiryNodeAdapter expiryNode = new ExpiryNodeAdapter(
                 engine, gate::rejection, leaderTracker, rounds, writer, formats, this::diskSpaceError);
         expiry = new ExpiryScheduler(expiryState, expiryNode, System::nanoTime);
-        raftSessionService = new RaftSessionService(expiryState, expiryNode, expiry, parts.state(), readers);
+        raftSessionService = new RaftSessionService(expiryState, expiryNode, expiry, parts.state(), readers, limitLog);
         ReplicatedKvService keysIgnoringDrain = keysBehind.apply(gate::rejectionIgnoringDrain);
         watched.attach(engine, leaderTracker, keyValues, keysIgnoringDrain, timeout);
         consul = new ConsulServices(
@@ -467,6 +469,10 @@ public final class RunningNode implements AutoCloseable {
 
     public KvService keyValues() {
         return keyValues;
+    }
+
+    public LimitLog limitLog() {
+        return limitLog;
     }
 
     public SessionService sessions() {

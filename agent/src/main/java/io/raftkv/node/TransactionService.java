@@ -4,6 +4,7 @@ import io.raftkv.command.Command;
 import io.raftkv.command.CommandResult;
 import io.raftkv.command.StepType;
 import io.raftkv.command.TransactionStep;
+import io.raftkv.limit.Client;
 import io.raftkv.node.write.RequestTrace;
 import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.KeySpaceView;
@@ -17,10 +18,10 @@ public interface TransactionService {
     <T> CompletableFuture<T> lookUp(ReadConsistency consistency, Function<KeySpaceReader, T> query);
 
     /** Runs a query that may read many keys, on threads that lookups do not wait for. */
-    <T> CompletableFuture<T> scan(ReadConsistency consistency, Function<KeySpaceReader, T> query);
+    <T> CompletableFuture<T> scan(Client client, ReadConsistency consistency, Function<KeySpaceReader, T> query);
 
     /** Runs a query on the threads for scans. The view must stay open until the future completes. */
-    <T> CompletableFuture<T> scan(KeySpaceView view, Function<KeySpaceReader, T> query);
+    <T> CompletableFuture<T> scan(Client client, KeySpaceView view, Function<KeySpaceReader, T> query);
 
     /** Opens a view for a series of scans. The caller must close the view. */
     CompletableFuture<KeySpaceView> openView(ReadConsistency consistency);

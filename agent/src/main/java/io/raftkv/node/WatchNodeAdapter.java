@@ -2,6 +2,7 @@ package io.raftkv.node;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.command.KeyRange;
+import io.raftkv.limit.Client;
 import io.raftkv.node.cluster.LeaderTracker;
 import io.raftkv.node.cluster.ServingGate;
 import io.raftkv.node.revision.RevisionPruner;
@@ -59,7 +60,7 @@ final class WatchNodeAdapter implements WatchBackend {
     @Override
     public CompletableFuture<RangeContents> readRange(KeyRange range, boolean values, int keysMax, long bytesMax) {
         return running.keys()
-                .list(new ListQuery(range, false, keysMax, values, bytesMax), ReadConsistency.STALE)
+                .list(Client.UNKNOWN, new ListQuery(range, false, keysMax, values, bytesMax), ReadConsistency.STALE)
                 .thenApply(page -> new RangeContents(
                         page.revision(),
                         page.items().stream()

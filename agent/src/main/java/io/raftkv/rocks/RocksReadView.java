@@ -10,12 +10,15 @@ import io.raftkv.statemachine.KeyVisitor;
 import io.raftkv.statemachine.ScanVisitor;
 import io.raftkv.statemachine.StoredValue;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.rocksdb.Range;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
+import org.rocksdb.SizeApproximationFlag;
 import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 
@@ -129,6 +132,24 @@ final class RocksReadView implements KeySpaceView {
             }
         } catch (RocksDBException e) {
             throw new KeySpaceException("scan failed: " + e.getMessage(), e);
+        }
+    }
+
+    /** Uses the indexes of the current table files, regardless of this view's snapshot. */
+    @Override
+    public long estimateDiskBytes(KeyRange range) {
+        byte[] start = range.start().unsafeArray();
+        // RocksDB needs an upper bound. This one omits only keys that begin with a run of 0xff bytes.
+        byte[] nearlyLast = new byte[start.length + 1];
+        Arrays.fill(nearlyLast, (byte) 0xff);
+        try (Slice lower = new Slice(start);
+                Slice upper =
+                        new Slice(range.end() == null ? nearlyLast : range.end().unsafeArray())) {
+            return database.rocks()
+                    .getApproximateSizes(
+                            database.handle(ColumnFamily.DATA),
+                            List.of(new Range(lower, upper)),
+                            SizeApproximationFlag.INCLUDE_FILES)[0];
         }
     }
 

@@ -67,6 +67,11 @@ public interface KeySpaceReader {
         return max[0];
     }
 
+    /** Estimates the size of a range's client keys in the database files, without reading them. It is 0 without files. */
+    default long estimateDiskBytes(KeyRange range) {
+        return 0;
+    }
+
     /**
      * Splits all keys into ranges of similar size for parallel scans.
      *

@@ -33,7 +33,8 @@ final class PackageDependencies {
                             "config",
                             "tls",
                             "audit",
-                            "history")),
+                            "history",
+                            "limit")),
             entry(
                     "node",
                     Set.of(
@@ -48,7 +49,8 @@ final class PackageDependencies {
                             "api",
                             "config",
                             "auth",
-                            "audit")),
+                            "audit",
+                            "limit")),
             entry(
                     "offline",
                     Set.of(
@@ -74,6 +76,7 @@ final class PackageDependencies {
             entry("api", Set.of("command")),
             entry("audit", Set.of()),
             entry("auth", Set.of("api")),
+            entry("limit", Set.of("api")),
             entry("util", Set.of()),
             entry("command", Set.of()),
             entry("config", Set.of("disk", "tls", "api")),

@@ -11,6 +11,7 @@ import io.raftkv.command.Mutation;
 import io.raftkv.command.MutationResult;
 import io.raftkv.command.StateHash;
 import io.raftkv.command.StateHeader;
+import io.raftkv.limit.Client;
 import io.raftkv.node.KvService;
 import io.raftkv.node.ListItem;
 import io.raftkv.node.ListPage;
@@ -89,14 +90,15 @@ public final class FakeKv implements KvService, WatchBackend {
     }
 
     @Override
-    public CompletableFuture<ListPage> list(ListQuery query, ReadConsistency consistency) {
+    public CompletableFuture<ListPage> list(Client client, ListQuery query, ReadConsistency consistency) {
         lastConsistency = consistency;
         return before.get().thenApply(ignored -> page(query));
     }
 
     @Override
-    public <T> CompletableFuture<T> scan(ReadConsistency consistency, Function<KeySpaceReader, T> query) {
-        return views.scan(consistency, query);
+    public <T> CompletableFuture<T> scan(
+            Client client, ReadConsistency consistency, Function<KeySpaceReader, T> query) {
+        return views.scan(client, consistency, query);
     }
 
     public synchronized Optional<StoredValue> find(Bytes key) {

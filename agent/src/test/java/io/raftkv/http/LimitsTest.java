@@ -144,16 +144,6 @@ final class LimitsTest {
     }
 
     @Test
-    void shouldBoundTotalRequestBodyMemory() {
-        BodyMemoryBudget budget = new BodyMemoryBudget(100);
-        assertThat(budget.tryAcquire(60)).isTrue();
-        assertThat(budget.tryAcquire(60)).isFalse();
-        assertThat(budget.usedBytes()).isEqualTo(60);
-        budget.release(60);
-        assertThat(budget.tryAcquire(100)).isTrue();
-    }
-
-    @Test
     void shouldNotBufferOversizedBodies() throws Exception {
         try (TestServer server = new TestServer().start()) {
             List<Thread> senders = new ArrayList<>();

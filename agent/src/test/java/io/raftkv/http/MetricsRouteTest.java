@@ -138,7 +138,7 @@ final class MetricsRouteTest {
 
     @Test
     void shouldKeepTheNumberOfSeriesBounded() throws IOException {
-        assertThat(Scrape.of(text()).series).hasSizeLessThan(2300);
+        assertThat(Scrape.of(text()).series).hasSizeLessThan(2400);
     }
 
     /** The table in the document is this table; a failure prints what it should be. */

@@ -23,6 +23,7 @@ import io.raftkv.history.MetricsSampler;
 import io.raftkv.history.ProblemSampler;
 import io.raftkv.http.server.EndpointServices;
 import io.raftkv.http.server.HttpServer;
+import io.raftkv.limit.LimitLog;
 import io.raftkv.metrics.Metrics;
 import io.raftkv.node.ConsulServices;
 import io.raftkv.node.RevisionServices;
@@ -89,6 +90,7 @@ public final class TestServer implements AutoCloseable {
         server = HttpServer.start(
                 loaded(),
                 new EndpointServices(
+                        new LimitLog(System::nanoTime),
                         kv,
                         sessions.service,
                         new ConsulServices(transactions::settings, null, kv, transactions, sessions.service),

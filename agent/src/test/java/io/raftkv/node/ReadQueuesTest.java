@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyRange;
+import io.raftkv.limit.Client;
 import io.raftkv.node.write.RequestTrace;
 import io.raftkv.raft.RaftEngineStub;
 import io.raftkv.statemachine.MemoryKeySpace;
@@ -23,14 +24,14 @@ final class ReadQueuesTest {
     void shouldServeAGetWhileListsAreQueued() {
         KvService service = service(Duration.ofHours(1));
 
-        assertThat(service.list(ALL, ReadConsistency.STALE)).isNotDone();
+        assertThat(service.list(Client.UNKNOWN, ALL, ReadConsistency.STALE)).isNotDone();
         assertThat(service.get(Bytes.utf8("a"), ReadConsistency.STALE, new RequestTrace()))
                 .isCompleted();
     }
 
     @Test
     void shouldSkipAListThatExpiredInTheQueue() {
-        var page = service(Duration.ZERO).list(ALL, ReadConsistency.STALE);
+        var page = service(Duration.ZERO).list(Client.UNKNOWN, ALL, ReadConsistency.STALE);
 
         queuedLists.forEach(Runnable::run);
 
@@ -48,7 +49,7 @@ final class ReadQueuesTest {
                 Optional::empty,
                 null,
                 Runnable::run,
-                queuedLists::add,
+                client -> queuedLists::add,
                 timeout);
     }
 }

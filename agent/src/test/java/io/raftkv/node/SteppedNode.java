@@ -203,7 +203,7 @@ public final class SteppedNode {
                 Optional::empty,
                 leaderTracker,
                 Runnable::run,
-                Runnable::run,
+                client -> Runnable::run,
                 LONG);
     }
 

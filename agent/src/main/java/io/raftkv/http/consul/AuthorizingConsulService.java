@@ -66,12 +66,13 @@ final class AuthorizingConsulService {
 
     /** Evaluates steps that only read, and passes the result and the state's revision to {@code mapper}. */
     <T> CompletableFuture<T> read(
-            Caller caller,
+            Exchange exchange,
             List<TransactionStep> steps,
             ReadConsistency consistency,
             BiFunction<CommandResult, Long, T> mapper) {
-        requirePermitted(caller, steps);
+        requirePermitted(exchange.caller(), steps);
         return views.scan(
+                exchange.client(),
                 consistency,
                 view -> mapper.apply(
                         TransactionEvaluator.read(view, steps), view.header().revision()));

@@ -72,7 +72,7 @@ record ConsulKeyReader(
                         hub(),
                         writeScheduler,
                         KeyRange.prefix(prefix),
-                        required -> keys.recordList(() -> sharedScans.head(listing, required)),
+                        required -> keys.recordList(() -> sharedScans.head(exchange.client(), listing, required)),
                         head -> head.index().isUnchangedSince(knownIndex),
                         responder)
                 .begin(wait);

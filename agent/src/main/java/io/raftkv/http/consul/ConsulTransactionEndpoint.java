@@ -35,7 +35,7 @@ record ConsulTransactionEndpoint(TransactionParser parser, AuthorizingConsulServ
         record Outcome(CommandResult result, long revision) {}
         exchange.markReadOnly();
         exchange.respondWhen(
-                keys.read(exchange.caller(), steps, ConsulRequests.consistency(exchange), Outcome::new), outcome -> {
+                keys.read(exchange, steps, ConsulRequests.consistency(exchange), Outcome::new), outcome -> {
                     responses.addLeaderHeaders(exchange);
                     exchange.response().header(ConsulResponses.indexHeader(outcome.revision()));
                     respond(exchange, steps, outcome.result());

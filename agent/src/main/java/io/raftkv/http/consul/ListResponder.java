@@ -13,7 +13,7 @@ record ListResponder(TransactionService views, ConsulResponses responses) {
     /** Starts the response. If the future fails, nothing has been sent and the caller must report the error. */
     CompletableFuture<Void> start(Exchange exchange, Listing listing, ReadConsistency consistency) {
         return views.openView(consistency)
-                .thenCompose(view -> readHead(listing, view).thenCompose(head -> {
+                .thenCompose(view -> readHead(exchange, listing, view).thenCompose(head -> {
                     if (!head.found() && consistency == ReadConsistency.STALE) {
                         // A node that lags lacks keys that exist, and a program that gets 404 starts again with empty
                         // state.
@@ -37,8 +37,8 @@ record ListResponder(TransactionService views, ConsulResponses responses) {
     }
 
     /** Closes the view unless more chunks follow. */
-    private CompletableFuture<ListHead> readHead(Listing listing, KeySpaceView view) {
-        return views.scan(view, listing::head).whenComplete((head, failure) -> {
+    private CompletableFuture<ListHead> readHead(Exchange exchange, Listing listing, KeySpaceView view) {
+        return views.scan(exchange.client(), view, listing::head).whenComplete((head, failure) -> {
             if (failure != null || head.chunk().isLast()) {
                 view.close();
             }
@@ -47,7 +47,10 @@ record ListResponder(TransactionService views, ConsulResponses responses) {
 
     private void stream(Exchange exchange, Listing listing, KeySpaceView view, ListHead head) {
         responses.addLeaderHeaders(exchange);
-        new ChunkedResponse(exchange, from -> views.scan(view, reader -> listing.chunk(reader, from)), view::close)
+        new ChunkedResponse(
+                        exchange,
+                        from -> views.scan(exchange.client(), view, reader -> listing.chunk(reader, from)),
+                        view::close)
                 .start(
                         head.chunk(),
                         Exchange.JSON,

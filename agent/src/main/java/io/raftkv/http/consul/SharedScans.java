@@ -1,5 +1,6 @@
 package io.raftkv.http.consul;
 
+import io.raftkv.limit.Client;
 import io.raftkv.node.ReadConsistency;
 import io.raftkv.node.TransactionService;
 import java.util.HashMap;
@@ -27,12 +28,12 @@ final class SharedScans {
         this.views = views;
     }
 
-    CompletableFuture<ListHead> head(Listing listing, ReadConsistency consistency) {
+    CompletableFuture<ListHead> head(Client client, Listing listing, ReadConsistency consistency) {
         return views.lookUp(consistency, view -> view.header().applied().index())
-                .thenCompose(appliedIndex -> join(listing, appliedIndex));
+                .thenCompose(appliedIndex -> join(client, listing, appliedIndex));
     }
 
-    private CompletableFuture<ListHead> join(Listing listing, long appliedIndex) {
+    private CompletableFuture<ListHead> join(Client client, Listing listing, long appliedIndex) {
         Scan previous;
         Scan scan = new Scan();
         synchronized (this) {
@@ -45,18 +46,18 @@ final class SharedScans {
             latest.put(listing, scan);
         }
         if (previous == null) {
-            run(listing, scan);
+            run(client, listing, scan);
         } else {
-            previous.result.whenComplete((head, failure) -> run(listing, scan));
+            previous.result.whenComplete((head, failure) -> run(client, listing, scan));
         }
         return scan.result;
     }
 
-    private void run(Listing listing, Scan scan) {
+    private void run(Client client, Listing listing, Scan scan) {
         synchronized (this) {
             scan.started = true;
         }
-        views.scan(ReadConsistency.STALE, listing::head).whenComplete((head, failure) -> {
+        views.scan(client, ReadConsistency.STALE, listing::head).whenComplete((head, failure) -> {
             synchronized (this) {
                 latest.remove(listing, scan);
             }

@@ -11,6 +11,7 @@ import io.raftkv.command.Condition;
 import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.KeyRange;
 import io.raftkv.command.Mutation;
+import io.raftkv.http.Exchange;
 import io.raftkv.http.QueryParameters;
 import io.raftkv.node.KvService;
 import io.raftkv.node.ListPage;
@@ -57,9 +58,10 @@ public final class AuthorizingKvService {
 
     /** Reads a key as of a revision. The future fails as {@link RevisionReader#at} does. */
     CompletableFuture<Optional<StoredValue>> getAt(
-            Caller caller, Bytes key, long revision, ReadConsistency consistency) {
-        requireReadable(caller, key);
+            Exchange exchange, Bytes key, long revision, ReadConsistency consistency) {
+        requireReadable(exchange.caller(), key);
         return kv.scan(
+                exchange.client(),
                 consistency,
                 view -> Optional.ofNullable(
                         RevisionReader.at(view, revision, KeyRange.only(key)).get(KeyNamespace.DATA, key)));
@@ -101,9 +103,9 @@ public final class AuthorizingKvService {
         }
     }
 
-    CompletableFuture<ListPage> list(Caller caller, ListQuery query, ReadConsistency consistency) {
-        requireReadable(caller, query.range(), "list");
-        return kv.list(query, consistency);
+    CompletableFuture<ListPage> list(Exchange exchange, ListQuery query, ReadConsistency consistency) {
+        requireReadable(exchange.caller(), query.range(), "list");
+        return kv.list(exchange.client(), query, consistency);
     }
 
     /**
@@ -112,18 +114,21 @@ public final class AuthorizingKvService {
      * @param revision empty for the current revision, which also requires the revision history
      */
     CompletableFuture<ListPage> listAt(
-            Caller caller, ListQuery query, Optional<Long> revision, ReadConsistency consistency) {
-        requireReadable(caller, query.range(), "list");
-        return kv.scan(consistency, view -> {
+            Exchange exchange, ListQuery query, Optional<Long> revision, ReadConsistency consistency) {
+        requireReadable(exchange.caller(), query.range(), "list");
+        return kv.scan(exchange.client(), consistency, view -> {
             long pinned = revision.orElse(view.header().revision());
             return ListPage.read(RevisionReader.at(view, pinned, query.range()), pinned, query);
         });
     }
 
     /** See {@link ChangePageScan#read}. */
-    CompletableFuture<ChangesResponse> changes(Caller caller, KeyRange range, Optional<Long> after, int limit) {
-        requireReadable(caller, range, "list");
-        return kv.scan(ReadConsistency.LINEARIZABLE, view -> new ChangePageScan(range, limit).read(view, after));
+    CompletableFuture<ChangesResponse> changes(Exchange exchange, KeyRange range, Optional<Long> after, int limit) {
+        requireReadable(exchange.caller(), range, "list");
+        return kv.scan(
+                exchange.client(),
+                ReadConsistency.LINEARIZABLE,
+                view -> new ChangePageScan(range, limit).read(view, after));
     }
 
     /** See {@link SessionService#millisUntil}. */

@@ -6,6 +6,7 @@ import io.raftkv.command.CommandResult;
 import io.raftkv.command.Condition;
 import io.raftkv.command.Mutation;
 import io.raftkv.http.SlowOperationLog;
+import io.raftkv.limit.Client;
 import io.raftkv.metrics.ProposalFailure;
 import io.raftkv.metrics.RaftMetrics;
 import io.raftkv.metrics.StorageMetrics;
@@ -116,13 +117,14 @@ public final class InstrumentedKvService implements KvService {
     }
 
     @Override
-    public CompletableFuture<ListPage> list(ListQuery query, ReadConsistency consistency) {
-        return recordList(() -> kv.list(query, consistency));
+    public CompletableFuture<ListPage> list(Client client, ListQuery query, ReadConsistency consistency) {
+        return recordList(() -> kv.list(client, query, consistency));
     }
 
     @Override
-    public <T> CompletableFuture<T> scan(ReadConsistency consistency, Function<KeySpaceReader, T> query) {
-        return recordList(() -> kv.scan(consistency, query));
+    public <T> CompletableFuture<T> scan(
+            Client client, ReadConsistency consistency, Function<KeySpaceReader, T> query) {
+        return recordList(() -> kv.scan(client, consistency, query));
     }
 
     /** Runs a read of one key that bypasses the read cache, and records its metrics. */

@@ -57,7 +57,7 @@ public final class KeyEndpoints {
             if (waitTimeout.isPresent()) {
                 throw QueryParameters.badRequest("query parameter 'wait' cannot be combined with 'revision'");
             }
-            exchange.respondWhen(kv.getAt(exchange.caller(), key, revision.get(), consistency), respond);
+            exchange.respondWhen(kv.getAt(exchange, key, revision.get(), consistency), respond);
         } else if (waitTimeout.isEmpty()) {
             exchange.respondWhen(kv.get(exchange.caller(), key, consistency, exchange.trace()), respond);
         } else if (consistency == ReadConsistency.STALE) {

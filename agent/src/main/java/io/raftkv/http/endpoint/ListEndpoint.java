@@ -55,9 +55,7 @@ public final class ListEndpoint {
         }
         ListQuery query = new ListQuery(range, reverse, limit, values, PAGE_BYTES_MAX);
         exchange.respondWhen(
-                pinned
-                        ? kv.listAt(exchange.caller(), query, revision, consistency)
-                        : kv.list(exchange.caller(), query, consistency),
+                pinned ? kv.listAt(exchange, query, revision, consistency) : kv.list(exchange, query, consistency),
                 respond);
     }
 
@@ -65,7 +63,7 @@ public final class ListEndpoint {
         QueryParameters parameters = exchange.parameters();
         int limit = parameters.integer("limit", LIMIT_DEFAULT, 1, LIMIT_MAX);
         exchange.respondWhen(
-                kv.changes(exchange.caller(), range(parameters), parameters.nonNegativeLong("after"), limit),
+                kv.changes(exchange, range(parameters), parameters.nonNegativeLong("after"), limit),
                 page -> exchange.respondJson(200, page));
     }
 

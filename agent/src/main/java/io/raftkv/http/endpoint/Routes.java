@@ -192,6 +192,12 @@ public final class Routes {
         return List.of(Route.of("GET", "/admin/access", Role.ADMIN, access).withExecution(IN_POOL));
     }
 
+    public static List<Route> usage(UsageEndpoint usage) {
+        return List.of(Route.of("GET", "/admin/usage", Role.ADMIN, usage::show)
+                .withParameters("prefixes")
+                .withExecution(IN_POOL));
+    }
+
     public static List<Route> audit(AuditEndpoint audit) {
         return List.of(Route.of("GET", "/admin/audit", Role.ADMIN, audit::list)
                 .withParameters("limit", "since", "until")

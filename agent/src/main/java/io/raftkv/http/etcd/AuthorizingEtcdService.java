@@ -96,7 +96,7 @@ final class AuthorizingEtcdService {
         return metrics.recordList(() -> transactions
                 .openView(consistency(serializable))
                 .thenCompose(view -> transactions
-                        .scan(view, state -> listing.first(state, responses, counter))
+                        .scan(exchange.client(), view, state -> listing.first(state, responses, counter))
                         .whenComplete((first, failure) -> {
                             if (failure == null) {
                                 stream(exchange, listing, view, first);
@@ -107,14 +107,17 @@ final class AuthorizingEtcdService {
     }
 
     private void stream(Exchange exchange, RangeListing listing, KeySpaceView view, ResponseChunk first) {
-        new ChunkedResponse(exchange, from -> transactions.scan(view, state -> listing.next(state, from)), view::close)
+        new ChunkedResponse(
+                        exchange,
+                        from -> transactions.scan(exchange.client(), view, state -> listing.next(state, from)),
+                        view::close)
                 .start(first, GrpcStatus.CONTENT_TYPE, Exchange.NO_BUFFERING);
     }
 
     /** @param requests the request for each of the transaction's operations, all of which only read */
     CompletableFuture<CommandResult.Branched> read(
-            Caller caller, Command.RangeTransaction transaction, List<Etcd.RangeRequest> requests) {
-        require(caller, transaction);
+            Exchange exchange, Command.RangeTransaction transaction, List<Etcd.RangeRequest> requests) {
+        require(exchange.caller(), transaction);
         IdentityHashMap<RangeOperation, Long> revisions = new IdentityHashMap<>();
         transaction
                 .operations()
@@ -128,7 +131,7 @@ final class AuthorizingEtcdService {
                 || transaction.conditions().stream()
                         .anyMatch(condition -> !condition.range().isSingleKey());
         return scans
-                ? metrics.recordList(() -> transactions.scan(consistency, query))
+                ? metrics.recordList(() -> transactions.scan(exchange.client(), consistency, query))
                 : metrics.recordUncachedGet(() -> transactions.lookUp(consistency, query));
     }
 

@@ -1,7 +1,6 @@
 package io.raftkv.http.etcd;
 
 import io.raftkv.auth.Authenticator;
-import io.raftkv.http.InFlightRequests;
 import io.raftkv.http.StreamMessageDispatcher;
 import io.raftkv.http.endpoint.InstrumentedKvService;
 import io.raftkv.metrics.WatchMetrics;
@@ -24,6 +23,6 @@ public record EtcdBackend(
         Authenticator authenticator,
         Optional<WatchHub> watches,
         WatchMetrics watchMetrics,
-        InFlightRequests inFlight,
+
         StreamMessageDispatcher messages,
         int keySizeBytesMax) {}

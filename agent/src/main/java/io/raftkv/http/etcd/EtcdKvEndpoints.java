@@ -25,7 +25,7 @@ record EtcdKvEndpoints(AuthorizingEtcdService keys, EtcdRequests requests, EtcdR
         }
         Command.RangeTransaction transaction = Command.RangeTransaction.of(read);
         exchange.respondWhen(
-                keys.read(exchange.caller(), transaction, List.of(request)),
+                keys.read(exchange, transaction, List.of(request)),
                 outcome -> EtcdResponses.respond(
                         exchange,
                         responses
@@ -91,7 +91,7 @@ record EtcdKvEndpoints(AuthorizingEtcdService keys, EtcdRequests requests, EtcdR
         exchange.markReadOnly();
         exchange.respondWhen(
                 keys.read(
-                        exchange.caller(),
+                        exchange,
                         transaction,
                         EtcdRequests.operations(request)
                                 .map(Etcd.RequestOp::getRange)

@@ -6,10 +6,10 @@ import io.raftkv.api.ErrorCode;
 import io.raftkv.command.KeyRange;
 import io.raftkv.http.EtcdError;
 import io.raftkv.http.Exchange;
-import io.raftkv.http.InFlightRequests;
 import io.raftkv.http.QueryParameters;
 import io.raftkv.http.endpoint.WatchEndpoint;
 import io.raftkv.http.etcd.proto.Etcd;
+import io.raftkv.limit.Permit;
 import io.raftkv.metrics.StreamEndReason;
 import io.raftkv.metrics.WatchMetrics;
 import io.raftkv.node.watch.EncodedWatchResponse;
@@ -37,12 +37,15 @@ final class WatchRpc implements GrpcStreamListener {
     private final GrpcStream stream;
     private final AuthorizingEtcdService keys;
     private final EtcdResponses responses;
-    private final InFlightRequests inFlight;
+    /** Covers all watches but one, for which the stream's own slot counts. */
+    private final Permit slots;
+
     private final WatchMetrics metrics;
     private final Map<Long, Watch> watches = new HashMap<>();
     /** These watches stay registered, so that their last responses count toward the limits on memory and time. */
     private final Set<Watch> canceledWhileWriting = new HashSet<>();
 
+    private int registered;
     private long nextId;
     /** Progress below this revision would move the client's position backward, or not satisfy its request. */
     private long progressMin;
@@ -55,7 +58,11 @@ final class WatchRpc implements GrpcStreamListener {
         this.stream = stream;
         this.keys = keys;
         this.responses = responses;
-        this.inFlight = backend.inFlight();
+        this.slots = stream.exchange()
+                .context()
+                .limits()
+                .watches()
+                .permitFor(stream.exchange().client());
         this.metrics = backend.watchMetrics();
         metrics.streamStarted();
     }
@@ -105,7 +112,7 @@ final class WatchRpc implements GrpcStreamListener {
         }
         long after = request.getStartRevision() == 0 ? revision : Math.max(0, request.getStartRevision()) - 1;
         Watch watch = new Watch(assignId(request.getWatchId()), after, request.getProgressNotify());
-        inFlight.addMultiplexedWatch();
+        acquireSlot();
         try {
             watch.subscription = keys.watch(
                     stream.exchange().caller(),
@@ -116,11 +123,23 @@ final class WatchRpc implements GrpcStreamListener {
                             Optional.empty()),
                     watch);
         } catch (ApiException denied) {
-            inFlight.removeMultiplexedWatch();
+            releaseSlot();
             throw denied;
         }
         watches.put(watch.id, watch);
         return watch.id;
+    }
+
+    private void acquireSlot() {
+        if (!slots.tryGrowTo(registered)) {
+            throw slots.reject();
+        }
+        registered++;
+    }
+
+    private void releaseSlot() {
+        registered--;
+        slots.shrinkTo(Math.max(0, registered - 1));
     }
 
     private long assignId(long requested) {
@@ -272,7 +291,7 @@ final class WatchRpc implements GrpcStreamListener {
         }
 
         void release() {
-            inFlight.removeMultiplexedWatch();
+            releaseSlot();
             subscription.close();
         }
 

@@ -1,6 +1,7 @@
 package io.raftkv.http.server;
 
 import io.raftkv.history.HistoryRecorder;
+import io.raftkv.limit.LimitLog;
 import io.raftkv.node.BackupPositionService;
 import io.raftkv.node.ConsulServices;
 import io.raftkv.node.KvService;
@@ -21,6 +22,7 @@ import java.util.Optional;
  * @param watches empty if watches are disabled
  */
 public record EndpointServices(
+        LimitLog limitLog,
         KvService kv,
         SessionService sessions,
         ConsulServices consul,

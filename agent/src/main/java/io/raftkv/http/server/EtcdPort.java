@@ -1,13 +1,16 @@
 package io.raftkv.http.server;
 
+import io.raftkv.api.usage.LimitKind;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.EtcdConfig;
 import io.raftkv.http.ConnectionLimiter;
 import io.raftkv.http.InFlightRequests;
 import io.raftkv.http.JettyTls;
+import io.raftkv.http.MultiplexedRequest;
 import io.raftkv.http.etcd.EtcdPortHandler;
 import io.raftkv.http.etcd.EtcdRoutes;
 import io.raftkv.http.etcd.FrameRateLimiter;
+import io.raftkv.limit.LimitLog;
 import io.raftkv.node.NodeService;
 import java.time.Duration;
 import java.util.Optional;
@@ -43,17 +46,20 @@ final class EtcdPort {
             Optional<JettyTls> tls,
             EtcdRoutes routes,
             NodeService node,
-            InFlightRequests inFlight) {
+            InFlightRequests inFlight,
+            int socketsMax,
+            LimitLog log) {
         EtcdConfig etcd = config.etcd().orElseThrow();
         ServerConnector connector = JettySetup.connector(
                 server, etcd.addr(), config, 1, factories(tls, config.tls().acceptsPlaintext()));
-        int socketsMax = JettySetup.etcdSocketsMax(config.limits().maxConnections());
+
         server.addConnector(connector);
         server.addBean(new NetworkConnectionLimit(socketsMax, connector));
         server.setHandler(new EtcdPortHandler(
                 server.getHandler(), connector, routes, node, etcd.clientCa().isPresent()));
+        // gRPC clients would reopen an idle connection, so connections are closed only when the port is nearly full.
         return new ConnectionLimiter(
-                config.limits().maxConnections(), socketsMax, inFlight, connector.getConnectedEndPoints());
+                LimitKind.ETCD_CONNECTIONS, socketsMax, socketsMax, inFlight, connector.getConnectedEndPoints(), log);
     }
 
     private static ConnectionFactory[] factories(Optional<JettyTls> tls, boolean acceptsPlaintext) {
@@ -78,6 +84,9 @@ final class EtcdPort {
     private static ConnectionFactory forGrpc(HTTP2ServerConnectionFactory factory) {
         factory.setMaxConcurrentStreams(STREAMS_PER_CONNECTION);
         factory.setStreamIdleTimeout(STREAM_IDLE_TIMEOUT.toMillis());
+        factory.setInitialStreamRecvWindow(MultiplexedRequest.RECEIVE_WINDOW_BYTES);
+        // Queued requests must not use up the connection's window, which Jetty refills only after half of it was read.
+        factory.setInitialSessionRecvWindow(3 * STREAMS_PER_CONNECTION * MultiplexedRequest.RECEIVE_WINDOW_BYTES);
         factory.setInputBufferSize(INPUT_BUFFER_BYTES);
         factory.setConnectProtocolEnabled(false);
         factory.setRateControlFactory(new RateControl.Factory() {

@@ -4,6 +4,7 @@ import io.raftkv.api.HealthProblem;
 import io.raftkv.api.access.AccessResponse;
 import io.raftkv.api.cluster.NodeView;
 import io.raftkv.api.node.HealthResponse;
+import io.raftkv.api.usage.LimitKind;
 import io.raftkv.auth.AuthFailureReason;
 import io.raftkv.auth.Authenticator;
 import io.raftkv.config.AgentConfig;
@@ -28,6 +29,7 @@ import io.raftkv.http.RequestRecorder;
 import io.raftkv.http.Route;
 import io.raftkv.http.RouteTable;
 import io.raftkv.http.ServerContext;
+import io.raftkv.http.ServerLimits;
 import io.raftkv.http.SlowOperationLog;
 import io.raftkv.http.WriteFailureDetector;
 import io.raftkv.http.consul.ConsulRoutes;
@@ -54,10 +56,13 @@ import io.raftkv.http.endpoint.RevisionAdminEndpoints;
 import io.raftkv.http.endpoint.Routes;
 import io.raftkv.http.endpoint.SessionEndpoints;
 import io.raftkv.http.endpoint.TokenEndpoints;
+import io.raftkv.http.endpoint.UsageEndpoint;
 import io.raftkv.http.endpoint.WatchEndpoint;
 import io.raftkv.http.endpoint.WatchWriteScheduler;
 import io.raftkv.http.etcd.EtcdBackend;
 import io.raftkv.http.etcd.EtcdRoutes;
+import io.raftkv.limit.LimitLog;
+import io.raftkv.limit.WriterTally;
 import io.raftkv.metrics.HttpMetrics;
 import io.raftkv.metrics.Metrics;
 import io.raftkv.metrics.MetricsCatalog;
@@ -129,6 +134,8 @@ final class HttpServerAssembler {
     private final AgentAuditLog audit;
     private final WriteFailureDetector writeFailureDetector;
     private final InsecureClientLog insecureClients;
+    private final LimitLog limitLog;
+    private final WriterTally writers = new WriterTally(System::nanoTime);
 
     /** Created after the routes, and before the first request. */
     private RequestDispatcher dispatcher;
@@ -156,7 +163,8 @@ final class HttpServerAssembler {
         this.events = new EventLogEndpoints(services.eventLog());
         this.certificates = certificates;
         this.metrics = metrics;
-        this.inFlight = new InFlightRequests(config.limits().requestTimeout(), streamsMax);
+        this.inFlight = new InFlightRequests(config.limits().requestTimeout());
+        this.limitLog = services.limitLog();
         this.drain = new DrainEndpoints(node, cluster, inFlight, timer);
         this.writeFailureDetector =
                 new WriteFailureDetector(() -> node.ready().status().equals("ready"));
@@ -198,21 +206,38 @@ final class HttpServerAssembler {
                 node,
                 pool,
                 recorder(table),
-                JettySetup.bodyBudget(bodyBytesMax, heapBytes),
-                JettySetup.responseBudget(bodyBytesMax),
+                ServerLimits.of(
+                        limits.maxConnections(),
+                        streamsMax,
+                        bodyBytesMax,
+                        Math.max(bodyBytesMax, ListEndpoint.PAGE_BYTES_MAX),
+                        heapBytes,
+                        limitLog),
                 forwarder);
 
         ServerConnector connector = JettySetup.connector(server, config, certificates.http(), 1);
-        int socketsMax = JettySetup.socketsMax(limits.maxConnections(), watches.isPresent() ? streamsMax : 0);
-        ConnectionLimiter connections =
-                new ConnectionLimiter(limits.maxConnections(), socketsMax, inFlight, connector.getConnectedEndPoints());
+        int etcdSocketsMax =
+                config.etcd().isPresent() ? JettySetup.etcdSocketsMax(limits.maxConnections(), streamsMax) : 0;
+        int socketsMax =
+                JettySetup.socketsMax(limits.maxConnections(), watches.isPresent() ? streamsMax : 0, etcdSocketsMax);
+        ConnectionLimiter connections = new ConnectionLimiter(
+                LimitKind.CONNECTIONS,
+                limits.maxConnections(),
+                socketsMax,
+                inFlight,
+                connector.getConnectedEndPoints(),
+                limitLog);
         connections.register(metrics);
         connector.addBean(connections);
         connector.addBean(insecureClients);
         server.addConnector(connector);
         server.addBean(new NetworkConnectionLimit(socketsMax, connector));
         AdmissionControl admission = new AdmissionControl(
-                inFlight, connections, new ClientRateLimiter(limits.rateLimitPerSecond(), System::nanoTime), mark);
+                inFlight,
+                connections,
+                new ClientRateLimiter(limits.rateLimitPerSecond(), System::nanoTime),
+                mark,
+                limitLog);
         AccessControl access = new AccessControl(
                 authenticator,
                 config.auth().anonymousAdmin(),
@@ -222,9 +247,9 @@ final class HttpServerAssembler {
         dispatcher = new RequestDispatcher(context, table, access, insecureClients, admission, bodyBytesMax);
         server.setHandler(dispatcher);
         if (config.etcd().isPresent()) {
-            ConnectionLimiter etcdConnections =
-                    EtcdPort.addTo(server, config, certificates.etcd(), etcdRoutes, node, inFlight);
-            schedulePeriodic(CONNECTION_CHECK_MILLIS, etcdConnections::closeIdle);
+            ConnectionLimiter etcdConnections = EtcdPort.addTo(
+                    server, config, certificates.etcd(), etcdRoutes, node, inFlight, etcdSocketsMax, limitLog);
+            schedulePeriodic(CONNECTION_CHECK_MILLIS, etcdConnections::closeExcess);
         }
         server.setErrorHandler(new JsonErrorHandler(context));
         startTimer(connections);
@@ -284,7 +309,6 @@ final class HttpServerAssembler {
                 authenticator,
                 watches,
                 watchMetrics,
-                inFlight,
                 (stream, response, path, body, onResponse) ->
                         dispatcher.serveMessage(stream, response, path, body, onResponse),
                 keySizeBytesMax));
@@ -296,6 +320,7 @@ final class HttpServerAssembler {
         routes.addAll(Routes.backupPositions(new BackupPositionEndpoints(backupPositions, records)));
         routes.addAll(Routes.tokens(tokens));
         routes.addAll(Routes.access(exchange -> exchange.respondJson(200, access())));
+        routes.addAll(Routes.usage(new UsageEndpoint(limitLog, writers, revisions.transactions())));
         routes.addAll(Routes.drain(drain));
         BackupEndpoint backup = new BackupEndpoint(node, metrics.backups());
         components.add(backup);
@@ -340,6 +365,7 @@ final class HttpServerAssembler {
                 config.log().access(),
                 new HttpMetrics(metrics, inFlight::count, AuthFailureReason.labels()),
                 metrics.usage(),
+                writers,
                 audit,
                 writeFailureDetector,
                 table.routes());
@@ -368,7 +394,7 @@ final class HttpServerAssembler {
         schedulePeriodic(
                 CONNECTION_CHECK_MILLIS,
                 () -> connections.closeStuck(config.limits().requestTimeout()));
-        schedulePeriodic(CONNECTION_CHECK_MILLIS, connections::closeIdle);
+        schedulePeriodic(CONNECTION_CHECK_MILLIS, connections::closeExcess);
         schedulePeriodic(WriteFailureDetector.INTERVAL.toMillis(), writeFailureDetector::check);
         schedulePeriodic(LEADER_POLL_MILLIS, new LeaderChangeMonitor(cluster, metrics.raft())::poll);
         schedulePeriodic(STALENESS_PROBE_MILLIS, this::probeStaleness);

@@ -1,17 +1,15 @@
 package io.raftkv.http.server;
 
+import com.google.common.primitives.Ints;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.ListenAddress;
 import io.raftkv.config.WatchConfig;
-import io.raftkv.http.AdmissionControl;
-import io.raftkv.http.BodyMemoryBudget;
 import io.raftkv.http.ClientSocket;
-import io.raftkv.http.ConnectionLimiter;
 import io.raftkv.http.JettyTls;
 import io.raftkv.http.PlaintextRejectorFactory;
 import io.raftkv.http.RawTargetConnectionFactory;
-import io.raftkv.http.endpoint.ListEndpoint;
+import io.raftkv.http.ServerLimits;
 import java.lang.management.ManagementFactory;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
@@ -36,7 +34,7 @@ public final class JettySetup {
     private static final int OTHER_HEADER_BYTES = 16 * 1024;
     private static final int FORWARDING_HEADER_BYTES = 1024;
     private static final int PERCENT_ENCODED_BYTES_MAX = 3;
-    private static final long BODY_BYTES_MIN = 64L << 20;
+
     private static final int STREAMS_DEFAULT = 10_000;
     /** Four times the heap that a TLS watcher uses. */
     private static final long HEAP_BYTES_PER_STREAM = 48 << 10;
@@ -61,24 +59,6 @@ public final class JettySetup {
     }
 
     /**
-     * Returns the budget shared by all request bodies. It shrinks if single bodies may be large, to leave space for
-     * their copies.
-     */
-    static BodyMemoryBudget bodyBudget(long bodyBytesMax, long heapBytes) {
-        return new BodyMemoryBudget(
-                Math.min(Math.max(BODY_BYTES_MIN, heapBytes / 8), heapBytes / 4 - 2 * bodyBytesMax));
-    }
-
-    /**
-     * Returns the budget shared by responses that clients have not yet read. The largest such response is a listing
-     * page.
-     */
-    static BodyMemoryBudget responseBudget(long requestBytesMax) {
-        long share = Runtime.getRuntime().maxMemory() / 8;
-        return new BodyMemoryBudget(Math.max(share, 4 * Math.max(requestBytesMax, ListEndpoint.PAGE_BYTES_MAX)));
-    }
-
-    /**
      * Returns the maximum number of watches and waiting requests. The default leaves most of the heap and half of the
      * file descriptors for other uses, because a node that cannot open a data file must stop.
      */
@@ -87,18 +67,24 @@ public final class JettySetup {
                 Math.min(STREAMS_DEFAULT, Math.min(heapBytes / HEAP_BYTES_PER_STREAM, openFilesMax() / 2)));
     }
 
-    /** Returns the hard limit on HTTP sockets. It leaves a quarter of the file descriptors for storage and Raft. */
-    static int socketsMax(int connectionsMax, int streamsMax) {
-        long desired = (long) connectionsMax
-                + streamsMax
-                + AdmissionControl.RESERVED_FOR_MEMBERS
-                + ConnectionLimiter.RESERVED_FOR_OPERATIONS;
-        return (int) Math.min(Math.min(desired, Integer.MAX_VALUE), openFilesMax() / 4 * 3);
+    /**
+     * Returns the hard limit on the HTTP port's sockets. It leaves a quarter of the file descriptors for storage and
+     * Raft, and together with the etcd port an eighth.
+     */
+    static int socketsMax(int connectionsMax, int streamsMax, int etcdSocketsMax) {
+        long files = Math.min(openFilesMax() / 4 * 3, openFilesMax() / 8 * 7 - etcdSocketsMax);
+        return Ints.saturatedCast(
+                Math.min(clientSockets(connectionsMax, streamsMax) + ServerLimits.RESERVED_FOR_MEMBERS, files));
     }
 
-    /** Returns the hard limit on the etcd port's sockets, which may take half of the remaining file descriptors. */
-    static int etcdSocketsMax(int connectionsMax) {
-        return (int) Math.min((long) connectionsMax + ConnectionLimiter.RESERVED_FOR_OPERATIONS, openFilesMax() / 8);
+    /** Returns the hard limit on the etcd port's sockets. It leaves the HTTP port enough for the default number of watches. */
+    static int etcdSocketsMax(int connectionsMax, int streamsMax) {
+        return Ints.saturatedCast(Math.min(clientSockets(connectionsMax, streamsMax), openFilesMax() / 16 * 5));
+    }
+
+    private static long clientSockets(int connectionsMax, int streamsMax) {
+        long limits = (long) connectionsMax + streamsMax;
+        return limits + ServerLimits.reserveAbove(limits) + 2L * ServerLimits.RESERVED_FOR_CONTROL;
     }
 
     private static long openFilesMax() {

@@ -3,6 +3,7 @@ package io.raftkv.node.expiry;
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Role;
+import io.raftkv.api.usage.LimitKind;
 import io.raftkv.auth.Caller;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Command;
@@ -11,6 +12,7 @@ import io.raftkv.command.ExpiryPolicy;
 import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.Mutation;
 import io.raftkv.command.SessionOptions;
+import io.raftkv.limit.LimitLog;
 import io.raftkv.node.write.RequestTrace;
 import io.raftkv.statemachine.ExpiryKind;
 import io.raftkv.statemachine.KeyExpiry;
@@ -42,6 +44,7 @@ public final class RaftSessionService implements SessionService {
     private final ExpiryScheduler expiry;
     private final KeySpaceReader state;
     private final Executor readers;
+    private final LimitLog limitLog;
     private final Counters counters;
 
     private record Counters(LongAdder renewed, LongAdder lost, LongAdder closed) {}
@@ -52,13 +55,15 @@ public final class RaftSessionService implements SessionService {
             LeaderOperations node,
             ExpiryScheduler expiry,
             KeySpaceReader state,
-            Executor readers) {
+            Executor readers,
+            LimitLog limitLog) {
         this(
                 expiryState,
                 node,
                 expiry,
                 state,
                 readers,
+                limitLog,
                 new Counters(new LongAdder(), new LongAdder(), new LongAdder()));
     }
 
@@ -68,6 +73,7 @@ public final class RaftSessionService implements SessionService {
             ExpiryScheduler expiry,
             KeySpaceReader state,
             Executor readers,
+            LimitLog limitLog,
             Counters counters) {
         this.counters = counters;
         this.expiryState = expiryState;
@@ -75,6 +81,7 @@ public final class RaftSessionService implements SessionService {
         this.expiry = expiry;
         this.state = state;
         this.readers = readers;
+        this.limitLog = limitLog;
     }
 
     @Override
@@ -97,7 +104,7 @@ public final class RaftSessionService implements SessionService {
 
     /** Returns a service with the same sessions and statistics that admits requests by other rules. */
     public SessionService admittedBy(LeaderOperations other) {
-        return new RaftSessionService(expiryState, other, expiry, state, readers, counters);
+        return new RaftSessionService(expiryState, other, expiry, state, readers, limitLog, counters);
     }
 
     @Override
@@ -110,13 +117,15 @@ public final class RaftSessionService implements SessionService {
     }
 
     private Optional<ApiException> checkSessionLimit() {
-        return expiryState.sessions.size() < MAX_SESSIONS
-                ? Optional.empty()
-                : Optional.of(new ApiException(
-                        ErrorCode.OVERLOADED,
-                        "the limit of " + MAX_SESSIONS
-                                + " sessions has been reached: attach several keys to one session, or give them a"
-                                + " TTL"));
+        if (expiryState.sessions.size() < MAX_SESSIONS) {
+            return Optional.empty();
+        }
+        limitLog.recordRejection(LimitKind.SESSIONS, MAX_SESSIONS, expiryState.sessions::topOwner);
+        return Optional.of(new ApiException(
+                ErrorCode.OVERLOADED,
+                "the limit of " + MAX_SESSIONS
+                        + " sessions has been reached: attach several keys to one session, or give them a"
+                        + " TTL"));
     }
 
     @Override

@@ -1,7 +1,11 @@
 package io.raftkv.node.expiry;
 
+import io.raftkv.api.usage.ClientUsage;
+import io.raftkv.limit.Client;
 import io.raftkv.statemachine.SessionRecord;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -99,6 +103,14 @@ final class SessionTable {
 
     synchronized int size() {
         return rows.size();
+    }
+
+    /** Returns the token with the most sessions. Sessions that were opened without credentials have no known owner. */
+    synchronized ClientUsage topOwner() {
+        Map<String, Long> counts = new HashMap<>(Map.of("", 0L));
+        rows.values().forEach(row -> counts.merge(row.record.by().toUtf8(), 1L, Long::sum));
+        Map.Entry<String, Long> top = Collections.max(counts.entrySet(), Map.Entry.comparingByValue());
+        return (top.getKey().isEmpty() ? Client.UNKNOWN : Client.ofToken(top.getKey())).using(top.getValue());
     }
 
     private ActiveSession session(long id, Row row) {

@@ -8,6 +8,7 @@ import io.raftkv.command.Bytes;
 import io.raftkv.command.Command;
 import io.raftkv.http.FakeKv;
 import io.raftkv.http.FakeTransactions;
+import io.raftkv.limit.Client;
 import io.raftkv.node.ReadConsistency;
 import java.util.List;
 import java.util.Optional;
@@ -63,7 +64,7 @@ final class SharedScansTest {
 
     private CompletableFuture<String> names(String readable) {
         Listing listing = new PrefixListing(Bytes.EMPTY, List.of(Bytes.utf8(readable)), Optional.of("/"), null);
-        return shared.head(listing, ReadConsistency.LINEARIZABLE)
+        return shared.head(Client.UNKNOWN, listing, ReadConsistency.LINEARIZABLE)
                 .thenApply(head -> head.chunk().content().toUtf8().replace("\"", ""));
     }
 }

@@ -34,6 +34,7 @@ public final class AllRoutes {
         routes.addAll(Routes.backupPositions(new BackupPositionEndpoints(null, null)));
         routes.addAll(Routes.tokens(new TokenEndpoints(null)));
         routes.addAll(Routes.access(exchange -> {}));
+        routes.addAll(Routes.usage(new UsageEndpoint(null, null, null)));
         routes.addAll(Routes.audit(new AuditEndpoint("", null)));
         routes.addAll(Routes.eventLog(new EventLogEndpoints(null)));
         routes.addAll(Routes.diagnostics(new HistoryEndpoint(null), exchange -> {}));

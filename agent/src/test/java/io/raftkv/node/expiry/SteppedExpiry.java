@@ -8,6 +8,7 @@ import io.raftkv.command.CommandGroup;
 import io.raftkv.command.CommandResult;
 import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.LogPosition;
+import io.raftkv.limit.LimitLog;
 import io.raftkv.statemachine.KvStateMachine;
 import io.raftkv.statemachine.MemoryKeySpace;
 import java.time.Duration;
@@ -24,7 +25,8 @@ public final class SteppedExpiry implements LeaderOperations {
     long term = 1;
     final ExpiryTracker expiryState = new ExpiryTracker(state, () -> nanos);
     final ExpiryScheduler expiry = new ExpiryScheduler(expiryState, this, () -> nanos);
-    public final RaftSessionService service = new RaftSessionService(expiryState, this, expiry, state, Runnable::run);
+    public final RaftSessionService service =
+            new RaftSessionService(expiryState, this, expiry, state, Runnable::run, new LimitLog(System::nanoTime));
     final List<CommandGroup> log = new ArrayList<>();
 
     Optional<ApiException> refusal = Optional.empty();

@@ -1,0 +1,176 @@
+package io.raftkv.http;
+
+import io.raftkv.api.ErrorCode;
+import io.raftkv.auth.AuthException;
+import io.raftkv.limit.Permit;
+import io.raftkv.limit.SharedLimit;
+import java.util.List;
+
+/**
+ * Holds one request's share of the {@link ServerLimits}, and queues the request if its client would not retry a rejection.
+ *
+ * <p>A request waits for the memory of its body, then for a slot among the running requests, and then for the memory of
+ * its response. It never waits for one of these while it holds a later one, so requests cannot deadlock.
+ */
+final class RequestPermits {
+    /** The approximate heap of a request, including the part of its body that is not counted as request memory. */
+    private static final int QUEUED_REQUEST_BYTES = 6 << 10;
+
+    private final Exchange exchange;
+    private final ServerLimits limits;
+    private final Permit body;
+    private final Permit response;
+
+    // Each step of a request starts the next, so only one thread at a time writes these fields.
+    /** {@code null} for a probe, which needs no slot. */
+    private volatile Permit slot;
+    /** {@code null} until the request is first queued. */
+    private volatile Permit queue;
+
+    private volatile boolean needsSlot;
+    private volatile boolean queued;
+    private volatile long resumedNanos;
+    private volatile boolean closed;
+
+    RequestPermits(Exchange exchange) {
+        this.exchange = exchange;
+        this.limits = exchange.context().limits();
+        this.body = limits.requestMemory().permitFor(exchange.client());
+        this.response = limits.responseMemory().permitFor(exchange.client());
+        this.resumedNanos = exchange.startNanos();
+    }
+
+    Permit body() {
+        return body;
+    }
+
+    Permit response() {
+        return response;
+    }
+
+    boolean isQueued() {
+        return queued;
+    }
+
+    /** Returns the time at which the request arrived or last left the queue. */
+    long resumedNanos() {
+        return resumedNanos;
+    }
+
+    /**
+     * Takes a slot in the first limit that has one. Otherwise, {@link #whenAdmitted} waits for the first of the limits.
+     *
+     * @throws ApiException OVERLOADED if the request cannot wait
+     */
+    void requestSlot(List<SharedLimit> candidates) {
+        for (SharedLimit limit : candidates) {
+            slot = limit.permitFor(exchange.client());
+            if (slot.tryGrowTo(1)) {
+                return;
+            }
+        }
+        slot = candidates.get(0).permitFor(exchange.client());
+        needsSlot = true;
+        if (exchange.isParked()) {
+            throw slot.reject();
+        }
+        reserveQueueMemory(slot, 1, 0);
+    }
+
+    /** Runs the next step once the request has a slot. Must be called after the body has been read. */
+    void whenAdmitted(Runnable next) {
+        if (!needsSlot) {
+            next.run();
+            return;
+        }
+        Runnable admit = () -> {
+            needsSlot = false;
+            queue.shrinkTo(0);
+            if (exchange.isStillAuthorized()) {
+                next.run();
+            } else {
+                exchange.error(ErrorCode.UNAUTHENTICATED, AuthException.INVALID_TOKEN, null);
+            }
+        };
+        if (slot.tryGrowTo(1)) {
+            admit.run();
+        } else {
+            await(slot, 1, admit);
+        }
+    }
+
+    /**
+     * Queues the request until its body fits.
+     *
+     * @param retainedBytes the memory that the request occupies meanwhile
+     * @throws ApiException OVERLOADED if the request cannot wait
+     */
+    void awaitBodyMemory(long bytes, long retainedBytes, Runnable next) {
+        reserveQueueMemory(body, bytes, retainedBytes);
+        needsSlot = true;
+        slot.shrinkTo(0);
+        await(body, bytes, next);
+    }
+
+    /** Queues the request until its response fits; see {@link #awaitBodyMemory}. */
+    void awaitResponseMemory(long bytes, long retainedBytes, Runnable next) {
+        reserveQueueMemory(response, bytes, retainedBytes);
+        await(response, bytes, next);
+    }
+
+    void close() {
+        closed = true;
+        response.close();
+        body.close();
+        if (slot != null) {
+            slot.close();
+        }
+        if (queue != null) {
+            queue.close();
+        }
+    }
+
+    private void reserveQueueMemory(Permit awaited, long amount, long retainedBytes) {
+        if (!exchange.protocol().waitsAtLimits() || !awaited.canAwait(amount)) {
+            throw awaited.reject();
+        }
+        if (queue == null) {
+            queue = limits.queueMemory().permitFor(exchange.client());
+            if (closed) {
+                queue.close(); // the request has just timed out
+                return;
+            }
+            exchange.connection().onReset(this::cancelIfQueued);
+        }
+        if (!queue.tryGrowTo(QUEUED_REQUEST_BYTES + retainedBytes) && !closed) {
+            throw queue.reject();
+        }
+    }
+
+    private void await(Permit permit, long amount, Runnable next) {
+        queued = true;
+        permit.recordDelay();
+        ClientSocket socket = exchange.connection().socket();
+        permit.await(amount, () -> socket.execute(() -> resume(next)));
+    }
+
+    private void resume(Runnable next) {
+        resumedNanos = System.nanoTime();
+        queued = false;
+        queue.shrinkTo(needsSlot ? QUEUED_REQUEST_BYTES : 0);
+        if (!exchange.hasResponded()) {
+            exchange.beginAttempt();
+            try {
+                next.run();
+            } catch (RuntimeException e) {
+                exchange.rerouteOrFail(e);
+            }
+        }
+    }
+
+    private void cancelIfQueued() {
+        if (queued) {
+            exchange.error(ErrorCode.TIMEOUT, "the client stopped waiting", null);
+        }
+    }
+}
