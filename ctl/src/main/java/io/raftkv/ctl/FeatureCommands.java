@@ -44,6 +44,6 @@ enum FeatureCommands implements NestedCommands {
 
     @Override
     public LeafCommand doctor(boolean checkHosts) {
-        return checkHosts ? new DoctorCommand() : DoctorCommand.withoutHosts();
+        return DoctorCommand.withoutKeys(checkHosts);
     }
 }

@@ -41,6 +41,7 @@ import io.raftkv.api.node.SnapshotResponse;
 import io.raftkv.api.node.StatsResponse;
 import io.raftkv.api.node.VersionResponse;
 import io.raftkv.api.node.WalResponse;
+import io.raftkv.api.usage.UsageResponse;
 import io.raftkv.backup.BackupStart.Continuation;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.output.CtlException;
@@ -220,6 +221,11 @@ public final class AgentClient implements Closeable {
     /** Returns the agent's certificates and insecure clients. Versions 1.0 and 1.1 do not support this route. */
     public AccessResponse access() {
         return get("/admin/access", AccessResponse.class);
+    }
+
+    /** @param prefixes whether to include the largest key prefixes */
+    public UsageResponse usage(boolean prefixes) {
+        return get("/admin/usage?prefixes=" + prefixes, UsageResponse.class);
     }
 
     public CompactResponse compact() {

@@ -73,6 +73,8 @@ public final class DoctorCommand extends CtlCommand {
     @Mixin
     private ChangeOptions change;
 
+    private boolean showKeys = true;
+
     private record DoctorReport(
             boolean healthy,
             int nodes,
@@ -81,10 +83,11 @@ public final class DoctorCommand extends CtlCommand {
             List<String> notExamined,
             List<ClusterNote> notes) {}
 
-    /** Returns a command that queries only the agents. */
-    public static DoctorCommand withoutHosts() {
+    /** Returns a command whose output contains no keys, so that it can be shared in a support bundle. */
+    public static DoctorCommand withoutKeys(boolean checkHosts) {
         DoctorCommand command = new DoctorCommand();
-        command.noHosts = true;
+        command.showKeys = false;
+        command.noHosts = !checkHosts;
         return command;
     }
 
@@ -105,16 +108,18 @@ public final class DoctorCommand extends CtlCommand {
             }
             HistoryCheckResult history =
                     HistoryChecks.of(facts, NodeHistories.of(invocation, facts), findings, ZoneId.systemDefault());
-            findings = new ArrayList<>(history.findings());
+            List<String> skipped = new ArrayList<>();
+            findings = new ArrayList<>(
+                    ClientUsageCheck.extend(invocation, facts, history.findings(), showKeys, skipped::add));
             if (node == null && facts.status().hasLeader()) {
-                List<String> skipped = new ArrayList<>();
+
                 findings.addAll(FormerMemberCheck.of(invocation, facts.status()));
                 findings.addAll(SessionCheck.of(invocation.client(), skipped::add));
                 findings.addAll(EtcdCheck.of(invocation.client(), facts.nodes(), skipped::add));
                 findings.addAll(FormerHostCheck.of(invocation, facts.status(), skipped::add));
                 findings.addAll(LogClockCheck.of(invocation, facts.status().clusterId()));
-                facts = facts.withSilences(skipped);
             }
+            facts = facts.withSilences(skipped);
             diagnosis = DoctorDiagnosis.of(invocation, facts, findings);
             findings = diagnosis.findings();
             remarks = Stream.concat(facts.remarks().stream(), history.remarks().stream())

@@ -56,14 +56,19 @@ record DoctorFinding(
     }
 
     DoctorFinding withEvidence(String moreEvidence) {
-        HealthProblem problem = new HealthProblem(code(), evidence() + "; " + moreEvidence, remedy());
-        return new DoctorFinding(
-                new ClusterFinding(severity(), node(), problem, finding.sinceMillis()), meaning, page, automaticFix);
+        return with(new HealthProblem(code(), evidence() + "; " + moreEvidence, remedy()));
+    }
+
+    DoctorFinding withRemedy(String remedy) {
+        return with(new HealthProblem(code(), evidence(), remedy));
     }
 
     /** Adds a value that identifies the finding's subject to the {@link io.raftkv.ctl.service.diagnosis.Diagnosis}. */
     DoctorFinding withDetail(String name, String value) {
-        HealthProblem problem = new HealthProblem(code(), evidence(), remedy(), Map.of(name, value));
+        return with(new HealthProblem(code(), evidence(), remedy(), Map.of(name, value)));
+    }
+
+    private DoctorFinding with(HealthProblem problem) {
         return new DoctorFinding(
                 new ClusterFinding(severity(), node(), problem, finding.sinceMillis()), meaning, page, automaticFix);
     }

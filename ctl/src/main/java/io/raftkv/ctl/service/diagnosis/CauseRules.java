@@ -85,6 +85,10 @@ final class CauseRules {
             case "EVEN_VOTERS" ->
                 cause.code().equals("HOST_WAITING")
                         && status.member(cause.node()).isEmpty();
+            // Requests pile up while the cluster cannot commit, however well the clients behave.
+            case "CLIENT_LIMIT" ->
+                "requests".equals(finding.problem().details().get("limit"))
+                        && (cause.code().equals("NO_LEADER") || isOnSameNode(cause, finding, "DISK_STALLED"));
             case "DISK_FILLS" -> isOnSameNode(cause, finding, "DISK_RESERVE");
             case "BACKUP_LAGGING" ->
                 cause.code().equals("BACKUP_FAILING")

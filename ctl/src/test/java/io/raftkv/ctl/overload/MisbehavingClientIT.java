@@ -1,0 +1,26 @@
+package io.raftkv.ctl.overload;
+
+import io.raftkv.it.cluster.TestCluster;
+import io.raftkv.it.cluster.TestNode;
+
+/** Uses one node with low limits on watches and connections. */
+final class MisbehavingClientIT extends MisbehavingClientContract {
+    @Override
+    TestNode start(TestCluster nodes) {
+        // The longer timeout is for machines that run other tests at the same time.
+        nodes.equip(node -> node.set("watch.max_streams", "100")
+                .set("limits.max_connections", "100")
+                .set("limits.request_timeout", "60s"));
+        return nodes.single();
+    }
+
+    @Override
+    int roundSize() {
+        return 150;
+    }
+
+    @Override
+    boolean runsDoctor(Api api, Misbehavior misbehavior) {
+        return api == Api.ETCD && misbehavior == Misbehavior.LEAKED_WATCHES;
+    }
+}
