@@ -167,6 +167,8 @@ start_agent() { # NODE COUNT; with a COUNT of 1, each NODE is standalone
 
 agent_healthy() { ask -m 2 "$(agent_url "$1")/health"; }
 
+agent_ready() { ask -m 2 "$(agent_url "$1")/ready"; }
+
 agents_voting() { # COUNT
     [ "$(ask -m 2 "$(agent_url 1)/cluster/nodes" | jq '[.nodes[] | select(.suffrage == "Voter")] | length')" = "$1" ]
 }
@@ -186,7 +188,7 @@ start_agent_cluster() { # COUNT
     await "${side}agent 1" agent_leader 1
     for ((node = 2; node <= $1; node++)); do start_agent "$node" "$1"; done
     await "$1 voters" agents_voting "$1"
-    for ((node = 1; node <= $1; node++)); do await "${side}agent $node" agent_healthy "$node"; done
+    for ((node = 1; node <= $1; node++)); do await "${side}agent $node" agent_ready "$node"; done
     [ "$scheme" = http ] || administer token create load --write k --out "$work/${side}agent.token"
 }
 

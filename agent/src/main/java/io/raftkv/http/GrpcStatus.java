@@ -1,6 +1,6 @@
 package io.raftkv.http;
 
-import io.raftkv.command.Bytes;
+import java.nio.charset.StandardCharsets;
 import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
@@ -31,8 +31,19 @@ public record GrpcStatus(GrpcCode code, String message) implements ProtocolError
 
     @Override
     public HttpFields headers() {
-        return HttpFields.build()
-                .put(CODE_HEADER, code.number)
-                .put(MESSAGE_HEADER, PercentEncoding.encode(Bytes.utf8(message)));
+        return HttpFields.build().put(CODE_HEADER, code.number).put(MESSAGE_HEADER, escapedMessage());
+    }
+
+    /** Escapes only the bytes that gRPC requires, because the Node.js client does not decode escaped punctuation. */
+    private String escapedMessage() {
+        StringBuilder escaped = new StringBuilder();
+        for (byte next : message.strip().getBytes(StandardCharsets.UTF_8)) {
+            if (next >= ' ' && next <= '~' && next != '%') {
+                escaped.append((char) next);
+            } else {
+                escaped.append("%%%02X".formatted(next));
+            }
+        }
+        return escaped.toString();
     }
 }

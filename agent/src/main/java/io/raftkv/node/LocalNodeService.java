@@ -121,6 +121,11 @@ final class LocalNodeService implements NodeService {
     }
 
     @Override
+    public boolean isExcluded() {
+        return gate.faultRejection().isPresent() || view.hasAppliedOwnRemoval();
+    }
+
+    @Override
     public StatsResponse stats() {
         return statsCollector.stats(
                 engine.status(),

@@ -23,6 +23,9 @@ public interface NodeService {
     /** Returns the status {@code ready} or {@code not ready}. */
     HealthResponse ready();
 
+    /** Returns whether this node is fenced or suspended, or has applied its own removal. */
+    boolean isExcluded();
+
     StatsResponse stats();
 
     /** Returns how long the data disk has been stalled, or zero. */

@@ -49,6 +49,7 @@ public final class FakeKv implements KvService, WatchBackend {
 
     volatile ReadConsistency lastConsistency;
     volatile int writes;
+    volatile Optional<Long> historyFloor = Optional.empty();
     public final AtomicInteger asked = new AtomicInteger();
     public volatile Optional<ApiException> refusal = Optional.empty();
     volatile Optional<WatchHub> watches = Optional.empty();
@@ -198,11 +199,11 @@ public final class FakeKv implements KvService, WatchBackend {
 
     @Override
     public Optional<Long> historyFloor() {
-        return Optional.empty();
+        return historyFloor;
     }
 
     @Override
     public <T> CompletableFuture<T> lookUp(Function<KeySpaceReader, T> query) {
-        throw new UnsupportedOperationException("this fake has no revision history");
+        return views.lookUp(ReadConsistency.STALE, query);
     }
 }

@@ -35,6 +35,7 @@ public final class FakeNode implements NodeService {
     public volatile ReadConsistency pastBackupConsistency;
     public volatile FakeBackup.Source backup = () -> new FakeBackup(0);
     volatile boolean drained;
+    volatile boolean excluded;
     volatile String clusterTag = "c0ffee/1";
     volatile Supplier<HealthResponse> health = () -> HealthResponse.of("healthy", "node1", List.of(), null);
     volatile Supplier<HealthResponse> ready = () -> HealthResponse.of("ready", "node1", List.of(), null);
@@ -55,6 +56,11 @@ public final class FakeNode implements NodeService {
     @Override
     public HealthResponse ready() {
         return ready.get();
+    }
+
+    @Override
+    public boolean isExcluded() {
+        return excluded;
     }
 
     @Override

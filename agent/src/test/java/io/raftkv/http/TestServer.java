@@ -6,6 +6,7 @@ import io.raftkv.config.AuditConfig;
 import io.raftkv.config.AuthConfig;
 import io.raftkv.config.CacheConfig;
 import io.raftkv.config.EffectiveSetting;
+import io.raftkv.config.EtcdConfig;
 import io.raftkv.config.InitialMembers;
 import io.raftkv.config.LimitsConfig;
 import io.raftkv.config.ListenAddress;
@@ -74,6 +75,8 @@ public final class TestServer implements AutoCloseable {
     public Duration idleTimeout = Duration.ofSeconds(20);
     /** Empty for a node whose history never begins. */
     Optional<Path> history = Optional.empty();
+
+    Optional<EtcdConfig> etcd = Optional.empty();
 
     int streamsMax = 100;
     /** Empty for no watches. */
@@ -164,7 +167,7 @@ public final class TestServer implements AutoCloseable {
                 new WatchConfig(Optional.of(streamsMax), 1 << 20),
                 log,
                 audit,
-                Optional.empty());
+                etcd);
     }
 
     private static Path freshDirectory() {

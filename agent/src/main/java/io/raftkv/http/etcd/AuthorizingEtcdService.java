@@ -49,6 +49,9 @@ final class AuthorizingEtcdService {
     /** The key on which Kubernetes' API servers coordinate compaction. */
     private static final KeyRange COMPACTION_KEY = KeyRange.only(Bytes.utf8("compact_rev_key"));
 
+    /** No session can have this ID, because session IDs are revisions. */
+    private static final long UNKNOWN_LEASE = -1;
+
     private final RevisionServices services;
     private final TransactionService transactions;
     private final InstrumentedKvService metrics;
@@ -149,12 +152,26 @@ final class AuthorizingEtcdService {
         if (leases.isEmpty()) {
             return propose(transaction, kind, exchange.trace());
         }
-        return services.sessions().usable(exchange.caller(), leases).thenCompose(usable -> {
-            if (!usable.equals(leases)) {
-                throw EtcdError.LEASE_NOT_FOUND.exception();
-            }
-            return propose(transaction, kind, exchange.trace());
-        });
+        return services.sessions()
+                .usable(exchange.caller(), leases)
+                .thenCompose(usable -> propose(
+                        new Command.RangeTransaction(
+                                transaction.conditions(),
+                                restrictLeases(transaction.success(), usable),
+                                restrictLeases(transaction.failure(), usable)),
+                        kind,
+                        exchange.trace()));
+    }
+
+    /** Replaces each unusable lease, so that the state machine rejects the put only if its branch runs. */
+    private static List<RangeOperation> restrictLeases(List<RangeOperation> branch, Set<Long> usable) {
+        return branch.stream()
+                .map(operation -> operation instanceof RangeOperation.Put put
+                                && put.session() != 0
+                                && !usable.contains(put.session())
+                        ? new RangeOperation.Put(put.key(), Bytes.EMPTY, UNKNOWN_LEASE, put.keepsValue(), false, false)
+                        : operation)
+                .toList();
     }
 
     private CompletableFuture<CommandResult.Branched> propose(

@@ -2,6 +2,7 @@ package io.raftkv.http.etcd;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
+import io.raftkv.http.EtcdError;
 import io.raftkv.http.Exchange;
 import io.raftkv.http.GrpcStatus;
 import io.raftkv.http.QueryParameters;
@@ -13,7 +14,8 @@ import org.eclipse.jetty.server.Response;
 
 /** Passes each RPC of the etcd API to its endpoint, once the revision history is enabled. */
 final class EtcdEndpoints {
-    private static final String STOPPING = "this node is stopping";
+    /** The header that the Go client's {@code WithRequireLeader} sets. */
+    private static final String REQUIRE_LEADER = "hasleader";
 
     /** Keeps clients that renew many leases at once from using up the node's limit on in-flight requests. */
     private static final int EXTRA_RENEWALS_MAX = 128;
@@ -26,7 +28,8 @@ final class EtcdEndpoints {
     private final EtcdClusterEndpoints cluster;
     private final Set<GrpcStream> streams = ConcurrentHashMap.newKeySet();
     private final Semaphore extraRenewals = new Semaphore(EXTRA_RENEWALS_MAX);
-    private volatile boolean stopping;
+    /** {@code null} while streams are accepted. */
+    private volatile String closingReason;
 
     EtcdEndpoints(EtcdBackend backend) {
         this.backend = backend;
@@ -53,9 +56,13 @@ final class EtcdEndpoints {
         });
     }
 
-    void endStreams() {
-        stopping = true;
-        streams.forEach(stream -> stream.endUnavailable(STOPPING));
+    void endStreams(String reason) {
+        closingReason = reason;
+        streams.forEach(stream -> stream.endUnavailable(reason));
+    }
+
+    void acceptStreams() {
+        closingReason = null;
     }
 
     private void call(EtcdRpc rpc, Exchange exchange) {
@@ -65,7 +72,7 @@ final class EtcdEndpoints {
             case DELETE_RANGE -> kv.deleteRange(exchange);
             case TXN -> kv.txn(exchange);
             case COMPACT -> kv.compact(exchange);
-            case WATCH -> open(exchange, stream -> new WatchRpc(stream, keys, responses, backend));
+            case WATCH -> watch(exchange);
             case LEASE_GRANT -> leases.grant(exchange);
             case LEASE_REVOKE -> leases.revoke(exchange);
             case LEASE_KEEP_ALIVE ->
@@ -80,6 +87,18 @@ final class EtcdEndpoints {
         }
     }
 
+    /**
+     * The dispatcher waits for an election before it reports a missing leader. An established stream gets that error when
+     * its client resumes it, because a node without a quorum ends all watches.
+     */
+    private void watch(Exchange exchange) {
+        if (exchange.request().getHeaders().contains(REQUIRE_LEADER, "true")
+                && backend.cluster().leader().leader().isEmpty()) {
+            throw EtcdError.NO_LEADER.exception();
+        }
+        open(exchange, stream -> new WatchRpc(stream, keys, responses, backend));
+    }
+
     private void open(Exchange exchange, Function<GrpcStream, GrpcStreamListener> rpc) {
         if (!exchange.connection().isMultiplexed()) {
             throw QueryParameters.badRequest("streaming RPCs are served only on the etcd port");
@@ -91,8 +110,9 @@ final class EtcdEndpoints {
         // The largest message creates a watch between two keys.
         GrpcStream stream = new GrpcStream(exchange, response, 2 * backend.keySizeBytesMax() + 256, streams);
         stream.start(rpc.apply(stream));
-        if (stopping) {
-            stream.endUnavailable(STOPPING);
+        String reason = closingReason;
+        if (reason != null) {
+            stream.endUnavailable(reason);
         }
     }
 }

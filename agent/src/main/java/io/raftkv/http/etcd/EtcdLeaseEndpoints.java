@@ -3,7 +3,9 @@ package io.raftkv.http.etcd;
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Role;
+import io.raftkv.api.access.Grant;
 import io.raftkv.auth.Caller;
+import io.raftkv.auth.CallerKind;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.ExpiryPolicy;
 import io.raftkv.http.EtcdError;
@@ -22,6 +24,10 @@ import java.util.function.Supplier;
 record EtcdLeaseEndpoints(SessionService sessions, AuthorizingEtcdService keys, EtcdResponses responses) {
     private static final long TTL_SECONDS_MIN = 2;
     private static final int LISTED_KEYS_MAX = 10_000;
+
+    /** As in etcd, any client may read any lease's TTL. The lease's keys require the client's own permission. */
+    private static final Caller LEASE_READER =
+            new Caller("lease reader", CallerKind.NONE, List.of(Grant.of(Role.READ)), null, false);
 
     void grant(Exchange exchange) {
         Etcd.LeaseGrantRequest request = GrpcFraming.decode(exchange.body(), Etcd.LeaseGrantRequest.parser());
@@ -59,7 +65,7 @@ record EtcdLeaseEndpoints(SessionService sessions, AuthorizingEtcdService keys, 
         Etcd.LeaseTimeToLiveRequest request = GrpcFraming.decode(exchange.body(), Etcd.LeaseTimeToLiveRequest.parser());
         respond(
                 exchange,
-                sessions.describe(exchange.caller(), request.getId(), request.getKeys() ? LISTED_KEYS_MAX + 1 : 1)
+                sessions.describe(LEASE_READER, request.getId(), request.getKeys() ? LISTED_KEYS_MAX + 1 : 1)
                         .thenApply(found -> describe(
                                 exchange.caller(), found.session(), request.getKeys() ? found.keys() : List.of())),
                 () -> lease(request.getId(), -1));

@@ -6,6 +6,7 @@ import io.raftkv.api.access.TokenApi;
 import io.raftkv.http.ClientSocket;
 import io.raftkv.http.EtcdError;
 import io.raftkv.http.Exchange;
+import io.raftkv.http.GrpcCode;
 import io.raftkv.http.GrpcStatus;
 import io.raftkv.http.RoutePaths;
 import io.raftkv.node.NodeService;
@@ -14,10 +15,10 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
+import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http2.HTTP2Connection;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.io.EndPoint;
@@ -27,33 +28,33 @@ import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
-import org.eclipse.jetty.util.component.Graceful;
 
 /**
- * Passes the etcd port's RPCs to the dispatcher, and keeps all other routes off that port. It also serves the two plain
+ * Passes the etcd port's RPCs to the dispatcher, and keeps all other routes off that port. It also serves the plain
  * HTTP paths that kubeadm and load balancers use.
  */
-public final class EtcdPortHandler extends Handler.Wrapper implements Graceful {
+public final class EtcdPortHandler extends Handler.Wrapper {
     /** Logins need no credentials, so they must not be able to use up the node's limit on in-flight requests. */
     private static final int LOGINS_MAX = 128;
 
     private static final int LOGINS_PER_CONNECTION_MAX = 8;
 
+    private static final Map<String, String> EQUIVALENT_COMMANDS = Map.of(
+            RoutePaths.ETCD_PREFIX + "Maintenance/Snapshot", "raftkvctl backup create",
+            RoutePaths.ETCD_PREFIX + "Maintenance/Defragment",
+                    "raftkvctl compact, which also erases the revision history");
+
     private final Connector connector;
-    private final EtcdRoutes routes;
     private final NodeService node;
     private final boolean identifiesClients;
     private final Semaphore logins = new Semaphore(LOGINS_MAX);
-    private volatile boolean shutdown;
 
     private record Client(Optional<String> certificateName, Semaphore logins) {}
 
     /** @param identifiesClients whether the port requires certificates from its own CAs */
-    public EtcdPortHandler(
-            Handler dispatcher, Connector connector, EtcdRoutes routes, NodeService node, boolean identifiesClients) {
+    public EtcdPortHandler(Handler dispatcher, Connector connector, NodeService node, boolean identifiesClients) {
         super(dispatcher);
         this.connector = connector;
-        this.routes = routes;
         this.node = node;
         this.identifiesClients = identifiesClients;
     }
@@ -65,13 +66,19 @@ public final class EtcdPortHandler extends Handler.Wrapper implements Graceful {
             return super.handle(request, response, callback);
         }
         String path = String.valueOf(request.getHttpURI().getPath());
-        if (!(connection.getConnection() instanceof HTTP2Connection http2)
-                || !request.getMethod().equals("POST")) {
+        if (!(connection.getConnection() instanceof HTTP2Connection http2) || !isGrpc(request)) {
             getServer().getThreadPool().execute(() -> servePlain(path, response, callback));
             return true;
         }
         if (!path.startsWith(RoutePaths.ETCD_PREFIX)) {
             return reject(EtcdError.translate(ErrorCode.UNKNOWN_PATH, ""), response, callback);
+        }
+        String command = EQUIVALENT_COMMANDS.get(path);
+        if (command != null) {
+            return reject(
+                    new GrpcStatus(GrpcCode.UNIMPLEMENTED, "RaftKV does not offer this RPC; use " + command),
+                    response,
+                    callback);
         }
         Client client = clientOf(connection);
         if (path.equals(RoutePaths.ETCD_AUTHENTICATE)
@@ -79,6 +86,14 @@ public final class EtcdPortHandler extends Handler.Wrapper implements Graceful {
             return reject(EtcdError.TOO_MANY_REQUESTS.status(), response, callback);
         }
         return super.handle(new GrpcRequest(request, http2, client.certificateName()), response, callback);
+    }
+
+    /** Other clients would mistake a gRPC error, whose HTTP status is 200, for success. */
+    private static boolean isGrpc(Request request) {
+        String type = request.getHeaders().get(HttpHeader.CONTENT_TYPE);
+        return request.getMethod().equals("POST")
+                && type != null
+                && type.startsWith(GrpcStatus.CONTENT_TYPE.getValue());
     }
 
     private static boolean holdDuring(Request request, Semaphore permits) {
@@ -131,30 +146,19 @@ public final class EtcdPortHandler extends Handler.Wrapper implements Graceful {
                         EtcdClusterEndpoints.ETCD_VERSION,
                         "etcdcluster",
                         EtcdClusterEndpoints.ETCD_VERSION);
-            case "/health" -> {
+            case "/livez" -> Map.of("health", "true");
+            case "/health", "/readyz" -> {
                 boolean ready = node.ready().status().equals("ready");
                 response.setStatus(ready ? 200 : 503);
                 yield Map.of("health", String.valueOf(ready));
             }
             default -> {
                 response.setStatus(404);
-                yield Map.of("error", "this port serves etcd's gRPC API, /version and /health, but no JSON gateway");
+                yield Map.of(
+                        "error", "this port serves etcd's gRPC API, /version and health probes, but no JSON gateway");
             }
         };
         response.getHeaders().put(Exchange.JSON);
         Content.Sink.write(response, true, Json.text(body) + "\n", callback);
-    }
-
-    /** Ends the streams, for which Jetty would wait after its GOAWAY. */
-    @Override
-    public CompletableFuture<Void> shutdown() {
-        shutdown = true;
-        routes.endStreams();
-        return CompletableFuture.completedFuture(null);
-    }
-
-    @Override
-    public boolean isShutdown() {
-        return shutdown;
     }
 }

@@ -23,7 +23,12 @@ public final class EtcdRoutes {
                 .toList();
     }
 
-    void endStreams() {
-        endpoints.get().endStreams();
+    /** Ends all streams, including those that start before the next {@link #acceptStreams}. */
+    public void endStreams(String reason) {
+        endpoints.get().endStreams(reason);
+    }
+
+    public void acceptStreams() {
+        endpoints.get().acceptStreams();
     }
 }

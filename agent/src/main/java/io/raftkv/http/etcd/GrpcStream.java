@@ -17,6 +17,7 @@ import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.io.EofException;
 import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.BufferUtil;
 import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.util.thread.Invocable;
 import org.eclipse.jetty.util.thread.Invocable.InvocationType;
@@ -47,7 +48,7 @@ final class GrpcStream {
     /** {@code null} until the RPC is ending. */
     private volatile HttpFields trailers;
 
-    private record Write(byte[] bytes, boolean last, Runnable onWritten) {}
+    private record Write(ByteBuffer bytes, boolean last, Runnable onWritten) {}
 
     /** @param open contains this stream from its start until it is closed */
     GrpcStream(Exchange exchange, Response response, int messageBytesMax, Set<GrpcStream> open) {
@@ -80,22 +81,22 @@ final class GrpcStream {
     /** Sends the response to one of the client's messages, or drops a client that has left too many unread. */
     void reply(byte[] frame) {
         if (unread.tryAdd()) {
-            send(frame, Exchange.EMPTY, unread::remove);
+            send(frame, BufferUtil.EMPTY_BUFFER, unread::remove);
         } else {
             disconnect();
         }
     }
 
     /** Sends a frame in two parts, of which the second may be shared with other streams. The caller limits the backlog. */
-    void send(byte[] start, byte[] rest, Runnable onWritten) {
+    void send(byte[] start, ByteBuffer rest, Runnable onWritten) {
         socket.execute(() -> {
             if (trailers != null) {
                 return;
             }
-            if (rest.length > 0) {
-                writes.add(new Write(start, false, () -> {}));
+            if (rest.hasRemaining()) {
+                writes.add(new Write(ByteBuffer.wrap(start), false, () -> {}));
             }
-            writes.add(new Write(rest.length > 0 ? rest : start, false, onWritten));
+            writes.add(new Write(rest.hasRemaining() ? rest : ByteBuffer.wrap(start), false, onWritten));
             writeNext();
         });
     }
@@ -105,7 +106,7 @@ final class GrpcStream {
         socket.execute(() -> {
             if (trailers == null) {
                 trailers = status;
-                writes.add(new Write(Exchange.EMPTY, true, () -> close(null)));
+                writes.add(new Write(BufferUtil.EMPTY_BUFFER, true, () -> close(null)));
                 writeNext();
             }
         });
@@ -169,7 +170,7 @@ final class GrpcStream {
         Write next = writes.remove();
         response.write(
                 next.last(),
-                ByteBuffer.wrap(next.bytes()),
+                next.bytes(),
                 Callback.from(
                         InvocationType.NON_BLOCKING,
                         () -> socket.execute(() -> onWritten(next)),

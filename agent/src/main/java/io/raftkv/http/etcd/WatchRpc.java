@@ -5,7 +5,6 @@ import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.command.KeyRange;
 import io.raftkv.http.EtcdError;
-import io.raftkv.http.Exchange;
 import io.raftkv.http.QueryParameters;
 import io.raftkv.http.endpoint.WatchEndpoint;
 import io.raftkv.http.etcd.proto.Etcd;
@@ -18,6 +17,7 @@ import io.raftkv.node.watch.WatchSink;
 import io.raftkv.node.watch.WatchSpec;
 import io.raftkv.node.watch.WatchSubscription;
 import io.raftkv.node.watch.WatchTermination;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.ToLongFunction;
+import org.eclipse.jetty.util.BufferUtil;
 
 /**
  * Serves one {@code Watch} stream, which multiplexes any number of watches. The selector thread and the watch thread
@@ -111,7 +112,8 @@ final class WatchRpc implements GrpcStreamListener {
             throw QueryParameters.badRequest("mvcc: watcher range is empty");
         }
         long after = request.getStartRevision() == 0 ? revision : Math.max(0, request.getStartRevision()) - 1;
-        Watch watch = new Watch(assignId(request.getWatchId()), after, request.getProgressNotify());
+        Watch watch =
+                new Watch(assignId(request.getWatchId()), after, request.getProgressNotify(), request.getFragment());
         acquireSlot();
         try {
             watch.subscription = keys.watch(
@@ -218,10 +220,21 @@ final class WatchRpc implements GrpcStreamListener {
         }
         progressMin = Math.max(progressMin, delivery.position());
         watch.writing = true;
-        stream.send(
-                GrpcFraming.encodeStart(response(watch.id, delivery.position()).build(), delivery.bytes().length),
-                delivery.bytes(),
-                () -> onSent(watch, delivery));
+        List<ByteBuffer> fragments = watch.wantsFragments
+                ? WatchFragmenter.split(delivery.bytes())
+                : List.of(ByteBuffer.wrap(delivery.bytes()));
+        for (int i = 0; i < fragments.size(); i++) {
+            boolean more = i + 1 < fragments.size();
+            ByteBuffer events = fragments.get(i);
+            stream.send(
+                    GrpcFraming.encodeStart(
+                            response(watch.id, delivery.position())
+                                    .setFragment(more)
+                                    .build(),
+                            events.remaining()),
+                    events,
+                    more ? () -> {} : () -> onSent(watch, delivery));
+        }
     }
 
     private synchronized void onSent(Watch watch, EncodedWatchResponse delivery) {
@@ -246,7 +259,7 @@ final class WatchRpc implements GrpcStreamListener {
                             .setCanceled(true)
                             .setCompactRevision(termination.oldest() + 1)
                             .build()),
-                    Exchange.EMPTY,
+                    BufferUtil.EMPTY_BUFFER,
                     () -> {});
             return;
         }
@@ -267,14 +280,16 @@ final class WatchRpc implements GrpcStreamListener {
         private final long id;
         private final long startsAfter;
         private final boolean wantsProgress;
+        private final boolean wantsFragments;
         private WatchSubscription subscription;
         private boolean started;
         private boolean writing;
 
-        Watch(long id, long startsAfter, boolean wantsProgress) {
+        Watch(long id, long startsAfter, boolean wantsProgress, boolean wantsFragments) {
             this.id = id;
             this.startsAfter = startsAfter;
             this.wantsProgress = wantsProgress;
+            this.wantsFragments = wantsFragments;
         }
 
         boolean isOpen() {

@@ -12,6 +12,8 @@ import io.raftkv.http.etcd.EtcdRoutes;
 import io.raftkv.http.etcd.FrameRateLimiter;
 import io.raftkv.limit.LimitLog;
 import io.raftkv.node.NodeService;
+import io.raftkv.node.RevisionServices;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import org.eclipse.jetty.alpn.server.ALPNServerConnectionFactory;
@@ -28,7 +30,7 @@ import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.server.SslConnectionFactory;
 
-/** Adds the etcd port to the HTTP server. It serves HTTP/2, and HTTP/1.1 for {@code /version} and {@code /health}. */
+/** Adds the etcd port to the HTTP server. It serves HTTP/2, and HTTP/1.1 for {@code /version} and the probes. */
 final class EtcdPort {
     /** Clients queue further RPCs, so one connection cannot use up the node's limit on in-flight requests. */
     private static final int STREAMS_PER_CONNECTION = 512;
@@ -46,17 +48,19 @@ final class EtcdPort {
             Optional<JettyTls> tls,
             EtcdRoutes routes,
             NodeService node,
+            RevisionServices revisions,
             InFlightRequests inFlight,
             int socketsMax,
-            LimitLog log) {
+            LimitLog log)
+            throws IOException {
         EtcdConfig etcd = config.etcd().orElseThrow();
         ServerConnector connector = JettySetup.connector(
                 server, etcd.addr(), config, 1, factories(tls, config.tls().acceptsPlaintext()));
 
-        server.addConnector(connector);
+        server.addBean(new EtcdPortController(connector, routes, node, revisions));
         server.addBean(new NetworkConnectionLimit(socketsMax, connector));
         server.setHandler(new EtcdPortHandler(
-                server.getHandler(), connector, routes, node, etcd.clientCa().isPresent()));
+                server.getHandler(), connector, node, etcd.clientCa().isPresent()));
         // gRPC clients would reopen an idle connection, so connections are closed only when the port is nearly full.
         return new ConnectionLimiter(
                 LimitKind.ETCD_CONNECTIONS, socketsMax, socketsMax, inFlight, connector.getConnectedEndPoints(), log);

@@ -141,6 +141,8 @@ final class HttpServerAssembler {
     private RequestDispatcher dispatcher;
 
     private EtcdRoutes etcdRoutes;
+    /** {@code null} without an etcd port. */
+    private EtcdPortController etcdPort;
 
     HttpServerAssembler(
             LoadedConfig loaded, EndpointServices services, PortCertificateMonitor certificates, Metrics metrics) {
@@ -248,7 +250,17 @@ final class HttpServerAssembler {
         server.setHandler(dispatcher);
         if (config.etcd().isPresent()) {
             ConnectionLimiter etcdConnections = EtcdPort.addTo(
-                    server, config, certificates.etcd(), etcdRoutes, node, inFlight, etcdSocketsMax, limitLog);
+                    server,
+                    config,
+                    certificates.etcd(),
+                    etcdRoutes,
+                    node,
+                    revisions,
+                    inFlight,
+                    etcdSocketsMax,
+                    limitLog);
+            etcdPort = server.getBean(EtcdPortController.class);
+            schedulePeriodic(EtcdPortController.CHECK_MILLIS, etcdPort::check);
             schedulePeriodic(CONNECTION_CHECK_MILLIS, etcdConnections::closeExcess);
         }
         server.setErrorHandler(new JsonErrorHandler(context));
@@ -277,7 +289,8 @@ final class HttpServerAssembler {
                 () -> watches.map(WatchHub::bufferedRevisions).orElse(0L));
         HealthCheckRunner health = new HealthCheckRunner("health", this::health, "degraded");
         components.add(health);
-        HealthCheckRunner readiness = new HealthCheckRunner("ready", node::ready, "not ready");
+        HealthCheckRunner readiness =
+                new HealthCheckRunner("ready", () -> etcdPort == null ? node.ready() : etcdPort.ready(), "not ready");
         components.add(readiness);
 
         List<Route> routes = new ArrayList<>();

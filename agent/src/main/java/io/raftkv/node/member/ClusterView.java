@@ -10,6 +10,7 @@ import io.raftkv.api.cluster.RemovedNode;
 import io.raftkv.node.cluster.MemberIntent;
 import io.raftkv.node.cluster.MemberRecord;
 import io.raftkv.node.cluster.MemberRecordCache;
+import io.raftkv.node.cluster.MemberTombstone;
 import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.node.cluster.VersionedRecord;
 import io.raftkv.node.fencing.HelloSender;
@@ -148,6 +149,13 @@ public final class ClusterView {
 
     Optional<MemberRecord> record(PeerAddress peer) {
         return directory.contents().byAddress(peer.toString()).map(VersionedRecord::value);
+    }
+
+    /** Returns whether this node's removal has begun. The node is fenced only at its next hello, seconds later. */
+    public boolean hasAppliedOwnRemoval() {
+        VersionedRecord<MemberTombstone> tombstone =
+                directory.contents().tombstones().get(self.nodeId());
+        return tombstone != null && self.instanceId().equals(tombstone.value().instanceId());
     }
 
     /** Returns whether this node has yet to become a voter. Always false for a read replica. */

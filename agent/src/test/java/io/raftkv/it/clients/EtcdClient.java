@@ -13,6 +13,8 @@ import com.ibm.etcd.api.LeaseGrpc;
 import com.ibm.etcd.api.LeaseKeepAliveRequest;
 import com.ibm.etcd.api.LeaseKeepAliveResponse;
 import com.ibm.etcd.api.LeaseRevokeRequest;
+import com.ibm.etcd.api.LeaseTimeToLiveRequest;
+import com.ibm.etcd.api.LeaseTimeToLiveResponse;
 import com.ibm.etcd.api.PutRequest;
 import com.ibm.etcd.api.PutResponse;
 import com.ibm.etcd.api.RangeRequest;
@@ -116,6 +118,12 @@ public record EtcdClient(ManagedChannel connection, Channel channel, Duration ti
                         LeaseGrpc.getLeaseGrantMethod(),
                         LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build())
                 .getID();
+    }
+
+    public LeaseTimeToLiveResponse timeToLive(long lease, boolean keys) {
+        return call(
+                LeaseGrpc.getLeaseTimeToLiveMethod(),
+                LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(keys).build());
     }
 
     public void revoke(long lease) {

@@ -26,6 +26,7 @@ import com.ibm.etcd.api.LeaseGrantRequest;
 import com.ibm.etcd.api.LeaseGrpc;
 import com.ibm.etcd.api.MaintenanceGrpc;
 import com.ibm.etcd.api.RequestOp;
+import com.ibm.etcd.api.SnapshotRequest;
 import com.ibm.etcd.api.WatchRequest;
 import com.ibm.etcd.api.WatchResponse;
 import io.grpc.MethodDescriptor;
@@ -46,18 +47,21 @@ import io.raftkv.util.DaemonThreads;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.ClassOrderer;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestClassOrder;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
@@ -132,9 +136,12 @@ final class EtcdApiIT {
 
         @Test
         void shouldReportUnsupportedFeatures() {
-            assertCode(
-                    Code.UNIMPLEMENTED,
-                    () -> client().call(MaintenanceGrpc.getDefragmentMethod(), DefragmentRequest.getDefaultInstance()));
+            assertThatThrownBy(() -> client().call(
+                                    MaintenanceGrpc.getDefragmentMethod(), DefragmentRequest.getDefaultInstance()))
+                    .hasMessageContainingAll("UNIMPLEMENTED", "raftkvctl compact");
+            assertThatThrownBy(() ->
+                            client().call(MaintenanceGrpc.getSnapshotMethod(), SnapshotRequest.getDefaultInstance()))
+                    .hasMessageContainingAll("UNIMPLEMENTED", "raftkvctl backup create");
             assertCode(
                     Code.UNIMPLEMENTED,
                     () -> client().txn(txnOf(
@@ -144,6 +151,37 @@ final class EtcdApiIT {
                     () -> client().call(
                                     LeaseGrpc.getLeaseGrantMethod(),
                                     LeaseGrantRequest.newBuilder().setID(1).build()));
+        }
+
+        @Test
+        void shouldGrantLeasesBetweenTwoSecondsAnd366Days() {
+            long max = Duration.ofDays(366).toSeconds();
+
+            assertThat(Stream.of(1L, 2L, 3L, max)
+                            .map(ttl -> client().call(
+                                            LeaseGrpc.getLeaseGrantMethod(),
+                                            LeaseGrantRequest.newBuilder()
+                                                    .setTTL(ttl)
+                                                    .build())
+                                    .getTTL()))
+                    .containsExactly(2L, 2L, 3L, max);
+            assertError(Code.OUT_OF_RANGE, "too large lease TTL", () -> client().grant(max + 1));
+        }
+
+        @Test
+        @Tag("release-agent")
+        void shouldListUpTo10000KeysOfALease() {
+            String prefix = newPrefix();
+            long lease = client().grant(3600);
+            for (int first = 0; first < 10_000; first += 125) {
+                client().txn(txnOf(IntStream.range(first, first + 125)
+                        .mapToObj(i -> op(putOf(prefix + i, "").setLease(lease)))
+                        .toArray(RequestOp[]::new)));
+            }
+
+            assertThat(client().timeToLive(lease, true).getKeysCount()).isEqualTo(10_000);
+            client().put(putOf(prefix, "").setLease(lease));
+            assertCode(Code.INVALID_ARGUMENT, () -> client().timeToLive(lease, true));
         }
 
         @Test
@@ -192,7 +230,9 @@ final class EtcdApiIT {
             assertError(Code.INVALID_ARGUMENT, rejected, () -> logIn("writer", secret));
             assertError(Code.INVALID_ARGUMENT, rejected, () -> logIn("login", TokenSecretFormat.random()));
             assertError(Code.INVALID_ARGUMENT, rejected, () -> logIn("writer", "certificate:writer"));
-            assertError(Code.INVALID_ARGUMENT, "request is too large", () -> logIn("login", "x".repeat(1024)));
+            // The rest of the request takes 15 bytes.
+            assertError(Code.INVALID_ARGUMENT, rejected, () -> logIn("login", "x".repeat(1024 - 15)));
+            assertError(Code.INVALID_ARGUMENT, "request is too large", () -> logIn("login", "x".repeat(1025 - 15)));
             assertError(
                     Code.UNAUTHENTICATED,
                     "invalid auth token",
@@ -248,6 +288,10 @@ final class EtcdApiIT {
             denied.forEach(rpc -> assertError(Code.PERMISSION_DENIED, "permission denied", rpc));
             long foreignLease = certified.grant(60);
             assertCode(Code.NOT_FOUND, () -> confined.revoke(foreignLease));
+            assertCode(Code.NOT_FOUND, () -> confined.put(putOf(prefix, "v").setLease(foreignLease)));
+            certified.put(putOf("other", "v").setLease(foreignLease));
+            assertThat(confined.timeToLive(foreignLease, false).getTTL()).isPositive();
+            assertCode(Code.PERMISSION_DENIED, () -> confined.timeToLive(foreignLease, true));
 
             try (var watch = confined.watch(watchOf(prefix + "quiet"));
                     var renewals = confined.keepAlive()) {

@@ -3,6 +3,7 @@ package io.raftkv.it.etcd;
 import static io.raftkv.it.clients.EtcdMessages.op;
 import static io.raftkv.it.clients.EtcdMessages.prefixOf;
 import static io.raftkv.it.clients.EtcdMessages.putOf;
+import static io.raftkv.it.clients.EtcdMessages.revisionIs;
 import static io.raftkv.it.clients.EtcdMessages.txnOf;
 import static io.raftkv.it.clients.EtcdMessages.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,8 +11,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.ibm.etcd.api.LeaseGrpc;
 import com.ibm.etcd.api.LeaseKeepAliveRequest;
 import com.ibm.etcd.api.LeaseLeasesRequest;
-import com.ibm.etcd.api.LeaseTimeToLiveRequest;
 import com.ibm.etcd.api.LeaseTimeToLiveResponse;
+import com.ibm.etcd.api.TxnRequest;
 import io.grpc.Status.Code;
 import io.raftkv.it.cluster.Await;
 import java.util.Collections;
@@ -28,7 +29,7 @@ interface LeaseContract extends EtcdFixture {
         client().txn(txnOf(
                 op(putOf(key, "1").setLease(lease)), op(putOf(key + "b", "1").setLease(lease))));
         client().txn(txnOf(op(putOf(key, "2").setIgnoreLease(true)), op(putOf(key + "b", "detached"))));
-        assertThat(describe(lease))
+        assertThat(client().timeToLive(lease, true))
                 .extracting(LeaseTimeToLiveResponse::getGrantedTTL, LeaseTimeToLiveResponse::getKeysList)
                 .containsExactly(3660L, List.of(utf8(key)));
         assertThat(client().call(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance())
@@ -39,7 +40,7 @@ interface LeaseContract extends EtcdFixture {
 
         assertThat(values(prefixOf(key))).containsExactly("detached");
         for (long unknown : List.of(lease, -1L, Long.MAX_VALUE)) {
-            assertThat(describe(unknown).getTTL()).isEqualTo(-1);
+            assertThat(client().timeToLive(unknown, true).getTTL()).isEqualTo(-1);
             assertError(Code.NOT_FOUND, "requested lease not found", () -> client().revoke(unknown));
             assertError(
                     Code.NOT_FOUND,
@@ -47,6 +48,19 @@ interface LeaseContract extends EtcdFixture {
                     () -> client().put(putOf(key, "").setLease(unknown)));
         }
         assertError(Code.OUT_OF_RANGE, "too large lease TTL", () -> client().grant(Long.MAX_VALUE));
+    }
+
+    @Test
+    default void shouldRequireALeaseOnlyInTheBranchThatRuns() {
+        String key = newPrefix();
+        TxnRequest.Builder ifAbsent = txnOf(op(putOf(key, "first")))
+                .addCompare(revisionIs(key, 0))
+                .addFailure(op(putOf(key, "second")))
+                .addFailure(op(putOf(key + "b", "leased").setLease(7)));
+
+        assertThat(client().txn(ifAbsent).getSucceeded()).isTrue();
+        assertError(Code.NOT_FOUND, "requested lease not found", () -> client().txn(ifAbsent));
+        assertThat(values(prefixOf(key))).containsExactly("first");
     }
 
     @Test
@@ -82,14 +96,5 @@ interface LeaseContract extends EtcdFixture {
 
     static LeaseKeepAliveRequest renewal(long lease) {
         return LeaseKeepAliveRequest.newBuilder().setID(lease).build();
-    }
-
-    private LeaseTimeToLiveResponse describe(long lease) {
-        return client().call(
-                        LeaseGrpc.getLeaseTimeToLiveMethod(),
-                        LeaseTimeToLiveRequest.newBuilder()
-                                .setID(lease)
-                                .setKeys(true)
-                                .build());
     }
 }

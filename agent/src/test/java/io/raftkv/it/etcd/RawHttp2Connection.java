@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import org.eclipse.jetty.http.HttpFields;
+import org.eclipse.jetty.http.MetaData;
 import org.eclipse.jetty.http2.Flags;
 import org.eclipse.jetty.http2.frames.FrameType;
 import org.eclipse.jetty.http2.hpack.HpackDecoder;
@@ -55,13 +56,17 @@ final class RawHttp2Connection implements AutoCloseable {
     }
 
     int open(String rpc, int flags) throws IOException {
+        return post("localhost", "/etcdserverpb." + rpc, "application/grpc", flags);
+    }
+
+    int post(String authority, String path, String contentType, int flags) throws IOException {
         ByteArrayOutputStream block = new ByteArrayOutputStream();
         for (Map.Entry<String, String> header : List.of(
                 Map.entry(":method", "POST"),
                 Map.entry(":scheme", "http"),
-                Map.entry(":authority", "localhost"),
-                Map.entry(":path", "/etcdserverpb." + rpc),
-                Map.entry("content-type", "application/grpc"))) {
+                Map.entry(":authority", authority),
+                Map.entry(":path", path),
+                Map.entry("content-type", contentType))) {
             block.write(0); // a literal field without indexing, RFC 7541, section 6.2.2
             for (String text : List.of(header.getKey(), header.getValue())) {
                 block.write(text.length());
@@ -94,6 +99,12 @@ final class RawHttp2Connection implements AutoCloseable {
             frame = read();
         } while (frame.type() != type);
         return frame;
+    }
+
+    int nextHttpStatus() throws IOException, HpackException {
+        return ((MetaData.Response)
+                        headers.decode(ByteBuffer.wrap(next(FrameType.HEADERS).payload())))
+                .getStatus();
     }
 
     /** Returns the code and message with which the next RPC ends. */

@@ -3,6 +3,7 @@ package io.raftkv.it.etcd;
 import static io.raftkv.it.clients.EtcdMessages.create;
 import static io.raftkv.it.clients.EtcdMessages.deleteOf;
 import static io.raftkv.it.clients.EtcdMessages.op;
+import static io.raftkv.it.clients.EtcdMessages.prefixOf;
 import static io.raftkv.it.clients.EtcdMessages.progressRequest;
 import static io.raftkv.it.clients.EtcdMessages.putOf;
 import static io.raftkv.it.clients.EtcdMessages.rangeOf;
@@ -12,12 +13,14 @@ import static io.raftkv.it.clients.EtcdMessages.watchOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import com.google.protobuf.UnknownFieldSet;
 import com.ibm.etcd.api.Event;
 import com.ibm.etcd.api.WatchCancelRequest;
 import com.ibm.etcd.api.WatchCreateRequest;
 import com.ibm.etcd.api.WatchRequest;
 import com.ibm.etcd.api.WatchResponse;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The behavior of {@code Watch}. */
@@ -37,6 +40,26 @@ interface WatchRpcContract extends EtcdFixture {
                     .containsExactly(
                             tuple(Event.EventType.DELETE, utf8(""), utf8("old")),
                             tuple(Event.EventType.PUT, utf8("new"), utf8("")));
+        }
+    }
+
+    @Test
+    default void shouldFragmentALargeResponseOnlyOnRequest() {
+        String prefix = newPrefix();
+        IntStream.range(0, 3).forEach(i -> client().put(prefix + i, "x".repeat(1100 << 10)));
+        // etcd-java's request lacks this field.
+        UnknownFieldSet fragmentOption =
+                UnknownFieldSet.newBuilder().mergeVarintField(8, 1).build();
+        try (var whole = client().watch(watchOf(prefix).setPrevKv(true));
+                var split = client().watch(watchOf(prefix).setPrevKv(true).setUnknownFields(fragmentOption))) {
+            client().delete(deleteOf(prefixOf(prefix)));
+
+            List<WatchResponse> fragments = List.of(split.next(), split.next(), split.next());
+            assertThat(fragments.stream().map(WatchResponse::getFragment)).containsExactly(true, true, false);
+            assertThat(fragments.stream().flatMap(fragment -> fragment.getEventsList().stream()))
+                    .isEqualTo(whole.next().getEventsList());
+            client().put(prefix, "small");
+            assertThat(split.next().getFragment()).isFalse();
         }
     }
 
