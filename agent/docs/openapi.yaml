@@ -305,6 +305,10 @@ paths:
       security: [{bearer: [write]}]
       parameters:
         - $ref: '#/components/parameters/RequestId'
+        - name: X-Raftkv-Keep-History
+          in: header
+          description: Reject the batch with 413 if it replaces so much data that it risks erasing the revision history.
+          schema: {type: boolean}
       requestBody:
         required: true
         content:

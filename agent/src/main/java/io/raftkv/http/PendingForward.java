@@ -29,7 +29,7 @@ final class PendingForward {
     private static final List<HttpHeader> FORWARDED_HEADERS =
             List.of(HttpHeader.CONTENT_TYPE, HttpHeader.IF_MATCH, HttpHeader.IF_NONE_MATCH);
     private static final List<String> FORWARDED_HEADER_NAMES =
-            List.of(ApiHeaders.LEASE, AgentAuditLog.OPERATION, AgentAuditLog.OPERATOR);
+            List.of(ApiHeaders.LEASE, ApiHeaders.KEEP_HISTORY, AgentAuditLog.OPERATION, AgentAuditLog.OPERATOR);
     private static final List<HttpHeader> RELAYED_RESPONSE_HEADERS = List.of(
             HttpHeader.CONTENT_TYPE,
             HttpHeader.ETAG,

@@ -44,6 +44,8 @@ import io.raftkv.node.cluster.PeerConnectionPolicy;
 import io.raftkv.node.member.EpochOrigin;
 import io.raftkv.node.member.HttpPeerClient;
 import io.raftkv.node.member.PeerConnectionPool;
+import io.raftkv.node.revision.HistoryLoss;
+import io.raftkv.node.revision.HistoryLossReporter;
 import io.raftkv.raft.jraft.JraftEngine;
 import io.raftkv.rocks.RebuildableKeySpace;
 import io.raftkv.rocks.RocksOptions;
@@ -324,6 +326,7 @@ final class Agent {
         private final Metrics metrics;
         private final HistoryRecorder historyRecorder;
         private final AtomicBoolean snapshotsFailing = new AtomicBoolean();
+        private final HistoryLossReporter historyLosses = new HistoryLossReporter(this::recordLoss, System::nanoTime);
 
         MetricsNodeListener(Metrics metrics, HistoryRecorder historyRecorder) {
             this.metrics = metrics;
@@ -347,6 +350,19 @@ final class Agent {
                     eventsPreserved,
                     "members",
                     String.join(",", origin.members()) + ",");
+        }
+
+        @Override
+        public void historyLost(HistoryLoss loss) {
+            historyLosses.report(loss);
+        }
+
+        private void recordLoss(HistoryLoss loss) {
+            loss.member()
+                    .ifPresentOrElse(
+                            member -> historyRecorder.recordEvent(
+                                    HistoryEvent.REVISIONS_ERASED, "cause", loss.cause(), "member", member),
+                            () -> historyRecorder.recordEvent(HistoryEvent.REVISIONS_ERASED, "cause", loss.cause()));
         }
 
         @Override

@@ -154,6 +154,11 @@ final class DatabaseCompactionRun {
         return true;
     }
 
+    /** Returns whether low disk space started this run. */
+    boolean isUrgent() {
+        return releaseTimeout.isZero();
+    }
+
     /** Returns the revision up to which the leader must prune the revision history for this run. */
     Optional<Long> purgeRevision() {
         return purgeRevision;

@@ -2,6 +2,7 @@ package io.raftkv.node;
 
 import io.raftkv.command.KeyNamespace;
 import io.raftkv.node.cluster.SystemRecordCache;
+import io.raftkv.node.revision.HistoryLoss;
 import io.raftkv.node.watch.WatchHub;
 import io.raftkv.raft.EngineListener;
 import io.raftkv.snapshot.SnapshotManifest;
@@ -97,6 +98,10 @@ public final class EngineEventDispatcher implements EngineListener {
             }
         });
         revision = run.header().revision();
+        // Only the leader reports a loss, because other nodes may be replaying old entries.
+        if (leaderTerm > 0) {
+            run.historyLosses().forEach(cause -> listener.historyLost(new HistoryLoss(cause)));
+        }
         // Notify watches last, so that woken readers see the new value and a token that these entries revoked sees none
         // of them.
         watches.ifPresent(present -> present.onApplied(run.appliedChanges(), run.header()));

@@ -12,6 +12,7 @@ import io.raftkv.statemachine.AppliedChanges;
 import io.raftkv.statemachine.ApplyResult;
 import io.raftkv.statemachine.ChangeSet;
 import io.raftkv.statemachine.CommittedEntry;
+import io.raftkv.statemachine.HistoryLossCause;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -102,6 +103,8 @@ final class HashRecordingStateMachine implements ReplicatedStateMachine {
         results.addAll(second.results());
         AppliedChanges trail = first.appliedChanges()
                 .concat(second.appliedChanges(), first.header().revision());
-        return new ApplyResult(results, changeSet, trail, second.header());
+        List<HistoryLossCause> losses = new ArrayList<>(first.historyLosses());
+        losses.addAll(second.historyLosses());
+        return new ApplyResult(results, changeSet, trail, second.header(), losses);
     }
 }

@@ -1,6 +1,7 @@
 package io.raftkv.node;
 
 import io.raftkv.node.member.EpochOrigin;
+import io.raftkv.node.revision.HistoryLoss;
 import io.raftkv.raft.ProposerListener;
 
 /**
@@ -38,4 +39,7 @@ public interface NodeListener extends ProposerListener {
      * @param eventsPreserved whether the restore saved the event log of the cluster that it replaced
      */
     default void epochOpening(EpochOrigin origin, boolean eventsPreserved) {}
+
+    /** Called on the leader when the revision history is erased outside routine compaction. */
+    default void historyLost(HistoryLoss loss) {}
 }

@@ -59,12 +59,14 @@ import io.raftkv.node.member.MembershipService;
 import io.raftkv.node.member.PromoteProcedure;
 import io.raftkv.node.member.RemoveProcedure;
 import io.raftkv.node.member.VoterDiskMonitor;
+import io.raftkv.node.revision.HistoryBatchLimit;
 import io.raftkv.node.token.PreservedTokens;
 import io.raftkv.node.token.RaftTokenService;
 import io.raftkv.node.token.ReplicatedTokenStore;
 import io.raftkv.node.token.TokenService;
 import io.raftkv.node.watch.WatchHub;
 import io.raftkv.node.write.CommandSubmitter;
+import io.raftkv.raft.BatchLimit;
 import io.raftkv.raft.EngineOptions;
 import io.raftkv.raft.EngineRole;
 import io.raftkv.raft.EngineStatus;
@@ -209,6 +211,7 @@ public final class RunningNode implements AutoCloseable {
         matchIndexStore.load(parts.state());
         expiryState = new ExpiryTracker(parts.state(), System::nanoTime);
         expiryState.load(parts.state());
+        expiryState.revisions().onLoss(listener::historyLost);
         matchIndexStore.scanWal(
                 parts.wal().wal(), parts.state().header().applied().index());
         fence = new NodeFencer(
@@ -254,7 +257,10 @@ public final class RunningNode implements AutoCloseable {
         ReplayTimer replay = new ReplayTimer(engine, lastIndexAtStart, listener, System::nanoTime);
         LeaderTracker leaderTracker = new LeaderTracker(engine, directory);
         events.onNewLeader(leaderTracker::announceNewLeader);
-        proposer = new Proposer(engine, options.proposer(), System::currentTimeMillis, expiryState::reading, listener);
+        BatchLimit batchLimit = new HistoryBatchLimit(
+                parts.state(), expiryState.revisions()::isEnabled, () -> engine.isLeaderInTerm(events.leadingTerm()));
+        proposer = new Proposer(
+                engine, options.proposer(), System::currentTimeMillis, expiryState::reading, batchLimit, listener);
         CommandSubmitter writer = new CommandSubmitter(proposer, leaderTracker::writeFailure, timeout);
         ClusterView view = new ClusterView(self, engine, directory, peers, matchIndexStore, contactWindow);
         transfer = new LeadershipTransferProcedure(engine, view, leaderTracker, contactWindow, timeout);
@@ -295,7 +301,7 @@ public final class RunningNode implements AutoCloseable {
         leaderExecutor.addPeriodicTask(voterDiskMonitor::check);
         reclaimer = new SpaceReclaimer(parts, engine, reserve, backupRetention, gate, onFatalError);
         leaderExecutor.addPeriodicTask(
-                new CompactionSupportTask(this::storage, view, changes, expiryState.revisions()));
+                new CompactionSupportTask(self.nodeId(), this::storage, view, changes, expiryState.revisions()));
         stalls = new StallMonitor(config.storage().dataDir(), engine, proposer::hasEntriesInFlight, view::isStalled);
         drainController = new DrainController(self, gate, transfer, leaderExecutor);
         leases = new OperationLeaseService(
@@ -640,7 +646,8 @@ public final class RunningNode implements AutoCloseable {
                 dataDirMonitor.isLossConfirmed(),
                 engine.diskStall().isPresent(),
                 reclaimer.isCompacting(),
-                reclaimer.purgeRevision().orElse(null));
+                reclaimer.purgeRevision().orElse(null),
+                reclaimer.isReclaiming());
     }
 
     /** Returns the error for a request that needs disk space, if this node or the cluster has too little. */

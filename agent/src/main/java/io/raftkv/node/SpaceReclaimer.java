@@ -68,6 +68,10 @@ final class SpaceReclaimer implements AutoCloseable {
         return running.isPresent();
     }
 
+    boolean isReclaiming() {
+        return running.filter(DatabaseCompactionRun::isUrgent).isPresent();
+    }
+
     Optional<Long> purgeRevision() {
         return running.flatMap(DatabaseCompactionRun::purgeRevision);
     }

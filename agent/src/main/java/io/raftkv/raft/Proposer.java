@@ -50,6 +50,7 @@ public final class Proposer implements AutoCloseable {
     private final LongSupplier clockNanos;
     private final Runnable onSubmit;
     private final ProposerListener listener;
+    private final BatchLimit limit;
     private final int batchSize;
     private final long batchBytes;
     private final long waitNanos;
@@ -61,6 +62,9 @@ public final class Proposer implements AutoCloseable {
     private final ArrayDeque<PendingCommand> queue = new ArrayDeque<>();
     private long queuedBytes;
     private int inFlight;
+    /** An upper bound of the data that the entries in flight write. */
+    private long unappliedBytes;
+
     private int lastSize;
     private long lastRoundNanos;
 
@@ -78,8 +82,9 @@ public final class Proposer implements AutoCloseable {
             ProposerOptions options,
             LongSupplier clockMillis,
             Supplier<ClockReading> serviceClock,
+            BatchLimit limit,
             ProposerListener listener) {
-        this(engine, options, clockMillis, serviceClock, System::nanoTime, listener, () -> {});
+        this(engine, options, clockMillis, serviceClock, System::nanoTime, limit, listener, () -> {});
         DaemonThreads.start("raft-proposer", this::run);
     }
 
@@ -89,6 +94,7 @@ public final class Proposer implements AutoCloseable {
             LongSupplier clockMillis,
             Supplier<ClockReading> serviceClock,
             LongSupplier clockNanos,
+            BatchLimit limit,
             ProposerListener listener,
             Runnable onSubmit) {
         this.engine = engine;
@@ -98,6 +104,7 @@ public final class Proposer implements AutoCloseable {
         this.onSubmit = onSubmit;
         this.lastTakeNanos = clockNanos.getAsLong();
         this.listener = listener;
+        this.limit = limit;
         this.batchSize = options.batchEnabled() ? options.batchSize() : 1;
         this.batchBytes = options.batchBytes();
         this.waitNanos = options.batchWaitTime().toNanos();
@@ -117,8 +124,10 @@ public final class Proposer implements AutoCloseable {
             LongSupplier clockMillis,
             Supplier<ClockReading> serviceClock,
             LongSupplier clockNanos,
+            BatchLimit limit,
             Runnable onSubmit) {
-        return new Proposer(engine, options, clockMillis, serviceClock, clockNanos, ProposerListener.NONE, onSubmit);
+        return new Proposer(
+                engine, options, clockMillis, serviceClock, clockNanos, limit, ProposerListener.NONE, onSubmit);
     }
 
     private record PendingCommand(
@@ -129,7 +138,15 @@ public final class Proposer implements AutoCloseable {
             ProposalTimingListener timing) {}
 
     /** A batch of commands, with the times at which it and the previous batch were dequeued. */
-    private record Batch(List<PendingCommand> commands, long beforeNanos, long takenNanos) {}
+    private record Batch(List<PendingCommand> commands, long beforeNanos, long takenNanos) {
+        long writtenBytesMax() {
+            long bytes = 0;
+            for (PendingCommand pendingCommand : commands) {
+                bytes += pendingCommand.bytes() + pendingCommand.command().loadedBytesMax();
+            }
+            return bytes;
+        }
+    }
 
     /**
      * Proposes one command. The future fails like that of {@link RaftEngine#propose}, or with
@@ -243,6 +260,7 @@ public final class Proposer implements AutoCloseable {
     public boolean proposeDue() {
         Batch batch;
         long stampMillis;
+        long earlierBytes;
         lock.lock();
         try {
             if (closed || !isDue()) {
@@ -252,13 +270,42 @@ public final class Proposer implements AutoCloseable {
             batch = new Batch(takeBatch(), lastTakeNanos, now);
             lastTakeNanos = now;
             inFlight++;
+            earlierBytes = unappliedBytes;
+            unappliedBytes += batch.writtenBytesMax();
             lastSize = batch.commands().size();
             stampMillis = clockMillis.getAsLong();
         } finally {
             lock.unlock();
         }
-        propose(batch, stampMillis);
+        propose(applyLimit(batch, earlierBytes), stampMillis);
         return true;
+    }
+
+    /** Requeues the commands that exceed the {@link BatchLimit}, which is evaluated without the lock because it may block. */
+    private Batch applyLimit(Batch batch, long earlierBytes) {
+        List<PendingCommand> all = batch.commands();
+        int count = limit.commandsMax(all.stream().map(PendingCommand::command).toList(), earlierBytes);
+        if (count == all.size()) {
+            return batch;
+        }
+        Batch shortened = new Batch(List.copyOf(all.subList(0, count)), batch.beforeNanos(), batch.takenNanos());
+        boolean closedMeanwhile;
+        lock.lock();
+        try {
+            for (int i = all.size() - 1; i >= count; i--) {
+                queue.addFirst(all.get(i));
+                queuedBytes += all.get(i).bytes();
+            }
+            unappliedBytes -= batch.writtenBytesMax() - shortened.writtenBytesMax();
+            lastSize = count;
+            closedMeanwhile = closed;
+        } finally {
+            lock.unlock();
+        }
+        if (closedMeanwhile) {
+            close();
+        }
+        return shortened;
     }
 
     private boolean isDue() {
@@ -336,6 +383,7 @@ public final class Proposer implements AutoCloseable {
         lock.lock();
         try {
             inFlight--;
+            unappliedBytes -= taken.writtenBytesMax();
             lastRoundNanos = clockNanos.getAsLong() - proposedNanos;
             if (!queue.isEmpty()) {
                 changed.signal();

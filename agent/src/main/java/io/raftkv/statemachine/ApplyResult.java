@@ -11,4 +11,8 @@ import java.util.List;
  * @param changes the net effect of all entries, which may omit records of the revision history
  */
 public record ApplyResult(
-        List<List<CommandResult>> results, ChangeSet changes, AppliedChanges appliedChanges, StateHeader header) {}
+        List<List<CommandResult>> results,
+        ChangeSet changes,
+        AppliedChanges appliedChanges,
+        StateHeader header,
+        List<HistoryLossCause> historyLosses) {}

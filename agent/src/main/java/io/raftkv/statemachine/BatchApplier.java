@@ -180,7 +180,7 @@ final class BatchApplier implements Command.Visitor<CommandResult> {
         pending.advanceRevision();
         if (pending.revision() <= enable.revisionAbove()) {
             // The other store's clients resume one revision after their last, which must be below the floor.
-            pending.jumpTo(enable.revisionAbove() + 2);
+            pending.jumpTo(enable.revisionAbove() + 2, HistoryLossCause.REVISION_RAISED);
         }
         pending.history().enable(enable.maxAgeMillis(), enable.maxBytes());
         return new CommandResult.Done();

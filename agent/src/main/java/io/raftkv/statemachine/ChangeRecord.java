@@ -95,6 +95,10 @@ public record ChangeRecord(
 
     /** Returns the size that counts toward the history's limit. */
     long sizeBytes() {
+        return sizeBytes(key, replacedBytes);
+    }
+
+    static long sizeBytes(Bytes key, int replacedBytes) {
         return (long) HEADER_BYTES + key.length() + replacedBytes;
     }
 

@@ -94,7 +94,12 @@ public final class KvStateMachine {
         consul = pending.consul();
         revisions = pending.history().record();
         cachedStateHash = after.hash();
-        return new ApplyResult(results, pending.changes(), pending.appliedChanges(), after);
+        return new ApplyResult(
+                results,
+                pending.changes(),
+                pending.appliedChanges(),
+                after,
+                pending.history().losses());
     }
 
     /** Applies an entry, and updates the lineage if the entry starts a term or an epoch. */

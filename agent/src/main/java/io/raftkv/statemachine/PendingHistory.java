@@ -22,13 +22,16 @@ final class PendingHistory {
     private static final int OVERHEAD_BYTES = 256;
 
     private final PendingState pending;
+    private final List<HistoryLossCause> losses = new ArrayList<>();
     /** The record as of the last entry, or {@code null} if the history was disabled. */
     private RevisionsRecord stored;
 
     private RevisionsRecord record;
     private int entryChanges;
     private long entryBytes;
-    private boolean entryIncomplete;
+    /** {@code null} unless a change of the current entry was not recorded. */
+    private HistoryLossCause entryLoss;
+
     private long heldBytes;
 
     PendingHistory(PendingState pending, Optional<RevisionsRecord> before) {
@@ -55,17 +58,28 @@ final class PendingHistory {
     }
 
     /** Makes all earlier revisions unreadable. The current revision must not belong to a change. */
-    void restart() {
+    void erase(HistoryLossCause cause) {
         if (record != null) {
-            record = record.withFloorAtLeast(pending.revision())
-                    .withGapAt(pending.position().index(), pending.entryStampMillis());
+            losses.add(cause);
+            restart();
         }
+    }
+
+    List<HistoryLossCause> losses() {
+        return losses;
+    }
+
+    private void restart() {
+        record = record.withFloorAtLeast(pending.revision())
+                .withGapAt(pending.position().index(), pending.entryStampMillis());
     }
 
     /** @param before {@code null} if the key was absent */
     void add(AppliedKeyChange applied, StoredValue before) {
         if (entryBytes >= ENTRY_BYTES_MAX) {
-            entryIncomplete = true;
+            entryLoss = applied.cause() == ExpiryCause.SESSION
+                    ? HistoryLossCause.LARGE_SESSION
+                    : HistoryLossCause.LARGE_WRITE;
             return;
         }
         StateHash replacedHash = before == null
@@ -101,9 +115,9 @@ final class PendingHistory {
         if (record == null) {
             return;
         }
-        if (entryIncomplete) {
+        if (entryLoss != null) {
             pending.advanceRevision();
-            restart();
+            erase(entryLoss);
         }
         if (record.exceeds(100)) {
             removeOldest(
@@ -117,7 +131,7 @@ final class PendingHistory {
         }
         entryChanges = 0;
         entryBytes = 0;
-        entryIncomplete = false;
+        entryLoss = null;
     }
 
     /** Returns whether the batch holds so many records that they must be committed before the next entry. */

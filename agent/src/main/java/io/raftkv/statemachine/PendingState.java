@@ -148,17 +148,19 @@ final class PendingState {
     CommandResult.EpochOpened openEpoch(Command.OpenEpoch openEpoch) {
         if (openEpoch.epoch() > epoch) {
             epoch = openEpoch.epoch();
-            jumpTo(openEpoch.revisionAfter(revisionPlus(REVISIONS_LEFT_MIN) - REVISIONS_LEFT_MIN));
+            jumpTo(
+                    openEpoch.revisionAfter(revisionPlus(REVISIONS_LEFT_MIN) - REVISIONS_LEFT_MIN),
+                    HistoryLossCause.NEW_EPOCH);
         }
         return new CommandResult.EpochOpened(epoch, revision);
     }
 
     /** Skips revisions that clients may have seen before a restore or migration. Those clients must read all keys again. */
-    void jumpTo(long higherRevision) {
+    void jumpTo(long higherRevision, HistoryLossCause cause) {
         revision = higherRevision;
         appliedChanges = new AppliedChanges(revision, new ArrayList<>());
         consul.ifPresent(record -> setConsul(record.withFloorAtLeast(revision)));
-        history.restart();
+        history.erase(cause);
     }
 
     /**

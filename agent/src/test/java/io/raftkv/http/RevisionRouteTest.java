@@ -13,6 +13,8 @@ import io.raftkv.command.Mutation;
 import io.raftkv.command.StateHeader;
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,6 +50,25 @@ final class RevisionRouteTest {
         assertThat(get("/keys/a/1?revision=" + (old - 1)).code()).isEqualTo("KEY_NOT_FOUND");
         assertThat(get("/keys/a/1?revision=" + (current + 1)).text()).contains("in the future");
         assertThat(get("/keys/a/1?wait=1s&revision=" + old).status()).isEqualTo(400);
+    }
+
+    @Test
+    void shouldRejectABatchThatRisksTheHistoryOnlyOnRequest() throws IOException {
+        String writer = server.tokens.issue(new Grant(Role.WRITE, "a/"));
+        String keep = "X-Raftkv-Keep-History: true";
+        IntStream.range(0, 12).forEach(i -> put("v".repeat(1 << 20), "a/" + i));
+
+        assertThat(deleteKeys(11, writer, keep)).isEqualTo(200);
+        assertThat(deleteKeys(12, writer, keep)).isEqualTo(413);
+        assertThat(deleteKeys(12, writer)).isEqualTo(200);
+    }
+
+    /** Sends a batch to the fake store, so the keys stay in the state machine. */
+    private int deleteKeys(int count, String... headers) throws IOException {
+        String body = IntStream.range(0, count)
+                .mapToObj(i -> "{\"op\":\"delete\",\"key\":\"a/" + i + "\"}")
+                .collect(Collectors.joining(",", "{\"operations\":[", "]}"));
+        return client.post("/batch", body, headers).status();
     }
 
     @Test

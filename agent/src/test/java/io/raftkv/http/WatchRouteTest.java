@@ -10,8 +10,11 @@ import io.raftkv.api.access.Grant;
 import io.raftkv.api.kv.WatchChange;
 import io.raftkv.api.kv.WatchLine;
 import io.raftkv.auth.Tokens;
+import io.raftkv.command.Bytes;
+import io.raftkv.command.Mutation;
 import io.raftkv.it.cluster.WatchClient;
 import io.raftkv.node.watch.WatchLimits;
+import io.raftkv.node.write.RequestTrace;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
@@ -197,6 +200,7 @@ final class WatchRouteTest {
                 "/watch?prefx=a | did you mean 'prefix'?",
                 "/watch?key=a&prefix=a | 'key' cannot be combined with",
                 "/watch?start=b&end=a | no key to watch",
+                "/watch?wait=600001ms | 10m",
                 "/watch?wait=30 | such as 500ms or 30s",
                 "/keys/a?wait=1s&consistency=stale | cannot be combined with consistency=stale",
                 "/keys/a?type=html | must be json"
@@ -238,6 +242,37 @@ final class WatchRouteTest {
 
         assertThat(response.status()).isEqualTo(413);
         assertThat(response.text()).contains("GET /keys");
+    }
+
+    @Test
+    void shouldLimitInitialContentToEightMebibytes() throws IOException {
+        start();
+        String value = "v".repeat(64 << 10);
+        IntStream.range(0, 127).forEach(i -> server.kv.set("k" + i, value));
+        assertThat(watch("initial=true").status()).isEqualTo(200);
+        assertThat(client.get("/watch?initial=true&wait=1s").json().findValuesAsText("value"))
+                .hasSize(127)
+                .containsOnly(value);
+
+        IntStream.range(127, 129).forEach(i -> server.kv.set("k" + i, value));
+
+        assertThat(watch("initial=true").status()).isEqualTo(413);
+        assertThat(client.get("/watch?initial=true&wait=1s").status()).isEqualTo(413);
+        assertThat(watch("initial=true&values=false").status()).isEqualTo(200);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"127, 200", "129, 413"})
+    void shouldLimitALongPollToEightMebibytes(int keys, int status) throws IOException {
+        server.watchLimits = Optional.of(new WatchLimits(16 << 20, 1 << 20, LONG, LONG, LONG));
+        start();
+        Bytes value = Bytes.utf8("v".repeat(64 << 10));
+        List<Mutation> batch = IntStream.range(0, keys)
+                .<Mutation>mapToObj(i -> new Mutation.Put(Bytes.utf8("k" + i), value))
+                .toList();
+        server.kv.write(List.of(), batch, new RequestTrace()).join();
+
+        assertThat(client.get("/watch?after=0&wait=10m").status()).isEqualTo(status);
     }
 
     @Test

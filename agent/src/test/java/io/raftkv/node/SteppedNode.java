@@ -42,6 +42,7 @@ import io.raftkv.node.member.MembershipService;
 import io.raftkv.node.member.PromoteProcedure;
 import io.raftkv.node.member.RemoveProcedure;
 import io.raftkv.node.write.CommandSubmitter;
+import io.raftkv.raft.BatchLimit;
 import io.raftkv.raft.EngineListener;
 import io.raftkv.raft.Proposer;
 import io.raftkv.raft.ProposerOptions;
@@ -163,6 +164,7 @@ public final class SteppedNode {
                 clockMillis,
                 () -> ClockReading.NONE,
                 clockNanos,
+                BatchLimit.NONE,
                 this::proposeAtOnce);
         CommandSubmitter writer = new CommandSubmitter(proposer, leaderTracker::writeFailure, LONG);
         PeerHelloCache peers = new PeerHelloCache(clockNanos);

@@ -270,7 +270,8 @@ final class ProposerTest {
     }
 
     private Proposer proposer(ProposerOptions options) {
-        return new Proposer(engine, options, clock::get, () -> ClockReading.NONE, ProposerListener.NONE);
+        return new Proposer(
+                engine, options, clock::get, () -> ClockReading.NONE, BatchLimit.NONE, ProposerListener.NONE);
     }
 
     /** Sends batches only when the test says so. */
@@ -281,6 +282,7 @@ final class ProposerTest {
                 clock::get,
                 () -> ClockReading.NONE,
                 nanos,
+                BatchLimit.NONE,
                 () -> {});
     }
 

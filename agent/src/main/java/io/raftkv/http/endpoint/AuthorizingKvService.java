@@ -6,6 +6,7 @@ import io.raftkv.api.Role;
 import io.raftkv.api.kv.ChangesResponse;
 import io.raftkv.auth.Caller;
 import io.raftkv.command.Bytes;
+import io.raftkv.command.Command;
 import io.raftkv.command.CommandResult;
 import io.raftkv.command.Condition;
 import io.raftkv.command.KeyNamespace;
@@ -24,6 +25,8 @@ import io.raftkv.node.watch.WatchRequest;
 import io.raftkv.node.watch.WatchSink;
 import io.raftkv.node.watch.WatchSubscription;
 import io.raftkv.node.write.RequestTrace;
+import io.raftkv.statemachine.HistoryGrowth;
+import io.raftkv.statemachine.RevisionsRecord;
 import io.raftkv.statemachine.StoredValue;
 import java.util.List;
 import java.util.Optional;
@@ -101,6 +104,17 @@ public final class AuthorizingKvService {
                 throw forbidden(caller, "conditions[" + i + "]: ", Role.READ, "read", "");
             }
         }
+    }
+
+    /** Returns false if the mutations replace so much stored data that they risk erasing the revision history. */
+    CompletableFuture<Boolean> fitsInHistory(Exchange exchange, List<Mutation> mutations) {
+        requireWritable(exchange.caller(), List.of(), mutations);
+        Command write = new Command.Write(KeyNamespace.DATA, List.of(), mutations);
+        return kv.scan(
+                exchange.client(),
+                ReadConsistency.STALE,
+                view -> RevisionsRecord.read(view).isEmpty()
+                        || new HistoryGrowth(view).of(write) <= HistoryGrowth.BATCH_BYTES_MAX);
     }
 
     CompletableFuture<ListPage> list(Exchange exchange, ListQuery query, ReadConsistency consistency) {

@@ -11,6 +11,7 @@ import io.raftkv.command.CommandResult;
 import io.raftkv.command.ExpiryPolicy;
 import io.raftkv.command.Mutation;
 import io.raftkv.command.MutationResult;
+import io.raftkv.http.ApiHeaders;
 import io.raftkv.http.Exchange;
 import io.raftkv.node.ListItem;
 import io.raftkv.node.ReadConsistency;
@@ -39,7 +40,19 @@ public final class BatchEndpoint {
             throw new ApiException(ErrorCode.BAD_REQUEST, "the batch is empty: it needs operations or conditions");
         }
         kv.requireWritable(exchange.caller(), conditions.withoutValues(), mutations);
-        attempt(new Batch(exchange, conditions, mutations, Boolean.TRUE.equals(request.showCurrent())), 1);
+        Batch batch = new Batch(exchange, conditions, mutations, Boolean.TRUE.equals(request.showCurrent()));
+        if (mutations.size() > 1 && exchange.request().getHeaders().contains(ApiHeaders.KEEP_HISTORY, "true")) {
+            exchange.respondWhen(kv.fitsInHistory(exchange, mutations), fits -> {
+                if (!fits) {
+                    throw new ApiException(
+                            ErrorCode.TOO_LARGE,
+                            "this batch replaces too much data for the revision history: split the batch");
+                }
+                attempt(batch, 1);
+            });
+        } else {
+            attempt(batch, 1);
+        }
     }
 
     private record Batch(

@@ -3,10 +3,12 @@ package io.raftkv.node.expiry;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Condition.RevisionIs;
 import io.raftkv.statemachine.ExpiryKind;
+import io.raftkv.statemachine.HistoryGrowth;
 import io.raftkv.statemachine.KeyExpiry;
 import io.raftkv.statemachine.StoredValue;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ToLongFunction;
 
 /** The expired keys to delete in one command. */
 final class ExpiredKeyBatch {
@@ -16,13 +18,20 @@ final class ExpiredKeyBatch {
     private final List<RevisionIs> keys = new ArrayList<>();
     Bytes firstEntry;
     private int bytes;
+    private final ToLongFunction<Bytes> historyGrowth;
+    private long historyBytes;
+
+    /** @param historyGrowth returns the bytes that a key's deletion adds to the revision history */
+    ExpiredKeyBatch(ToLongFunction<Bytes> historyGrowth) {
+        this.historyGrowth = historyGrowth;
+    }
 
     List<RevisionIs> keys() {
         return keys;
     }
 
     boolean isFull() {
-        return keys.size() >= KEYS_MAX || bytes >= BYTES_MAX;
+        return keys.size() >= KEYS_MAX || bytes >= BYTES_MAX || historyBytes >= HistoryGrowth.BATCH_BYTES_MAX;
     }
 
     /** Returns how long ago the batch's first key expired. */
@@ -36,7 +45,10 @@ final class ExpiredKeyBatch {
 
     boolean add(Bytes entry, StoredValue value) {
         firstEntry = firstEntry == null ? entry : firstEntry;
-        keys.add(new RevisionIs(ExpiryKind.DEADLINE.keyOf(entry), value.revision()));
+        Bytes key = ExpiryKind.DEADLINE.keyOf(entry);
+        keys.add(new RevisionIs(key, value.revision()));
+        // The history always records an entry's last change, so the last key may exceed the limit.
+        historyBytes += historyGrowth.applyAsLong(key);
         bytes += entry.length();
         return !isFull();
     }

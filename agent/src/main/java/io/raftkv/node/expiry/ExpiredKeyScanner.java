@@ -4,6 +4,7 @@ import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.KeyRange;
 import io.raftkv.statemachine.ExpiryKind;
+import io.raftkv.statemachine.HistoryGrowth;
 import io.raftkv.statemachine.KeyExpiry;
 import io.raftkv.statemachine.KeySpaceReader;
 import java.util.ArrayList;
@@ -41,9 +42,9 @@ final class ExpiredKeyScanner {
     }
 
     /** Returns as many expired keys as fit in one command, earliest first. */
-    ExpiredKeyBatch earliest(long nowMillis) {
+    ExpiredKeyBatch earliest(long nowMillis, boolean hasHistory) {
         Bytes upperBound = KeyExpiry.atDeadline(nowMillis + 1).indexKey(Bytes.EMPTY);
-        ExpiredKeyBatch expiredKeyBatch = new ExpiredKeyBatch();
+        ExpiredKeyBatch expiredKeyBatch = new ExpiredKeyBatch(hasHistory ? new HistoryGrowth(state)::ofKey : key -> 0);
         search(from -> {
             if (from.compareTo(upperBound) >= 0) {
                 return from;

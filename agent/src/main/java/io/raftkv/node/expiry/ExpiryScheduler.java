@@ -164,7 +164,8 @@ public final class ExpiryScheduler implements AutoCloseable {
 
     /** @return whether more may be due */
     private boolean expireKeys(long nowMillis) {
-        ExpiredKeyBatch expiredKeyBatch = expiryState.keys.earliest(nowMillis);
+        ExpiredKeyBatch expiredKeyBatch =
+                expiryState.keys.earliest(nowMillis, expiryState.revisions().isEnabled());
         backlogMillis = expiredKeyBatch.overdueMillis(nowMillis);
         if (expiredKeyBatch.keys().isEmpty()) {
             return false;

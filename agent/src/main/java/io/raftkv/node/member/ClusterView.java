@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -187,9 +188,14 @@ public final class ClusterView {
                 .isPresent();
     }
 
-    /** Returns the storage status that the other members have recently reported. */
-    Stream<PeerStorageStatus> peerStorage() {
-        return engine.progress().keySet().stream().flatMap(peer -> recentHello(peer).map(PeerHello::storage).stream());
+    /** Returns the storage status that the other members have recently reported, by member ID. */
+    Map<String, PeerStorageStatus> peerStorage() {
+        Map<String, PeerStorageStatus> byId = new HashMap<>();
+        engine.progress()
+                .keySet()
+                .forEach(peer ->
+                        recentHello(peer).map(PeerHello::storage).ifPresent(storage -> byId.put(idOf(peer), storage)));
+        return byId;
     }
 
     /** Returns a lower bound on a node's uptime. */

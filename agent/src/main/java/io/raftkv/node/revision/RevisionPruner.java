@@ -4,11 +4,13 @@ import io.raftkv.command.Bytes;
 import io.raftkv.command.Command;
 import io.raftkv.node.cluster.SystemRecordCache;
 import io.raftkv.statemachine.ChangeRecord;
+import io.raftkv.statemachine.HistoryLossCause;
 import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.RevisionsRecord;
 import io.raftkv.statemachine.StoredValue;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /** Selects the changes that the leader removes from the revision history. Only one thread calls {@link #next}. */
 public final class RevisionPruner implements SystemRecordCache {
@@ -20,6 +22,7 @@ public final class RevisionPruner implements SystemRecordCache {
     private final KeySpaceReader state;
     private volatile Optional<RevisionsRecord> record = Optional.empty();
     private final AtomicLong requestedFloor = new AtomicLong();
+    private volatile Consumer<HistoryLoss> lossListener = loss -> {};
     private long lastAgeCheckMillis;
     private long previousRevision;
 
@@ -42,13 +45,25 @@ public final class RevisionPruner implements SystemRecordCache {
         return record;
     }
 
+    /** @param listener called when changes are pruned before they have reached the history's limits */
+    public void onLoss(Consumer<HistoryLoss> listener) {
+        lossListener = listener;
+    }
+
+    public boolean isEnabled() {
+        return record.isPresent();
+    }
+
     public boolean hasWork() {
         return record.filter(history -> history.changes() > 0).isPresent();
     }
 
     /** Requests the removal of all changes up to a revision, for a member that is compacting its data directory. */
-    public void purgeUpTo(long revision) {
-        requestedFloor.accumulateAndGet(Math.min(revision, state.header().revision()) + 1, Math::max);
+    public void purgeUpTo(long revision, HistoryLoss reason) {
+        long floor = Math.min(revision, state.header().revision()) + 1;
+        if (requestedFloor.getAndAccumulate(floor, Math::max) < floor) {
+            lossListener.accept(reason);
+        }
     }
 
     /** @param nowMillis the wall-clock time */
@@ -58,9 +73,10 @@ public final class RevisionPruner implements SystemRecordCache {
         }
         RevisionsRecord history = record.orElseThrow();
         long floor = Math.max(requestedFloor.get(), floorByAge(history, nowMillis));
-        if (diskIsLow && history.bytes() > NEGLIGIBLE_BYTES) {
+        if (diskIsLow && history.bytes() > NEGLIGIBLE_BYTES && previousRevision >= floor) {
             // The newest changes remain until the next call, so that watchers can still receive them.
-            floor = Math.max(floor, previousRevision + 1);
+            floor = previousRevision + 1;
+            lossListener.accept(new HistoryLoss(HistoryLossCause.LOW_DISK));
         }
         previousRevision = state.header().revision();
         return floor > history.prunedBelow() || history.exceeds(100)

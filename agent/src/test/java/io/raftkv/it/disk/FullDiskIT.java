@@ -114,6 +114,34 @@ class FullDiskIT {
         fillDiskAndDeleteKeys();
     }
 
+    @Test
+    @Tag("release-agent")
+    void shouldNameTheFollowerWhoseLowDiskErasesTheRevisionHistory() throws IOException {
+        node.set("storage.reserve", "32MiB");
+        TestNode leader = cluster.joining("node2", node);
+        cluster.joining("node3", node);
+        cluster.startTogether();
+        Await.that(
+                "history",
+                SOON,
+                () -> Http.send("PUT", node.url("/admin/revisions"), null).status() == 200);
+        Await.that("node2 leads", SOON, () -> {
+            node.post("/cluster/transfer", "{\"node_id\":\"node2\"}");
+            return cluster.awaitLeader() == leader;
+        });
+        write(6, 1_000_000);
+        requireEverything();
+
+        disks.of(node).fillLeaving(30 * MEBIBYTE);
+
+        Await.that(
+                "an event that names the follower",
+                SOON,
+                () -> leader.get("/admin/events").json().findValues("details").stream()
+                        .anyMatch(details -> details.path("cause").asText().equals("LOW_DISK")
+                                && details.path("member").asText().equals("node1")));
+    }
+
     private void startWithShortWal() {
         node.set("limits.memory", "256MiB").set("wal.compaction_margin", "0");
         start("32MiB");

@@ -14,6 +14,7 @@ import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.LogPosition;
 import io.raftkv.node.member.EpochInitializer;
 import io.raftkv.node.write.CommandSubmitter;
+import io.raftkv.raft.BatchLimit;
 import io.raftkv.raft.EngineRole;
 import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.Membership;
@@ -59,7 +60,12 @@ class OperationLeaseServiceTest {
     void lead() {
         ProposerOptions options = new ProposerOptions(true, 100, 1 << 20, Duration.ZERO, 100);
         proposer = new Proposer(
-                engine, options, System::currentTimeMillis, () -> ClockReading.NONE, ProposerListener.NONE);
+                engine,
+                options,
+                System::currentTimeMillis,
+                () -> ClockReading.NONE,
+                BatchLimit.NONE,
+                ProposerListener.NONE);
         LeaderTracker leaderTracker = new LeaderTracker(engine, new MemberRecordCache());
         CommandSubmitter writer = new CommandSubmitter(proposer, leaderTracker::writeFailure, TIME);
         MembershipWriter changes = new MembershipWriter(engine, writer, leaderTracker, () -> upToDate, TIME);

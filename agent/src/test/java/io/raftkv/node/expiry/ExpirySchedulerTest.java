@@ -48,6 +48,23 @@ final class ExpirySchedulerTest {
     }
 
     @Test
+    void shouldKeepTheRevisionHistoryWhenLargeKeysExpireTogether() {
+        node.submit(new Command.EnableHistory(Long.MAX_VALUE, 1L << 30, 0)).join();
+        long floor = node.state.header().revision();
+        Bytes value = Bytes.wrap(new byte[1 << 20]);
+        for (int i = 0; i < 20; i++) {
+            Mutation put = new Mutation.Put(Bytes.utf8("k" + i), value, new ExpiryPolicy.Ttl(1000));
+            node.submit(new Command.Write(KeyNamespace.DATA, List.of(), List.of(put)))
+                    .join();
+        }
+
+        node.pass(ofSeconds(2));
+
+        assertThat(node.state.header().keyCount()).isZero();
+        assertThat(node.expiryState.revisions().record().orElseThrow().floor()).isEqualTo(floor);
+    }
+
+    @Test
     void shouldNotExpireOverwrittenKey() {
         put("permanent", new ExpiryPolicy.Ttl(1000));
         put("longer", new ExpiryPolicy.Ttl(1000));

@@ -20,6 +20,7 @@ import io.raftkv.node.cluster.MemberRecordCache;
 import io.raftkv.node.cluster.MembershipWriter;
 import io.raftkv.node.member.TestNodeDescriptions;
 import io.raftkv.node.write.CommandSubmitter;
+import io.raftkv.raft.BatchLimit;
 import io.raftkv.raft.EngineRole;
 import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.Membership;
@@ -91,6 +92,7 @@ final class MatchIndexRecorderTest {
                 new ProposerOptions(true, 100, 1 << 20, Duration.ZERO, 100),
                 () -> 1,
                 () -> ClockReading.NONE,
+                BatchLimit.NONE,
                 ProposerListener.NONE)) {
             MembershipWriter writer = new MembershipWriter(
                     engine, new CommandSubmitter(proposer, leader::writeFailure, timeout), leader, () -> true, timeout);

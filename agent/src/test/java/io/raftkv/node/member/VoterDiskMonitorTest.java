@@ -27,10 +27,10 @@ import org.junit.jupiter.api.Test;
 
 /** Three voters, and {@code node1} leads: who should lead instead, and when nobody may write. */
 final class VoterDiskMonitorTest {
-    private static final PeerStorageStatus PLENTY = new PeerStorageStatus(300, 100, false, false, false, null);
-    private static final PeerStorageStatus ENOUGH = new PeerStorageStatus(150, 100, false, false, false, null);
-    private static final PeerStorageStatus FULL = new PeerStorageStatus(99, 100, false, false, false, null);
-    private static final PeerStorageStatus DELETED = new PeerStorageStatus(300, 100, true, false, false, null);
+    private static final PeerStorageStatus PLENTY = new PeerStorageStatus(300, 100, false, false, false, null, false);
+    private static final PeerStorageStatus ENOUGH = new PeerStorageStatus(150, 100, false, false, false, null, false);
+    private static final PeerStorageStatus FULL = new PeerStorageStatus(99, 100, false, false, false, null, false);
+    private static final PeerStorageStatus DELETED = new PeerStorageStatus(300, 100, true, false, false, null, false);
     private static final Duration WINDOW = Duration.ofMillis(100);
     private static final PeerAddress NODE1 = HelloFixture.SELF.address();
 

@@ -16,12 +16,15 @@ import io.raftkv.command.RangeOperation;
 import io.raftkv.statemachine.ApplyResult;
 import io.raftkv.statemachine.ChangeRecord;
 import io.raftkv.statemachine.CommittedEntry;
+import io.raftkv.statemachine.HistoryLossCause;
 import io.raftkv.statemachine.KvStateMachine;
 import io.raftkv.statemachine.MemoryKeySpace;
 import io.raftkv.statemachine.RevisionsRecord;
 import io.raftkv.statemachine.StateTotals;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -75,7 +78,10 @@ final class RevisionLimitsTest {
 
     @Test
     void shouldPurgeForACompactionAndWhenTheDiskIsLow() {
-        pruner.purgeUpTo(put(0));
+        List<HistoryLoss> losses = new ArrayList<>();
+        HistoryLoss compaction = new HistoryLoss(HistoryLossCause.COMPACTION, Optional.of("node2"));
+        pruner.onLoss(losses::add);
+        pruner.purgeUpTo(put(0), compaction);
         put(0);
         put(0);
 
@@ -84,6 +90,22 @@ final class RevisionLimitsTest {
 
         prune(true);
         assertThat(history().changes()).isZero();
+        assertThat(losses).containsExactly(compaction, new HistoryLoss(HistoryLossCause.LOW_DISK));
+    }
+
+    @Test
+    void shouldReportALastingDiskShortageTwiceAnHour() {
+        List<HistoryLoss> losses = new ArrayList<>();
+        HistoryLossReporter reporter = new HistoryLossReporter(losses::add, () -> nowMillis * 1_000_000);
+
+        for (long end = nowMillis + HOUR; nowMillis < end; nowMillis += 5000) {
+            reporter.report(new HistoryLoss(HistoryLossCause.LOW_DISK));
+        }
+        reporter.report(new HistoryLoss(HistoryLossCause.LARGE_WRITE));
+
+        assertThat(losses)
+                .map(HistoryLoss::cause)
+                .containsExactly(HistoryLossCause.LOW_DISK, HistoryLossCause.LOW_DISK, HistoryLossCause.LARGE_WRITE);
     }
 
     @Test

@@ -98,6 +98,19 @@ final class WatchBufferTest {
     }
 
     @Test
+    void shouldEvictOnlyOnceTheChangesAndTheirHeadersExceedItsSize() {
+        WatchBuffer history = new WatchBuffer(BYTES, 0);
+        for (int i = 0; i < BYTES / 1024; i++) {
+            put(history, 1024 - 41 - "k".length());
+        }
+        assertThat(history.oldest()).isZero();
+
+        put(history, 0);
+
+        assertThat(history.oldest()).isPositive();
+    }
+
+    @Test
     void shouldUseNearlyAllOfItsMemory() {
         WatchBuffer history = new WatchBuffer(16 << 20, 0);
         for (int i = 0; i < 100_000; i++) {

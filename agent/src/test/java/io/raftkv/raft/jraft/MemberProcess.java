@@ -6,6 +6,7 @@ import io.raftkv.command.Command;
 import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.Mutation;
 import io.raftkv.raft.Await;
+import io.raftkv.raft.BatchLimit;
 import io.raftkv.raft.PeerAddress;
 import io.raftkv.raft.Proposer;
 import io.raftkv.raft.ProposerListener;
@@ -90,6 +91,7 @@ final class MemberProcess {
                 new ProposerOptions(true, 100, 1 << 20, Duration.ofMillis(10), 16_384),
                 System::currentTimeMillis,
                 () -> ClockReading.NONE,
+                BatchLimit.NONE,
                 ProposerListener.NONE)) {
             for (int client = 0; client < clients; client++) {
                 write(proposer, client, new Totals(writes, failures, running, endNanos));

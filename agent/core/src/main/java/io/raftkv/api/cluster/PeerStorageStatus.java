@@ -8,6 +8,7 @@ package io.raftkv.api.cluster;
  * @param filesDeleted whether the sender's files were deleted and remain accessible only to its process
  * @param purgeRevision the revision up to which the sender's compaction needs the revision history to be pruned, or
  *     {@code null}
+ * @param reclaiming whether low disk space started the compaction, which may have freed space since
  */
 public record PeerStorageStatus(
         long freeBytes,
@@ -15,7 +16,8 @@ public record PeerStorageStatus(
         boolean filesDeleted,
         boolean stalled,
         boolean compacting,
-        Long purgeRevision) {
+        Long purgeRevision,
+        boolean reclaiming) {
     /** Returns whether the node can store client writes. */
     public boolean hasSpace() {
         return !filesDeleted && freeBytes >= reserveBytes;

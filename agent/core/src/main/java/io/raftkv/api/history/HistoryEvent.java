@@ -86,6 +86,12 @@ public record HistoryEvent(long timeMillis, String code, Map<String, String> det
     /** The node opened a new epoch from its own data, without the other members. The details are those of {@link #RESTORED}. */
     public static final String QUORUM_RECOVERED = "QUORUM_RECOVERED";
 
+    /**
+     * The revision history was erased on all nodes, outside routine compaction. Recorded by the leader. Details: {@code cause},
+     * and the {@code member} that was compacting its data directory.
+     */
+    public static final String REVISIONS_ERASED = "REVISIONS_ERASED";
+
     /** The problem that a certificate in use has expired. */
     public static final String CERTIFICATE_EXPIRED = "CERTIFICATE_EXPIRED";
 

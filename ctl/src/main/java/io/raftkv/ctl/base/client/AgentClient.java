@@ -45,6 +45,7 @@ import io.raftkv.api.usage.UsageResponse;
 import io.raftkv.backup.BackupStart.Continuation;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.http.ApiHeaders;
 import java.io.Closeable;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -505,9 +506,14 @@ public final class AgentClient implements Closeable {
      *
      * @param json an encoded {@link io.raftkv.api.kv.BatchRequest}, which callers that limit the batch size
      *     already have
+     * @throws AgentException TOO_LARGE if the batch must be split, for the request limit or to keep the revision history
      */
     public BatchResponse batch(byte[] json) {
-        return post("/batch", json, BatchResponse.class);
+        Map<String, String> headers = new HashMap<>(JSON);
+        headers.put(ApiHeaders.KEEP_HISTORY, "true");
+        return requestSender.json(
+                requestSender.send(new HttpCall("POST", "/batch", withHeader(headers), json), timeout),
+                BatchResponse.class);
     }
 
     /** Sends a change with this client's audit and lease headers. A non-empty body is JSON. */

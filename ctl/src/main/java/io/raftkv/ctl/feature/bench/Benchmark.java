@@ -2,9 +2,7 @@ package io.raftkv.ctl.feature.bench;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.Json;
-import io.raftkv.api.kv.BatchOperation;
-import io.raftkv.api.kv.BatchRequest;
+import io.raftkv.command.Bytes;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.KeyQuery;
 import io.raftkv.ctl.base.client.MetricsSample;
@@ -17,6 +15,7 @@ import io.raftkv.ctl.base.output.GracefulStopHandler;
 import io.raftkv.ctl.base.output.Output;
 import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.service.keys.BatchDeleter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -147,20 +146,20 @@ final class Benchmark {
         return (PREFIX + number).getBytes(StandardCharsets.US_ASCII);
     }
 
-    private static void deleteKeys(AgentClient client) throws IOException {
+    private static void deleteKeys(AgentClient client) {
         while (true) {
-            List<BatchOperation> deletes = StreamSupport.stream(
+            List<Bytes> keys = StreamSupport.stream(
                             client.keys(KeyQuery.ofPrefix(Optional.of(PREFIX), false, DELETE_BATCH_SIZE))
                                     .keys()
                                     .spliterator(),
                             false)
                     .map(JsonNode::asText)
-                    .map(key -> new BatchOperation("delete", key, null, null, null, null, null))
+                    .map(Bytes::utf8)
                     .toList();
-            if (deletes.isEmpty()) {
+            if (keys.isEmpty()) {
                 return;
             }
-            client.batch(Json.mapper().writeValueAsBytes(new BatchRequest(deletes, List.of(), null)));
+            new BatchDeleter(client, count -> {}).delete(keys);
         }
     }
 

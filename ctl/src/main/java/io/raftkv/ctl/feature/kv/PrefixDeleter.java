@@ -1,26 +1,19 @@
 package io.raftkv.ctl.feature.kv;
 
-import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.Json;
-import io.raftkv.api.kv.BatchOperation;
-import io.raftkv.api.kv.BatchOperationResult;
-import io.raftkv.api.kv.BatchRequest;
-import io.raftkv.api.kv.BatchResponse;
 import io.raftkv.api.kv.KeysResponse;
 import io.raftkv.command.Bytes;
 import io.raftkv.ctl.base.client.AgentClient;
-import io.raftkv.ctl.base.client.AgentException;
 import io.raftkv.ctl.base.client.KeyQuery;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.InterruptHook;
 import io.raftkv.ctl.base.output.Output;
 import io.raftkv.ctl.base.output.ProgressBar;
+import io.raftkv.ctl.service.keys.BatchDeleter;
 import io.raftkv.ctl.service.keys.KeyRecord;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -82,7 +75,7 @@ final class PrefixDeleter {
                 List<Bytes> counted =
                         keys.stream().filter(key -> key.compareTo(last) <= 0).toList();
                 if (!counted.isEmpty()) {
-                    delete(counted);
+                    new BatchDeleter(client, deleted::addAndGet).delete(counted);
                 }
                 progress.note(progressText());
                 return counted.size() == keys.size();
@@ -123,25 +116,5 @@ final class PrefixDeleter {
             }
         }
         return keys;
-    }
-
-    /** Splits the batch if it exceeds the agent's {@code limits.max_request_size}. */
-    private void delete(List<Bytes> keys) {
-        List<BatchOperation> operations = keys.stream()
-                .map(key -> Base64.getEncoder().encodeToString(key.unsafeArray()))
-                .map(key -> new BatchOperation("delete", key, "base64", null, null, null, null))
-                .toList();
-        try {
-            BatchResponse response = client.batch(Json.bytes(new BatchRequest(operations, null, null)));
-            deleted.addAndGet(response.results().stream()
-                    .filter(BatchOperationResult::existed)
-                    .count());
-        } catch (AgentException e) {
-            if (e.errorCode() != ErrorCode.TOO_LARGE || keys.size() == 1) {
-                throw e;
-            }
-            delete(keys.subList(0, keys.size() / 2));
-            delete(keys.subList(keys.size() / 2, keys.size()));
-        }
     }
 }

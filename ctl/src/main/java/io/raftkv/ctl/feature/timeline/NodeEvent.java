@@ -75,6 +75,9 @@ record NodeEvent(Instant time, String node, String code, Map<String, String> det
                             problem().describe(node))
                     .append(formatDetail(": %s", "error"));
         }
+        if (is(HistoryEvent.REVISIONS_ERASED)) {
+            return historyLossEntry();
+        }
         if (isRemoval()) {
             return TimelineEntry.at(
                     time,
@@ -88,6 +91,27 @@ record NodeEvent(Instant time, String node, String code, Map<String, String> det
                 : TimelineCategory.NODE;
         return TimelineEntry.at(time, timelineCategory, severity(), node, node + " " + summary())
                 .append(describeDetails());
+    }
+
+    private TimelineEntry historyLossEntry() {
+        String cause = detail("cause").orElse("unknown cause");
+        String reason = switch (cause) {
+            case "LARGE_WRITE" -> "one transaction overwrote or deleted more than 16 MiB";
+            case "LARGE_SESSION" -> "a session or etcd lease ended with more than 16 MiB of keys";
+            case "LOW_DISK" -> member() + " was low on disk space";
+            case "COMPACTION" -> member() + " was compacted";
+            case "NEW_EPOCH" -> "a new epoch began";
+            case "REVISION_RAISED" -> "the revision was raised with --revision-above";
+            default -> cause;
+        };
+        boolean requested =
+                List.of("COMPACTION", "NEW_EPOCH", "REVISION_RAISED").contains(cause);
+        return TimelineEntry.at(
+                time,
+                TimelineCategory.NODE,
+                requested ? TimelineSeverity.NOTICE : TimelineSeverity.WARNING,
+                null,
+                "the revision history was erased on all nodes: " + reason);
     }
 
     /** Returns the caveat to append when this event is the only evidence for an entry's time. */

@@ -205,14 +205,14 @@ public final class KeyWritePlan {
             this.beforeEach = beforeEach;
         }
 
-        /** Writes the changes as one batch, or individually if any key has changed in the meantime. */
+        /** Writes the changes as one batch, or individually if any key has changed in the meantime or the batch is too large. */
         void write(List<Change> changes) throws IOException {
             if (changes.size() > 1) {
                 ObjectNode body = Json.mapper().createObjectNode();
                 ArrayNode operations = body.putArray("operations");
                 ArrayNode conditions = body.putArray("conditions");
                 changes.forEach(change -> change.add(operations, conditions));
-                if (succeeds(() -> cluster.batch(Json.mapper().writeValueAsBytes(body)))) {
+                if (batchSucceeds(body)) {
                     count += changes.size();
                     return;
                 }
@@ -236,6 +236,17 @@ public final class KeyWritePlan {
                 } else {
                     skipped = skipped.with(record.key());
                 }
+            }
+        }
+
+        private boolean batchSucceeds(ObjectNode body) throws IOException {
+            try {
+                return succeeds(() -> cluster.batch(Json.mapper().writeValueAsBytes(body)));
+            } catch (AgentException e) {
+                if (e.errorCode() == ErrorCode.TOO_LARGE) {
+                    return false;
+                }
+                throw e;
             }
         }
 

@@ -20,6 +20,8 @@ import java.util.function.BiFunction;
 
 /** Plans and performs the change that enables the revision history or sets its limits. */
 public record RevisionHistoryEnabler(RevisionsClient client, RevisionSettings requested) {
+    /** The database, three snapshots and one snapshot in progress can each hold a different history. */
+    private static final int COPIES_ON_DISK = 5;
 
     /** Returns an enabler that uses the default limits, or keeps those of an enabled history. */
     public static RevisionHistoryEnabler withDefaults(AgentClient client) {
@@ -40,6 +42,13 @@ public record RevisionHistoryEnabler(RevisionsClient client, RevisionSettings re
             requireCurrentMembers(status, agentOf);
         }
         Plan plan = enabled.map(history -> limitsPlan(cluster, history)).orElseGet(() -> enablePlan(cluster));
+        long maxBytesBefore = enabled.map(RevisionsResponse::maxBytes).orElse(0L);
+        long maxBytes = Objects.requireNonNullElse(
+                requested.maxBytes(), enabled.isPresent() ? maxBytesBefore : RevisionSettings.DEFAULT_MAX_BYTES);
+        if (maxBytes > maxBytesBefore) {
+            plan = withDiskWarnings(
+                    plan, maxBytes - enabled.map(RevisionsResponse::bytes).orElse(0L), status);
+        }
         Long above = requested.revisionAbove();
         if (above != null && above >= current.map(RevisionsResponse::revision).orElse(0L)) {
             String step =
@@ -90,6 +99,22 @@ public record RevisionHistoryEnabler(RevisionsClient client, RevisionSettings re
             consequences.add("deleted and overwritten secrets can stay readable for longer");
         }
         return new Plan("Change the revision history of " + cluster, steps, consequences);
+    }
+
+    private static Plan withDiskWarnings(Plan plan, long growthBytes, ClusterStatus status) {
+        long neededBytes = COPIES_ON_DISK * Math.max(0, growthBytes);
+        List<String> consequences = new ArrayList<>(plan.consequences());
+        consequences.add("the history and its snapshots can use up to " + HumanSize.format(neededBytes)
+                + " more disk space on each node");
+        for (NodeStatus node : status.members()) {
+            if (node.diskFreeBytes() != null && node.diskFreeBytes() - node.diskReserveBytes() < neededBytes) {
+                consequences.add("LOW DISK SPACE: " + node.id() + " has only "
+                        + HumanSize.format(Math.max(0, node.diskFreeBytes() - node.diskReserveBytes()))
+                        + " above its reserve, and a full node erases the history on all nodes; enlarge the volume,"
+                        + " or lower the limit with raftkvctl revisions enable --max-size SIZE");
+            }
+        }
+        return plan.withConsequences(consequences);
     }
 
     private static String age(long millis) {

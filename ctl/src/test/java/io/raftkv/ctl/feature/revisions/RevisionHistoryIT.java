@@ -21,10 +21,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +50,8 @@ final class RevisionHistoryIT {
             assertThat(refusal(command)).contains("raftkvctl revisions enable");
         }
         assertThat(run("revisions enable --dry-run").out()).contains("downgrade", "secrets", "CreateIndex");
+        assertThat(run("revisions enable --dry-run --max-size 1024GiB").out())
+                .contains("more disk space on each node", "LOW DISK SPACE: node1");
         assertThat(run("compact --dry-run").out()).doesNotContain("revision history");
         run("revisions enable --max-age 2h --yes");
         assertThat(json("revisions enable --max-size 64MiB --yes")
@@ -148,10 +152,12 @@ final class RevisionHistoryIT {
 
         assertThat(filesWith(follower, secret)).isEmpty();
         assertThat(refusal(oldRead)).contains("has been compacted");
+        assertThat(run("timeline").out()).contains("erased on all nodes: " + follower + " was compacted");
         String watch = "kv watch watched --once" + onFollower + " --after ";
         long first = put("watched", "first");
         put("watched", "second");
-        long large = put("watched", "x".repeat(65 << 10));
+        long limit = put("watched", "y".repeat(64 << 10));
+        long large = put("watched", "x".repeat((64 << 10) + 1));
         run("kv delete watched");
         // After a restart, the watch buffer begins at the snapshot.
         run("kv list watched" + onFollower);
@@ -161,6 +167,7 @@ final class RevisionHistoryIT {
 
         assertThat(run(watch + first).out()).contains("second").doesNotContain("first");
         assertThat(run(watch + first + " --previous").out()).contains("second  (was first)");
+        assertThat(run(watch + limit + " --previous").out()).contains("(was yyy");
         assertThat(run(watch + large + " --previous").out()).contains("delete", "previous value is too large");
     }
 
@@ -189,6 +196,50 @@ final class RevisionHistoryIT {
         assertThat(run("kv get restored --revision " + (put("restored", "new") - 1))
                         .out())
                 .isEqualTo("saved");
+    }
+
+    @Test
+    @Tag("release-ctl")
+    void shouldKeepTheHistoryThroughBulkChangesButReportAnOversizedTransaction() throws IOException {
+        run("revisions enable --max-size 1GiB --yes");
+        run("consul enable --yes");
+        String follower =
+                program.agents().get(json("status").path("leader").asText().equals("node3") ? "node2" : "node3");
+        String oldRead = "kv get bystander --revision " + put("bystander", "old");
+        Path export = home.resolve("bulk.ndjson");
+        putBulk(follower, 1);
+        run("kv export --prefix bulk/ " + export);
+
+        for (String command : List.of(
+                "kv undo --yes --prefix bulk/ --since-index " + (index() + 1),
+                "kv import --yes " + export,
+                "kv delete --yes --prefix bulk/")) {
+            putBulk(follower, 900_000);
+            run(command + " --endpoints " + follower);
+            assertThat(run("kv list bulk/ --values -o json").out().length())
+                    .as(command)
+                    .isLessThan(10_000);
+            assertThat(run(oldRead).out()).as(command).isEqualTo("old");
+        }
+        putBulk(follower, 900_000);
+        assertThat(Http.send("DELETE", follower + "/v1/kv/bulk/?recurse", null).text())
+                .contains("true");
+        assertThat(json("kv list bulk/").path("keys")).isEmpty();
+        assertThat(run(oldRead).out()).isEqualTo("old");
+
+        putBulk(follower, 900_000);
+        byte[] deleteTree = Json.bytes(List.of(Map.of("KV", Map.of("Verb", "delete-tree", "Key", "bulk/"))));
+        assertThat(Http.send("PUT", follower + "/v1/txn", deleteTree).status()).isEqualTo(200);
+        assertThat(refusal(oldRead)).contains("has been compacted");
+        assertThat(run("timeline").out()).contains("erased on all nodes: one transaction");
+    }
+
+    private static void putBulk(String url, int valueBytes) throws IOException {
+        byte[] value = "x".repeat(valueBytes).getBytes(StandardCharsets.UTF_8);
+        for (int i = 0; i < 21; i++) {
+            assertThat(Http.send("PUT", url + "/keys/bulk/" + i, value).status())
+                    .isEqualTo(201);
+        }
     }
 
     /** Returns the first file whose name ends with a pattern. */

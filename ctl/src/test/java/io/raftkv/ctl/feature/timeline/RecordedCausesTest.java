@@ -27,6 +27,17 @@ final class RecordedCausesTest {
     }
 
     @Test
+    void shouldNameTheCauseOfAnErasedRevisionHistory() {
+        cluster.event("01:00", "node1", HistoryEvent.REVISIONS_ERASED, "cause", "LOW_DISK", "member", "node3")
+                .event("02:00", "node1", HistoryEvent.REVISIONS_ERASED, "cause", "FUTURE_CAUSE");
+
+        assertThat(cluster.reported())
+                .containsExactly(
+                        "01:00 the revision history was erased on all nodes: node3 was low on disk space",
+                        "02:00 the revision history was erased on all nodes: FUTURE_CAUSE");
+    }
+
+    @Test
     void shouldShowAPlannedRemovalAsOneLine() {
         cluster.command("01:00", "01:00:20", "a1", 0, "remove node3 --wipe")
                 .event("01:00:02", "node1", HistoryEvent.MEMBER_REMOVED, "member", "node3")
