@@ -23,13 +23,15 @@ const (
 )
 
 var (
-	endpoints = flag.String("endpoints", "", "comma-separated addresses")
-	objects   = flag.Int("objects", 50000, "number of objects")
-	clients   = flag.Int("clients", 64, "number of concurrent writers")
-	duration  = flag.Duration("duration", 5*time.Second, "duration of the overwrites")
-	pause     = flag.Duration("pause", 0, "each writer's pause after a write")
-	ctx       = context.Background()
-	failures  atomic.Int64
+	endpoints   = flag.String("endpoints", "", "comma-separated addresses")
+	objects     = flag.Int("objects", 50000, "number of objects")
+	clients     = flag.Int("clients", 64, "number of concurrent writers")
+	duration    = flag.Duration("duration", 5*time.Second, "duration of the overwrites")
+	pause       = flag.Duration("pause", 0, "each writer's pause after a write")
+	watches     = flag.Int("watches", 9000, "number of watches, each on its own key")
+	connections = flag.Int("connections", 1, "number of clients that share the watches")
+	ctx         = context.Background()
+	failures    atomic.Int64
 )
 
 func must[T any](result T, err error) T {
@@ -113,9 +115,51 @@ func write(client *clientv3.Client, revisions []int64, isDone func(passes int) b
 	return slices.Concat(latencies...)
 }
 
+func connect(addresses ...string) *clientv3.Client {
+	return must(clientv3.New(clientv3.Config{Endpoints: addresses, Logger: zap.NewNop()}))
+}
+
+// inParallel runs a task for each number below count, on as many goroutines as there are writers.
+func inParallel(count int, task func(int)) {
+	var workers sync.WaitGroup
+	for worker := 0; worker < *clients; worker++ {
+		workers.Add(1)
+		go func(first int) {
+			defer workers.Done()
+			for i := first; i < count; i += *clients {
+				task(i)
+			}
+		}(worker)
+	}
+	workers.Wait()
+}
+
+// watch opens all watches on one node, puts each key once, and fails unless every watch receives its event.
+func watch(writer *clientv3.Client, address string) {
+	limited, cancel := context.WithTimeout(ctx, 2*time.Minute)
+	defer cancel()
+	watchers := make([]*clientv3.Client, *connections)
+	inParallel(len(watchers), func(i int) { watchers[i] = connect(address) })
+	channels := make([]clientv3.WatchChan, *watches)
+	inParallel(len(channels), func(i int) {
+		channels[i] = watchers[i%len(watchers)].Watch(limited, key(i), clientv3.WithCreatedNotify())
+		if response := <-channels[i]; !response.Created || response.Canceled {
+			log.Fatalf("cannot create watch %d: %v", i, response.Err())
+		}
+	})
+	revisions := make([]int64, len(channels))
+	inParallel(len(channels), func(i int) { revisions[i] = must(writer.Put(limited, key(i), "value")).Header.Revision })
+	for i, channel := range channels {
+		if response := <-channel; len(response.Events) != 1 || response.Events[0].Kv.ModRevision != revisions[i] {
+			log.Fatalf("watch %d received %v: %v", i, response.Events, response.Err())
+		}
+	}
+}
+
 func main() {
 	flag.Parse()
-	client := must(clientv3.New(clientv3.Config{Endpoints: strings.Split(*endpoints, ","), Logger: zap.NewNop()}))
+	addresses := strings.Split(*endpoints, ",")
+	client := connect(addresses...)
 	switch flag.Arg(0) {
 	case "fill":
 		write(client, make([]int64, *objects), func(passes int) bool { return passes > 0 })
@@ -133,7 +177,11 @@ func main() {
 		start := time.Now()
 		listed := len(list(client))
 		fmt.Printf(`{"listed_per_second": %.0f}`+"\n", float64(listed)/time.Since(start).Seconds())
+	case "watch":
+		start := time.Now()
+		watch(client, addresses[0])
+		fmt.Printf(`{"seconds": %.2f}`+"\n", time.Since(start).Seconds())
 	default:
-		log.Fatal("usage: etcd-api-load [flags] fill|overwrite|list")
+		log.Fatal("usage: etcd-api-load [flags] fill|overwrite|list|watch")
 	}
 }
