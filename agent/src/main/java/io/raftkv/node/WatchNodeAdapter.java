@@ -58,9 +58,10 @@ final class WatchNodeAdapter implements WatchBackend {
     }
 
     @Override
-    public CompletableFuture<RangeContents> readRange(KeyRange range, boolean values, int keysMax, long bytesMax) {
+    public CompletableFuture<RangeContents> readRange(
+            Client client, KeyRange range, boolean values, int keysMax, long bytesMax) {
         return running.keys()
-                .list(Client.UNKNOWN, new ListQuery(range, false, keysMax, values, bytesMax), ReadConsistency.STALE)
+                .list(client, new ListQuery(range, false, keysMax, values, bytesMax), ReadConsistency.STALE)
                 .thenApply(page -> new RangeContents(
                         page.revision(),
                         page.items().stream()

@@ -69,7 +69,8 @@ public final class FakeKv implements KvService, WatchBackend {
     }
 
     @Override
-    public CompletableFuture<RangeContents> readRange(KeyRange range, boolean withValues, int keysMax, long bytesMax) {
+    public CompletableFuture<RangeContents> readRange(
+            Client client, KeyRange range, boolean withValues, int keysMax, long bytesMax) {
         ListPage page = page(new ListQuery(range, false, keysMax, withValues, bytesMax));
         List<KeyChangeEvent> keys = page.items().stream()
                 .map(item -> KeyChangeEvent.initial(item.key(), item.revision(), item.value()))

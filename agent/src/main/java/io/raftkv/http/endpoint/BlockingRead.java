@@ -4,6 +4,7 @@ import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.command.KeyRange;
 import io.raftkv.http.Exchange;
+import io.raftkv.limit.Client;
 import io.raftkv.node.ReadConsistency;
 import io.raftkv.node.watch.EncodedWatchResponse;
 import io.raftkv.node.watch.WatchEncoder;
@@ -107,6 +108,11 @@ public final class BlockingRead<T> implements WatchSink {
             activeWatch = watches.open(untilChange(range, revision, remainingNanos), this);
         }
         return remainingNanos > 0;
+    }
+
+    @Override
+    public Client client() {
+        return exchange.client();
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyRange;
 import io.raftkv.http.Exchange;
 import io.raftkv.http.RetryableConditionalWrite;
+import io.raftkv.limit.Client;
 import io.raftkv.node.ReadConsistency;
 import io.raftkv.node.watch.EncodedWatchResponse;
 import io.raftkv.node.watch.WatchSink;
@@ -248,6 +249,11 @@ final class LockWaitQueue {
         public void onFinished() {
             remove(this);
             runOnSelector(this::stopWatching);
+        }
+
+        @Override
+        public Client client() {
+            return exchange.client();
         }
 
         @Override

@@ -5,6 +5,7 @@ import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyRange;
 import io.raftkv.http.Exchange;
 import io.raftkv.http.QueryParameters;
+import io.raftkv.limit.Client;
 import io.raftkv.metrics.StreamEndReason;
 import io.raftkv.metrics.WatchMetrics;
 import io.raftkv.node.watch.EncodedWatchResponse;
@@ -99,6 +100,11 @@ public final class WatchEndpoint {
 
         LongPoll(Exchange exchange) {
             this.exchange = exchange;
+        }
+
+        @Override
+        public Client client() {
+            return exchange.client();
         }
 
         @Override

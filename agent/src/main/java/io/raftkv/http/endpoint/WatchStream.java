@@ -1,6 +1,7 @@
 package io.raftkv.http.endpoint;
 
 import io.raftkv.http.Exchange;
+import io.raftkv.limit.Client;
 import io.raftkv.metrics.StreamEndReason;
 import io.raftkv.metrics.WatchMetrics;
 import io.raftkv.node.watch.EncodedWatchResponse;
@@ -53,6 +54,11 @@ final class WatchStream implements WatchSink {
         this.exchange = exchange;
         this.writeScheduler = writeScheduler;
         this.metrics = metrics;
+    }
+
+    @Override
+    public Client client() {
+        return exchange.client();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.raftkv.node.watch;
 
+import io.raftkv.limit.Client;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -10,5 +11,5 @@ final class EncodedInitialState {
     long bytes;
     int readers;
     /** The client that is charged for the memory. */
-    Object client;
+    Client client;
 }

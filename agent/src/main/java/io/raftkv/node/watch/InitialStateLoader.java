@@ -71,11 +71,12 @@ final class InitialStateLoader {
     /** Starts as many queued reads as the concurrency and memory limits allow. */
     void read() {
         while (activeReads < MAX_CONCURRENT_READS && queue.hasNext()) {
-            WatchSpec watchSpec = queue.next().request.subject();
+            Watcher first = queue.next();
+            WatchSpec watchSpec = first.request.subject();
             Set<Watcher> watchers = waiting.remove(watchSpec);
             watchers.forEach(queue::remove);
             activeReads++;
-            node.readRange(watchSpec.range(), watchSpec.values(), MAX_KEYS, MAX_BYTES)
+            node.readRange(first.client, watchSpec.range(), watchSpec.values(), MAX_KEYS, MAX_BYTES)
                     .thenApply(content -> encode(watchSpec, content))
                     .whenComplete((read, failure) -> executor.execute(() -> finish(watchers, read, failure)));
         }

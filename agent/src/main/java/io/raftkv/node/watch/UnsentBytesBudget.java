@@ -1,5 +1,6 @@
 package io.raftkv.node.watch;
 
+import io.raftkv.limit.Client;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -9,17 +10,17 @@ import java.util.Map;
  */
 final class UnsentBytesBudget {
     private final long limitBytes;
-    private final Map<Object, Long> byClient = new HashMap<>();
+    private final Map<Client, Long> byClient = new HashMap<>();
     private long totalBytes;
-    /** The last client whose usage grew beyond that of its predecessor in this field. */
-    private Object heaviest;
+    /** The client that holds the most memory. To avoid a search, it changes only when another client acquires more. */
+    private Client heaviest;
 
     UnsentBytesBudget(long limitBytes) {
         this.limitBytes = limitBytes;
     }
 
     /** Returns whether the client may be sent another response, of any size. */
-    boolean admits(Object client) {
+    boolean admits(Client client) {
         return totalBytes < limitBytes || !(client.equals(heaviest) || isExhausted());
     }
 
@@ -32,19 +33,19 @@ final class UnsentBytesBudget {
         return totalBytes >= limitBytes / 2;
     }
 
-    void acquire(Object client, long bytes) {
+    void acquire(Client client, long bytes) {
         totalBytes += bytes;
         if (bytes > 0 && byClient.merge(client, bytes, Long::sum) > bytesOf(heaviest)) {
             heaviest = client;
         }
     }
 
-    void release(Object client, long bytes) {
+    void release(Client client, long bytes) {
         totalBytes -= bytes;
         byClient.computeIfPresent(client, (same, held) -> held == bytes ? null : held - bytes);
     }
 
-    private long bytesOf(Object client) {
+    private long bytesOf(Client client) {
         return byClient.getOrDefault(client, 0L);
     }
 }

@@ -2,6 +2,7 @@ package io.raftkv.node.watch;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.command.KeyRange;
+import io.raftkv.limit.Client;
 import io.raftkv.statemachine.KeySpaceReader;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -16,7 +17,8 @@ public interface WatchBackend {
     CompletableFuture<?> awaitReadIndex();
 
     /** Reads a key range from local state, up to the given key and byte limits. */
-    CompletableFuture<RangeContents> readRange(KeyRange range, boolean values, int maxKeys, long maxBytes);
+    CompletableFuture<RangeContents> readRange(
+            Client client, KeyRange range, boolean values, int maxKeys, long maxBytes);
 
     /** Returns the oldest revision of the revision history, or empty if that history is disabled. */
     Optional<Long> historyFloor();

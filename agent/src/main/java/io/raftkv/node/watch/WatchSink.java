@@ -1,5 +1,7 @@
 package io.raftkv.node.watch;
 
+import io.raftkv.limit.Client;
+
 /** Writes a watch's responses to its client. Methods are called on the {@link WatchHub} thread and must not block. */
 public interface WatchSink {
     /**
@@ -16,9 +18,9 @@ public interface WatchSink {
     /** Disconnects a client that is not reading. The subscription is already closed. */
     void disconnect();
 
-    /** Returns a key that is equal for all watches of one client. Called once, on the thread that opens the watch. */
-    default Object client() {
-        return this;
+    /** Returns the client that owns the watch. Called once, on the thread that opens the watch. */
+    default Client client() {
+        return Client.UNKNOWN;
     }
 
     /** Returns whether the watch continues on a drained node, until the node stops. */

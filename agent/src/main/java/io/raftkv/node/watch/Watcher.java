@@ -1,12 +1,14 @@
 package io.raftkv.node.watch;
 
+import io.raftkv.limit.Client;
+
 /** Holds the state of one watch. Confined to the {@link WatchHub} thread unless a field notes otherwise. */
 final class Watcher {
 
     final WatchRequest request;
     final WatchSink watchSink;
     /** See {@link WatchSink#client}. */
-    final Object client;
+    final Client client;
 
     final WatchSubscription subscription;
     final long openedNanos;

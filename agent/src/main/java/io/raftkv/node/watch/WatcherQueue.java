@@ -1,5 +1,6 @@
 package io.raftkv.node.watch;
 
+import io.raftkv.limit.Client;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -11,7 +12,7 @@ import java.util.Set;
  * each watcher at most once, so {@code watch.max_streams} bounds it.
  */
 final class WatcherQueue {
-    private final Map<Object, Set<Watcher>> byClient = new LinkedHashMap<>();
+    private final Map<Client, Set<Watcher>> byClient = new LinkedHashMap<>();
     private final UnsentBytesBudget budget;
 
     WatcherQueue(UnsentBytesBudget budget) {
@@ -43,13 +44,13 @@ final class WatcherQueue {
 
     /** Returns the next admitted client's first watcher, which stays queued, and moves that client to the end. */
     Watcher next() {
-        Object client = nextClient().orElseThrow();
+        Client client = nextClient().orElseThrow();
         Set<Watcher> watchers = byClient.remove(client);
         byClient.put(client, watchers);
         return watchers.iterator().next();
     }
 
-    private Optional<Object> nextClient() {
+    private Optional<Client> nextClient() {
         return isEmpty() || budget.isExhausted()
                 ? Optional.empty()
                 : byClient.keySet().stream().filter(budget::admits).findFirst();

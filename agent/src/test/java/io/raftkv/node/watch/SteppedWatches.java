@@ -12,6 +12,7 @@ import io.raftkv.command.KeyRange;
 import io.raftkv.command.LogPosition;
 import io.raftkv.command.Mutation;
 import io.raftkv.command.StateHeader;
+import io.raftkv.limit.Client;
 import io.raftkv.statemachine.ApplyResult;
 import io.raftkv.statemachine.CommittedEntry;
 import io.raftkv.statemachine.KeyChange;
@@ -63,6 +64,7 @@ final class SteppedWatches implements WatchBackend {
             log.add(change);
         }
     });
+    private int connections;
     private final List<WatchResponse> encoded = new ArrayList<>();
     private final WatchEncoder lines = new Numbering(true, false);
     private final WatchEncoder complete = new Numbering(false, true);
@@ -105,7 +107,7 @@ final class SteppedWatches implements WatchBackend {
     }
 
     /** A client that takes each write at once, unless it is {@link #stalled}. */
-    final class Client implements WatchSink {
+    final class Receiver implements WatchSink {
         final List<WatchResponse> got = new ArrayList<>();
         WatchSubscription subscription;
         WatchTermination watchTermination;
@@ -115,8 +117,8 @@ final class SteppedWatches implements WatchBackend {
         private boolean writing;
 
         @Override
-        public Object client() {
-            return owner.isPresent() ? owner.get() : this;
+        public Client client() {
+            return owner.map(Client::ofToken).orElseGet(() -> Client.ofConnection("test", ++connections));
         }
 
         @Override
@@ -163,22 +165,22 @@ final class SteppedWatches implements WatchBackend {
         }
     }
 
-    Client stream(String prefix) {
-        Client client = open(KeyRange.prefix(Bytes.utf8(prefix)), Optional.empty(), false, Optional.empty());
+    Receiver stream(String prefix) {
+        Receiver client = open(KeyRange.prefix(Bytes.utf8(prefix)), Optional.empty(), false, Optional.empty());
         settle();
         return client;
     }
 
-    Client open(KeyRange range, Optional<Long> after, boolean initial, Optional<Duration> timeout) {
-        Client client = new Client();
+    Receiver open(KeyRange range, Optional<Long> after, boolean initial, Optional<Duration> timeout) {
+        Receiver client = new Receiver();
         WatchSpec watchSpec = new WatchSpec(range, true, timeout.isPresent() ? object : lines);
         client.subscription = watchHub.register(new WatchRequest(watchSpec, after, initial, timeout), client);
         return client;
     }
 
     /** Opens a watch that needs complete values and unsplit commands, as the etcd API does. */
-    Client openComplete(KeyRange range, long after) {
-        Client client = new Client();
+    Receiver openComplete(KeyRange range, long after) {
+        Receiver client = new Receiver();
         client.subscription = watchHub.register(
                 new WatchRequest(new WatchSpec(range, true, complete), Optional.of(after), false, Optional.empty()),
                 client);
@@ -257,7 +259,8 @@ final class SteppedWatches implements WatchBackend {
     }
 
     @Override
-    public CompletableFuture<RangeContents> readRange(KeyRange range, boolean values, int keysMax, long bytesMax) {
+    public CompletableFuture<RangeContents> readRange(
+            Client client, KeyRange range, boolean values, int keysMax, long bytesMax) {
         readings++;
         List<KeyChangeEvent> keys = new ArrayList<>();
         state.scan(

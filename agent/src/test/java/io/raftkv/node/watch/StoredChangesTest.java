@@ -33,7 +33,7 @@ final class StoredChangesTest {
     @RepeatedTest(10)
     void shouldDeliverEveryChangeOnceAndNoneBelowReportedProgress(RepetitionInfo seed) {
         Random random = new Random(seed.getCurrentRepetition());
-        SteppedWatches.Client client = node.stream("a");
+        SteppedWatches.Receiver client = node.stream("a");
         NavigableMap<Long, Integer> eventsAtProgress = new TreeMap<>();
         node.watchHub.requestProgress(delivered -> {
             eventsAtProgress.putIfAbsent(
@@ -78,7 +78,7 @@ final class StoredChangesTest {
             KeyRange range =
                     KeyRange.prefix(Bytes.utf8(List.of("", "a", "a1", "b2").get(random.nextInt(4))));
             long after = random.nextLong(node.revision());
-            SteppedWatches.Client client = node.openComplete(range, after);
+            SteppedWatches.Receiver client = node.openComplete(range, after);
             checks.add(() -> {
                 assertThat(client.got)
                         .allMatch(response -> response.bookmark().isPresent())
@@ -103,8 +103,8 @@ final class StoredChangesTest {
         long floor = node.revision();
         node.install(new Command.PruneHistory(floor));
 
-        SteppedWatches.Client atFloor = node.open(KeyRange.ALL, Optional.of(floor - 1), false, Optional.empty());
-        SteppedWatches.Client below = node.open(KeyRange.ALL, Optional.of(floor - 2), false, Optional.empty());
+        SteppedWatches.Receiver atFloor = node.open(KeyRange.ALL, Optional.of(floor - 1), false, Optional.empty());
+        SteppedWatches.Receiver below = node.open(KeyRange.ALL, Optional.of(floor - 2), false, Optional.empty());
         node.settle();
 
         assertThat(atFloor.keys()).containsExactly("b");
@@ -114,7 +114,7 @@ final class StoredChangesTest {
 
     @Test
     void shouldEndAWatchAtANewEpoch() {
-        SteppedWatches.Client client = node.stream("a");
+        SteppedWatches.Receiver client = node.stream("a");
 
         node.apply(new Command.OpenEpoch(2));
         node.settle();

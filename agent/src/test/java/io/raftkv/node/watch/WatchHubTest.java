@@ -13,7 +13,7 @@ import io.raftkv.command.Condition;
 import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.KeyRange;
 import io.raftkv.command.Mutation;
-import io.raftkv.node.watch.SteppedWatches.Client;
+import io.raftkv.node.watch.SteppedWatches.Receiver;
 import io.raftkv.statemachine.KeyChange;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,7 +47,7 @@ final class WatchHubTest {
         /** Revisions of changes whose command goes on. */
         private final Set<Long> amid = new HashSet<>();
 
-        private record Watched(Client client, KeyRange range, long after, boolean initial) {}
+        private record Watched(Receiver client, KeyRange range, long after, boolean initial) {}
 
         Trial(long seed) {
             random = new Random(seed);
@@ -79,7 +79,7 @@ final class WatchHubTest {
             } else if (kind < 490) {
                 open();
             } else if (kind < 650 && !all.isEmpty()) {
-                Client client = all.get(random.nextInt(all.size())).client();
+                Receiver client = all.get(random.nextInt(all.size())).client();
                 client.resume();
                 client.stalled = random.nextInt(3) == 0;
             } else {
@@ -130,7 +130,7 @@ final class WatchHubTest {
         }
 
         private void judge(Watched watched) {
-            Client client = watched.client();
+            Receiver client = watched.client();
             long bookmark = watched.after();
             boolean reset = false;
             List<String> pending = new ArrayList<>();
@@ -199,7 +199,7 @@ final class WatchHubTest {
 
     @Test
     void shouldDeliverWholeBatchToOverlappingRanges() {
-        List<Client> clients = IntStream.range(0, 200)
+        List<Receiver> clients = IntStream.range(0, 200)
                 .mapToObj(i -> new KeyRange(Bytes.utf8("a" + i), null))
                 .map(range -> node.open(range, Optional.empty(), false, Optional.empty()))
                 .toList();
@@ -219,7 +219,7 @@ final class WatchHubTest {
 
     @Test
     void shouldKeepIdleWatcherWhileBufferWrapsAround() {
-        Client quiet = node.stream("quiet/");
+        Receiver quiet = node.stream("quiet/");
         for (int i = 0; i < 100; i++) {
             node.put("busy", 30_000);
         }
@@ -231,7 +231,7 @@ final class WatchHubTest {
     @Test
     void shouldStartAtRevisionConfirmedByReadIndex() {
         node.confirming = false;
-        Client client = node.stream("");
+        Receiver client = node.stream("");
         node.put("acknowledged elsewhere before", 1);
         assertThat(client.got).isEmpty();
 
@@ -243,7 +243,7 @@ final class WatchHubTest {
 
     @Test
     void shouldSendBookmarkEveryFifteenSecondsOnlyAfterFreshReadIndex() {
-        Client client = node.stream("a");
+        Receiver client = node.stream("a");
         node.pass(ofSeconds(14));
         failRoundsFor(ofSeconds(2));
         node.pass(ofSeconds(1));
@@ -261,7 +261,7 @@ final class WatchHubTest {
 
     @Test
     void shouldSurviveElectionButNotTenSecondsWithoutLeader() {
-        Client client = node.stream("");
+        Receiver client = node.stream("");
         failRoundsFor(ofSeconds(9));
         node.confirming = true;
         node.pass(ofSeconds(1));
@@ -283,8 +283,8 @@ final class WatchHubTest {
 
     @Test
     void shouldDeliverNoChangesAfterRevocation() {
-        Client woken = node.stream("a");
-        Client idle = node.stream("b");
+        Receiver woken = node.stream("a");
+        Receiver idle = node.stream("b");
         woken.allowed = false;
         idle.allowed = false;
 
@@ -298,7 +298,7 @@ final class WatchHubTest {
 
     @Test
     void shouldCloseOverTwoSecondsOnDrainAndImmediatelyWhenFenced() {
-        List<Client> clients =
+        List<Receiver> clients =
                 IntStream.range(0, 200).mapToObj(i -> node.stream("")).toList();
         node.refusal = Optional.of(new ApiException(ErrorCode.DRAINING, "drained"));
         node.pass(ofSeconds(1));
@@ -317,8 +317,8 @@ final class WatchHubTest {
 
     @Test
     void shouldDisconnectClientStalledForTwentySeconds() {
-        Client slow = node.stream("");
-        Client quick = node.stream("");
+        Receiver slow = node.stream("");
+        Receiver quick = node.stream("");
         slow.stalled = true;
         node.put("a", 1);
         node.put("b", 1);
@@ -333,15 +333,15 @@ final class WatchHubTest {
 
     @Test
     void shouldBoundMemoryOfStalledClientsAndDropThemUnderPressure() {
-        List<Client> slow =
+        List<Receiver> slow =
                 IntStream.range(0, 100).mapToObj(i -> node.stream("large")).toList();
-        Client quick = node.stream("small");
+        Receiver quick = node.stream("small");
         slow.forEach(client -> client.stalled = true);
 
         node.put("large", 60_000);
         assertThat(slow).filteredOn(client -> !client.keys().isEmpty()).hasSize((int)
                 (SteppedWatches.HELD_BYTES / 60_000 + 1));
-        slow.stream().filter(client -> client.keys().isEmpty()).forEach(Client::resume);
+        slow.stream().filter(client -> client.keys().isEmpty()).forEach(Receiver::resume);
         node.put("small", 1);
         node.pass(ofSeconds(1));
 
@@ -352,7 +352,7 @@ final class WatchHubTest {
     @Test
     void shouldReadAndEncodeOnceForIdenticalWatches() {
         node.put("a", 1);
-        List<Client> clients = IntStream.range(0, 100)
+        List<Receiver> clients = IntStream.range(0, 100)
                 .mapToObj(i -> node.open(KeyRange.ALL, Optional.empty(), true, Optional.empty()))
                 .toList();
         node.settle();
@@ -371,7 +371,7 @@ final class WatchHubTest {
         node.apply(new Command.Write(KeyNamespace.DATA, List.of(), large));
         node.put("later", 1);
 
-        Client poll = node.open(KeyRange.ALL, Optional.of(0L), false, Optional.of(ofSeconds(1)));
+        Receiver poll = node.open(KeyRange.ALL, Optional.of(0L), false, Optional.of(ofSeconds(1)));
         node.settle();
 
         assertThat(poll.got.get(0).changes()).hasSize(4);

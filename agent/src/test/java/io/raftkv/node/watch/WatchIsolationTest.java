@@ -7,7 +7,7 @@ import io.raftkv.command.Command;
 import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.KeyRange;
 import io.raftkv.command.Mutation;
-import io.raftkv.node.watch.SteppedWatches.Client;
+import io.raftkv.node.watch.SteppedWatches.Receiver;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +29,7 @@ final class WatchIsolationTest {
 
     @Test
     void shouldReadEachNewChangeOnceForAllWatches() {
-        List<Client> clients = openAll(i -> node.openComplete(KeyRange.only(key(i)), node.revision()));
+        List<Receiver> clients = openAll(i -> node.openComplete(KeyRange.only(key(i)), node.revision()));
         node.settle();
 
         node.apply(putAll(1));
@@ -42,7 +42,7 @@ final class WatchIsolationTest {
 
     @Test
     void shouldNotScanBeyondTheLastWatchedChange() {
-        Client client = node.openComplete(KeyRange.only(key(0)), node.revision());
+        Receiver client = node.openComplete(KeyRange.only(key(0)), node.revision());
         node.settle();
 
         node.apply(putAll(1));
@@ -54,7 +54,7 @@ final class WatchIsolationTest {
 
     @Test
     void shouldShareOneScanAmongWatchesThatFellBehindTheBuffer() {
-        List<Client> clients = openAll(i -> resume(KeyRange.prefix(key(i))));
+        List<Receiver> clients = openAll(i -> resume(KeyRange.prefix(key(i))));
         node.settle();
 
         node.apply(putAll(1000));
@@ -67,7 +67,7 @@ final class WatchIsolationTest {
     @Test
     void shouldShareOneScanAmongWatchesThatResumeFromTheBuffer() {
         node.apply(putAll(1));
-        List<Client> clients = openAll(i -> resume(KeyRange.only(key(i))));
+        List<Receiver> clients = openAll(i -> resume(KeyRange.only(key(i))));
 
         steps(2);
 
@@ -80,7 +80,7 @@ final class WatchIsolationTest {
         node.owner = Optional.of("offender");
         openAll(i -> node.openComplete(overlapping(i), 1));
         node.owner = Optional.of("other");
-        Client other = node.openComplete(KeyRange.only(key(WATCHES - 1)), 1);
+        Receiver other = node.openComplete(KeyRange.only(key(WATCHES - 1)), 1);
 
         steps(5);
 
@@ -89,9 +89,9 @@ final class WatchIsolationTest {
 
     @Test
     void shouldNeitherBlockNorDisconnectAnotherClientWhileOneStopsReading() {
-        Client other = node.stream("other");
+        Receiver other = node.stream("other");
         node.owner = Optional.of("offender");
-        List<Client> stalled = openAll(i -> resume(KeyRange.only(Bytes.utf8("large"))));
+        List<Receiver> stalled = openAll(i -> resume(KeyRange.only(Bytes.utf8("large"))));
         node.settle();
         stalled.forEach(client -> client.stalled = true);
         other.stalled = true;
@@ -119,7 +119,7 @@ final class WatchIsolationTest {
         node.settle();
         node.owner = Optional.of("other");
 
-        Client other = node.open(KeyRange.ALL, Optional.empty(), true, Optional.empty());
+        Receiver other = node.open(KeyRange.ALL, Optional.empty(), true, Optional.empty());
         node.settle();
 
         assertThat(other.keys()).hasSize(WATCHES);
@@ -130,11 +130,11 @@ final class WatchIsolationTest {
         IntStream.range(0, count).forEach(i -> node.step());
     }
 
-    private Client resume(KeyRange range) {
+    private Receiver resume(KeyRange range) {
         return node.open(range, Optional.of(1L), false, Optional.empty());
     }
 
-    private static List<Client> openAll(IntFunction<Client> open) {
+    private static List<Receiver> openAll(IntFunction<Receiver> open) {
         return IntStream.range(0, WATCHES).mapToObj(open).toList();
     }
 
