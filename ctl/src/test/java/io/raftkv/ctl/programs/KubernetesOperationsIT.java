@@ -39,7 +39,7 @@ final class KubernetesOperationsIT {
 
     private final KubernetesGuide guide = new KubernetesGuide(CLUSTER, host);
 
-    /** A playground's C1 compiler makes TLS so slow that a 1 MiB value can delay heartbeats on a busy machine. */
+    /** The tests' C1 compiler makes TLS so slow that a 1 MiB value can delay heartbeats on a busy machine. */
     @BeforeAll
     static void raiseElectionTimeout() {
         CLUSTER.ctl("config", "apply", "--set", "raft.election_timeout=3s", "--yes");

@@ -171,7 +171,7 @@ final class ProgramCluster implements BeforeAllCallback, AfterAllCallback {
         return ctl("leader", "show", "-o", "name");
     }
 
-    /** Overrides a playground's defaults, which are the C1 compiler and the serial collector. */
+    /** Overrides the tests' defaults, which are the C1 compiler and the serial collector. */
     void useProductionJvmOptionsAfterRestart() throws IOException {
         for (String node : nodes()) {
             Files.writeString(

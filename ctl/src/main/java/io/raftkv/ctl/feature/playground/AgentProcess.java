@@ -19,7 +19,8 @@ final class AgentProcess {
     private static final long POLL_MILLIS = 20;
     /**
      * Several short-lived agents share one machine, so they use only the first JIT tier and no GC threads, which halves
-     * the startup cost. The user's JAVA_OPTS come later on the command line and take precedence.
+     * the startup cost. The user's JAVA_OPTS come later on the command line and take precedence. An agent with TLS
+     * keeps the C2 compiler: without its intrinsics, AES-GCM is so slow that heartbeats time out behind a large value.
      */
     private static final String FAST_START_OPTIONS = "-XX:TieredStopAtLevel=1";
 
@@ -78,7 +79,7 @@ final class AgentProcess {
                 .anyMatch(name -> COLLECTOR
                         .matcher(builder.environment().getOrDefault(name, ""))
                         .find());
-        String options = collectorChosen ? FAST_START_OPTIONS : FAST_START_OPTIONS + " -XX:+UseSerialGC";
+        String options = (directory.hasTls() ? "" : FAST_START_OPTIONS) + (collectorChosen ? "" : " -XX:+UseSerialGC");
         builder.environment().merge("JAVA_OPTS", options, (userOptions, defaults) -> defaults + " " + userOptions);
         Process process = builder.start();
         Optional<ProcessIdentity> identity = ProcessIdentity.of(process.pid());
