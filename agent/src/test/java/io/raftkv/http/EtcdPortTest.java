@@ -1,6 +1,5 @@
 package io.raftkv.http;
 
-import static io.raftkv.it.clients.EtcdMessages.create;
 import static io.raftkv.it.clients.EtcdMessages.watchOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,6 +8,7 @@ import io.raftkv.api.HealthProblem;
 import io.raftkv.api.cluster.LeaderResponse;
 import io.raftkv.api.node.HealthResponse;
 import io.raftkv.it.clients.EtcdClient;
+import io.raftkv.it.clients.EtcdMessages;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -74,7 +74,8 @@ final class EtcdPortTest {
         Await.that(etcd::isReady);
         try (EtcdClient later = EtcdClient.connect(etcd.address);
                 var resumed = later.watch(watchOf("quiet"))) {
-            assertThat(resumed.exchange(create(watchOf("other"))).getCreated()).isTrue();
+            assertThat(resumed.exchange(EtcdMessages.create(watchOf("other"))).getCreated())
+                    .isTrue();
         }
     }
 

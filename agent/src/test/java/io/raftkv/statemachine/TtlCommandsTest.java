@@ -59,6 +59,15 @@ final class TtlCommandsTest {
     }
 
     @Test
+    void shouldEndASessionWithAThousandKeysAtomically() {
+        long id = open();
+        IntStream.range(0, 1000).forEach(i -> at(0, put(Bytes.utf8("k" + i), new ExpiryPolicy.Session(id))));
+
+        assertThat(at(0, new Command.EndSession(id, 0))).isEqualTo(new CommandResult.SessionEnded(true));
+        assertThat(state.header().keyCount()).isZero();
+    }
+
+    @Test
     void shouldDeleteAThousandSessionKeysPerCommandAndRejectNewKeys() {
         long id = open();
         IntStream.rangeClosed(0, 1000).forEach(i -> at(0, put(Bytes.utf8("k" + i), new ExpiryPolicy.Session(id))));

@@ -2,6 +2,7 @@ package io.raftkv.http.etcd;
 
 import io.raftkv.http.ClientSocket;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.eclipse.jetty.http2.frames.PingFrame;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.RateControl;
@@ -17,18 +18,21 @@ public final class FrameRateLimiter implements RateControl {
     private static final int FRAMES_WHILE_BLOCKED_MAX = 5000;
 
     private final ClientSocket socket;
-    private long windowStartNanos = System.nanoTime();
+    private final LongSupplier nanoClock;
+    private long windowStartNanos;
     private int pings;
     private int otherFrames;
     private int framesWhileBlocked;
 
-    public FrameRateLimiter(EndPoint endPoint) {
+    public FrameRateLimiter(EndPoint endPoint, LongSupplier nanoClock) {
+        this.nanoClock = nanoClock;
+        this.windowStartNanos = nanoClock.getAsLong();
         this.socket = ClientSocket.of(endPoint);
     }
 
     @Override
     public synchronized boolean onEvent(Object frame) {
-        long now = System.nanoTime();
+        long now = nanoClock.getAsLong();
         if (now - windowStartNanos >= TimeUnit.SECONDS.toNanos(1)) {
             windowStartNanos = now;
             pings = 0;

@@ -96,7 +96,7 @@ final class EtcdPort {
         factory.setRateControlFactory(new RateControl.Factory() {
             @Override
             public RateControl newRateControl(EndPoint endPoint) {
-                return new FrameRateLimiter(endPoint);
+                return new FrameRateLimiter(endPoint, System::nanoTime);
             }
         });
         return factory;

@@ -8,6 +8,7 @@ import io.raftkv.node.cluster.HelloFixture;
 import io.raftkv.node.cluster.MemberIntent;
 import io.raftkv.node.cluster.MemberRecord;
 import io.raftkv.node.cluster.MemberRecordCache;
+import io.raftkv.node.cluster.MemberTombstone;
 import io.raftkv.node.fencing.MatchIndexCache;
 import io.raftkv.node.fencing.MatchIndexes;
 import io.raftkv.node.fencing.MemberMatchIndex;
@@ -28,6 +29,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The list of nodes is the configuration, whatever the records say: over every state of three other members. */
 final class ClusterViewTest {
@@ -100,6 +102,20 @@ final class ClusterViewTest {
         assertThat(view(new Membership(List.of(bootstrapNode, own), List.of()), directory)
                         .awaitsPromotion())
                 .isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldRecognizeOnlyTheRemovalOfItsOwnDataDirectory(boolean own) {
+        MemberRecordCache directory = new MemberRecordCache();
+        ClusterView view = view(new Membership(List.of(HelloFixture.SELF.address()), List.of()), directory);
+        assertThat(view.hasAppliedOwnRemoval()).isFalse();
+
+        Mutation.Put put = (Mutation.Put) MemberRecordCache.put(new MemberTombstone(
+                HelloFixture.SELF.nodeId(), "node1:7000", null, own ? HelloFixture.SELF.instanceId() : "replaced", 1));
+        directory.onApplied(put.key(), new StoredValue(1, put.value()));
+
+        assertThat(view.hasAppliedOwnRemoval()).isEqualTo(own);
     }
 
     @Test
