@@ -9,12 +9,15 @@ import io.raftkv.api.cluster.LeaderResponse;
 import io.raftkv.api.node.HealthResponse;
 import io.raftkv.it.clients.EtcdClient;
 import io.raftkv.it.clients.EtcdMessages;
+import io.raftkv.it.etcd.RawHttp2Connection;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.eclipse.jetty.http2.frames.FrameType;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -65,8 +68,9 @@ final class EtcdPortTest {
         assertThatThrownBy(watch::next).hasMessageContainingAll("UNAVAILABLE", "removed");
         commit.complete(null);
         assertThat(write.join()).isPositive();
-        assertThatThrownBy(() -> etcd.client.put("a", "v")).hasMessageStartingWith("UNAVAILABLE");
         Await.that(() -> !etcd.acceptsConnections());
+        assertThatThrownBy(() -> etcd.client.put("a", "v")).hasMessageStartingWith("UNAVAILABLE");
+
         assertThat(etcd.isReady()).isFalse();
 
         server.node.excluded = false;
@@ -76,6 +80,20 @@ final class EtcdPortTest {
                 var resumed = later.watch(watchOf("quiet"))) {
             assertThat(resumed.exchange(EtcdMessages.create(watchOf("other"))).getCreated())
                     .isTrue();
+        }
+    }
+
+    @Test
+    void shouldSendGoAwayOnAConnectionWhoseHandshakeOverlapsTheClosing() throws IOException {
+        etcd.start();
+        try (RawHttp2Connection late = new RawHttp2Connection(etcd.port);
+                var watch = etcd.client.watch(watchOf("quiet"))) {
+            server.node.excluded = true;
+            assertThatThrownBy(watch::next).hasMessageContaining("removed");
+
+            // The preface is flushed only now. The highest stream ID marks a graceful GOAWAY.
+            assertThat(ByteBuffer.wrap(late.next(FrameType.GO_AWAY).payload()).getInt())
+                    .isEqualTo(Integer.MAX_VALUE);
         }
     }
 

@@ -96,6 +96,8 @@ final class EtcdPortController implements Graceful {
             LifeCycle.stop(connector);
             connector.getServer().removeConnector(connector);
             state = State.CLOSED;
+        } else if (state == State.CLOSING) {
+            sendGoAway(); // A connection may have completed its handshake meanwhile.
         }
     }
 
@@ -126,34 +128,41 @@ final class EtcdPortController implements Graceful {
         }
         LifeCycle.start(connector);
         connector.getServer().addConnector(connector);
+        connector.getServer().manage(connector);
         state = State.OPEN;
         problem = CLOSED;
         LOG.info("etcd port opened port={}", connector.getLocalPort());
     }
 
-    /** Sends GOAWAY, after which clients finish their RPCs and send new RPCs to other nodes. */
     private void beginClosing() {
         state = State.CLOSING;
-        CompletableFuture<Void> sockets = connector.shutdown();
-        // A container that has been shut down itself would also end all sessions after the port reopens.
-        CompletableFuture<?>[] sessions = connector.getContainedBeans(SessionContainer.class).stream()
-                .flatMap(container -> container.getSessions().stream())
-                .map(Session::shutdown)
-                .toArray(CompletableFuture[]::new);
-        connectionsClosed = CompletableFuture.allOf(sockets, CompletableFuture.allOf(sessions))
+        connectionsClosed = connector
+                .shutdown()
+                .copy()
                 .completeOnTimeout(null, connector.getServer().getStopTimeout(), TimeUnit.MILLISECONDS);
+        sendGoAway();
         routes.endStreams("this node is removed, fenced or suspended");
         LOG.warn("etcd port closed, because this node is removed, fenced or suspended");
     }
 
-    /** Also ends the streams, for which Jetty would wait after its GOAWAY. */
+    /**
+     * Makes clients finish their RPCs and send new RPCs to other nodes. It shuts down each session and not the container,
+     * which would reject all sessions even after the port reopens.
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // The connector's future covers all connections.
+    private void sendGoAway() {
+        connector
+                .getContainedBeans(SessionContainer.class)
+                .forEach(container -> container.getSessions().forEach(Session::shutdown));
+    }
+
+    /** Ends the streams, for which Jetty would wait after its GOAWAY. */
     @Override
     public synchronized CompletableFuture<Void> shutdown() {
         state = State.SHUT_DOWN;
         IO.close(reservation);
-        CompletableFuture<Void> closed = Graceful.shutdown(connector);
         routes.endStreams("this node is stopping");
-        return closed;
+        return CompletableFuture.completedFuture(null);
     }
 
     @Override

@@ -22,7 +22,7 @@ import org.eclipse.jetty.http2.hpack.HpackDecoder;
 import org.eclipse.jetty.http2.hpack.HpackException;
 
 /** Writes arbitrary HTTP/2 frames (RFC 9113) to a loopback port, and reads only on demand. */
-final class RawHttp2Connection implements AutoCloseable {
+public final class RawHttp2Connection implements AutoCloseable {
     /** Shorter than the port's idle timeouts, so that a timeout cannot pass for a rejection. */
     private static final int READ_TIMEOUT_MILLIS = 15_000;
 
@@ -32,9 +32,9 @@ final class RawHttp2Connection implements AutoCloseable {
     private final HpackDecoder headers = new HpackDecoder(1 << 16, System::nanoTime);
     private int nextStream = 1;
 
-    record Frame(FrameType type, int flags, int stream, byte[] payload) {}
+    public record Frame(FrameType type, int flags, int stream, byte[] payload) {}
 
-    RawHttp2Connection(int port) throws IOException {
+    public RawHttp2Connection(int port) throws IOException {
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setSoTimeout(READ_TIMEOUT_MILLIS);
         in = new DataInputStream(socket.getInputStream());
@@ -92,7 +92,7 @@ final class RawHttp2Connection implements AutoCloseable {
         out.flush();
     }
 
-    Frame next(FrameType type) throws IOException {
+    public Frame next(FrameType type) throws IOException {
         flush();
         Frame frame;
         do {
