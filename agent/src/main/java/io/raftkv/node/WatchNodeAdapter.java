@@ -26,7 +26,8 @@ final class WatchNodeAdapter implements WatchBackend {
     private final RevisionPruner revisions;
     private volatile Running running;
 
-    private record Running(ReadBarrier barrier, LeaderTracker leadership, KvService keys, TransactionService views) {}
+    private record Running(
+            ReadIndexBatcher rounds, LeaderTracker leadership, KvService keys, TransactionService views) {}
 
     WatchNodeAdapter(ServingGate gate, RevisionPruner revisions) {
         this.revisions = revisions;
@@ -40,7 +41,9 @@ final class WatchNodeAdapter implements WatchBackend {
             KvService keys,
             TransactionService views,
             Duration requestTimeout) {
-        running = new Running(new ReadBarrier(engine, requestTimeout), leaderTracker, keys, views);
+        ReadIndexBatcher rounds = new ReadIndexBatcher(
+                new ReadBarrier(engine, requestTimeout)::await, ReadIndexBatcher.MIN_INTERVAL_NANOS);
+        running = new Running(rounds, leaderTracker, keys, views);
     }
 
     @Override
@@ -50,7 +53,7 @@ final class WatchNodeAdapter implements WatchBackend {
 
     @Override
     public CompletableFuture<?> awaitReadIndex() {
-        return running.barrier().await().exceptionally(failure -> {
+        return running.rounds().join().exceptionally(failure -> {
             throw new ApiException(
                     running.leadership().readFailure(failure).code(),
                     "this node cannot confirm that it has every acknowledged write: try again, or use another node");
