@@ -145,11 +145,12 @@ final class RequestPermits {
         if (!queue.tryGrowTo(QUEUED_REQUEST_BYTES + retainedBytes) && !closed) {
             throw queue.reject();
         }
+        awaited.recordDelay();
     }
 
     private void await(Permit permit, long amount, Runnable next) {
         queued = true;
-        permit.recordDelay();
+
         ClientSocket socket = exchange.connection().socket();
         permit.await(amount, () -> socket.execute(() -> resume(next)));
     }

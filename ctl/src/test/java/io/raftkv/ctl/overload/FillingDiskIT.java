@@ -44,14 +44,21 @@ final class FillingDiskIT {
                 .set("storage.data_dir", home.resolve("disk/data").toString())
                 .set("auth.enabled", "true")
                 .setEnvironment("RAFTKV_JWT_SECRET", Tokens.SECRET);
-        try (SmallDisk disk = SmallDisk.at(home.resolve("disk"), 600 << 10);
+        try (SmallDisk disk = SmallDisk.at(home.resolve("disk"), 1000 << 10);
                 Closeable running = node.start()::kill9) {
             cluster.awaitReady(node);
             TokenAdministrator tokens = new TokenAdministrator(cluster, ADMIN);
             String exporter = tokens.create("exporter", Grant.of(Role.WRITE));
             String monitor = tokens.create("monitor", Grant.of(Role.MONITOR));
             assertThat(put(ADMIN, "apps/config", new byte[100])).isEqualTo(201);
-            fillDisk(exporter);
+            export(exporter);
+            ctl(ADMIN, "snapshot", "create");
+            // The keys alone now exceed the space above the reserve, so the node cannot recover by deleting its WAL.
+            disk.size(490 << 10);
+            Await.that(
+                    "writes are rejected",
+                    Duration.ofMinutes(1),
+                    () -> put(ADMIN, "apps/config", new byte[100]) == 507);
 
             assertThat(ctl(monitor, "doctor"))
                     .contains("the clients' usage was not checked")
@@ -69,15 +76,14 @@ final class FillingDiskIT {
         }
     }
 
-    private void fillDisk(String token) throws IOException {
+    private void export(String token) throws IOException {
         Random random = new Random(1);
-        byte[] value = new byte[200_000];
-        int status;
-        do {
+        byte[] value = new byte[500_000];
+        for (int i = 0; i < 200; i++) {
             random.nextBytes(value);
-            status = put(token, "apps/exports/" + Long.toHexString(random.nextLong()) + "/data", value);
-        } while (status == 201);
-        assertThat(status).isEqualTo(507);
+            assertThat(put(token, "apps/exports/" + Long.toHexString(random.nextLong()) + "/data", value))
+                    .isEqualTo(201);
+        }
     }
 
     private String bundledDoctorReport() {
@@ -96,7 +102,6 @@ final class FillingDiskIT {
                 .endpoints(node.url(""))
                 .environment("RAFTKVCTL_TOKEN", token)
                 .run(arguments);
-        System.out.println(run.out() + run.err());
         return (run.out() + run.err()).replaceAll("\\s+", " ");
     }
 }

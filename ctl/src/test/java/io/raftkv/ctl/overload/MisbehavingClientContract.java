@@ -128,7 +128,7 @@ abstract class MisbehavingClientContract {
             other.acquireLock();
 
             List<ApiClient.Pending> pending = misbehave(offender, misbehavior);
-            Await.that("the offender has reached the limit", Duration.ofMinutes(3), () -> {
+            Await.that("the offender has reached the limit", Duration.ofSeconds(90), () -> {
                 boolean named = isNamed(name, misbehavior.limit);
                 if (misbehavior.leaks()) {
                     misbehave(offender, misbehavior); // the last round would be enough to fill the reserve too
@@ -188,7 +188,6 @@ abstract class MisbehavingClientContract {
         Path token = Files.writeString(Files.createTempFile(home, "token", ""), ADMIN);
         CtlRun run = CtlRun.with(home).endpoints(node.url("")).run("doctor", "--token-file", token.toString());
         assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.UNHEALTHY);
-        System.out.println(run.out());
         return run.out().replaceAll("\\s+", " ");
     }
 
