@@ -109,6 +109,9 @@ public final class AdmissionControl {
         if (exchange.isParked()) {
             return List.of(control ? limits.renewalStreams() : limits.watches());
         }
+        if (exchange.route().template().equals(RoutePaths.ETCD_AUTHENTICATE)) {
+            return List.of(limits.logins());
+        }
         if (member || (hasToken(exchange.caller()) && exchange.caller().hasRole(Role.ADMIN))) {
             return control
                     ? List.of(limits.requests(), limits.memberRequests(), limits.controlRequests())

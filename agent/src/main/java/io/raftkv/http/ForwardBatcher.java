@@ -19,9 +19,6 @@ final class ForwardBatcher {
 
     private static final int BATCH_BYTES_MAX = 128 << 10;
 
-    /** Further writes wait here, because they would use up the leader's limit on in-flight requests. */
-    static final int IN_FLIGHT_MAX = LeaderClient.CONNECTIONS_MAX;
-
     private static final Duration SUSPENSION = Duration.ofMinutes(1);
 
     private final Consumer<List<PendingForward>> sender;
@@ -29,7 +26,7 @@ final class ForwardBatcher {
 
     // These fields are guarded by this. The limit on this node's in-flight requests bounds the queue.
     private final Queue<PendingForward> queued = new ArrayDeque<>();
-    private int inFlight;
+
     private boolean flushScheduled;
 
     /** @param sender receives one or more requests */
@@ -54,32 +51,16 @@ final class ForwardBatcher {
     void add(PendingForward forward) {
         synchronized (this) {
             queued.add(forward);
-        }
-        scheduleFlush(forward);
-    }
-
-    private void onEnded(PendingForward forward) {
-        synchronized (this) {
-            inFlight--;
-        }
-        scheduleFlush(forward);
-    }
-
-    private void scheduleFlush(PendingForward trigger) {
-        synchronized (this) {
-            if (flushScheduled || queued.isEmpty()) {
+            if (flushScheduled) {
                 return;
             }
             flushScheduled = true;
         }
-        trigger.socket().execute(this::flush);
+        forward.socket().execute(this::flush);
     }
 
     private void flush() {
-        for (List<PendingForward> batch : takeBatches()) {
-            batch.forEach(forward -> forward.whenEnded(() -> onEnded(forward)));
-            sender.accept(batch);
-        }
+        takeBatches().forEach(sender);
     }
 
     private synchronized List<List<PendingForward>> takeBatches() {
@@ -90,17 +71,17 @@ final class ForwardBatcher {
     }
 
     private List<PendingForward> takeBatch() {
-        int sizeMax = Math.min(ForwardBatchCodec.REQUESTS_MAX, IN_FLIGHT_MAX - inFlight);
+
         List<PendingForward> batch = new ArrayList<>();
         int bytes = 0;
-        while (!queued.isEmpty() && batch.size() < sizeMax && bytes < BATCH_BYTES_MAX) {
+        while (!queued.isEmpty() && batch.size() < ForwardBatchCodec.REQUESTS_MAX && bytes < BATCH_BYTES_MAX) {
             PendingForward forward = queued.remove();
             if (!forward.exchange().hasResponded()) {
                 batch.add(forward);
                 bytes += sizeBytes(forward);
             }
         }
-        inFlight += batch.size();
+
         return batch;
     }
 

@@ -1,5 +1,7 @@
 package io.raftkv.http;
 
+import io.raftkv.limit.Permit;
+import io.raftkv.limit.SharedLimit;
 import io.raftkv.node.cluster.PeerConnectionPolicy;
 import io.raftkv.node.member.PeerConnectionPool;
 import java.io.IOException;
@@ -32,7 +34,13 @@ import org.slf4j.LoggerFactory;
 
 /** Sends forwarded requests to the leader, individually or in batches. */
 public final class LeaderClient implements AutoCloseable {
-    static final int CONNECTIONS_MAX = 256;
+    /** Further requests wait on this node, because they would use up the leader's limits. */
+    static final int IN_FLIGHT_MAX = 256;
+
+    private static final int RESERVE = (int) ServerLimits.reserveAbove(IN_FLIGHT_MAX);
+    /** A request counts once more for each multiple of this size, up to half of the reserve. */
+    private static final int BYTES_PER_REQUEST = 32 << 10;
+
     private static final int QUEUED_MAX = 4096;
     private static final int RESPONSE_BYTES_MAX = 16 << 20;
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
@@ -50,7 +58,9 @@ public final class LeaderClient implements AutoCloseable {
     private final Duration requestTimeout;
 
     /** Keyed by URL, so that writes to an unresponsive former leader do not delay writes to its successor. */
-    private final Map<String, ForwardBatcher> batchers = new ConcurrentHashMap<>();
+    private final Map<String, Destination> destinations = new ConcurrentHashMap<>();
+
+    private record Destination(SharedLimit inFlight, ForwardBatcher batcher) {}
 
     private LeaderClient(
             HttpClient client, PeerConnectionPolicy calls, ForwardingAuthenticator mark, Duration requestTimeout) {
@@ -84,7 +94,7 @@ public final class LeaderClient implements AutoCloseable {
         client.setExecutor(executor);
         client.setRequestBufferSize(headBytesMax);
         client.setConnectTimeout(CONNECT_TIMEOUT.toMillis());
-        client.setMaxConnectionsPerDestination(CONNECTIONS_MAX);
+        client.setMaxConnectionsPerDestination(IN_FLIGHT_MAX + RESERVE);
         client.setMaxRequestsQueuedPerDestination(QUEUED_MAX);
         client.setIdleTimeout(IDLE_TIMEOUT.toMillis());
         client.setFollowRedirects(false);
@@ -110,12 +120,20 @@ public final class LeaderClient implements AutoCloseable {
                 .filter(name -> url.startsWith("https://"))
                 .flatMap(mark::signIdentity);
         PendingForward forward = new PendingForward(exchange, url, proofFor(url), identity, onNoEffect);
-        ForwardBatcher batcher = batchers.computeIfAbsent(url, unused -> new ForwardBatcher(this::sendBatch));
-        if (batcher.accepts(forward)) {
-            batcher.add(forward);
-        } else {
-            sendSingle(forward);
-        }
+        Destination leader = destinations.computeIfAbsent(
+                url,
+                unused -> new Destination(
+                        SharedLimit.unreported(IN_FLIGHT_MAX, RESERVE), new ForwardBatcher(this::sendBatch)));
+        Permit turn = leader.inFlight().permitFor(exchange.client());
+        forward.whenEnded(turn::close);
+        int weight = Math.min(RESERVE / 2, 1 + exchange.body().length / BYTES_PER_REQUEST);
+        exchange.permits().whenForwardable(turn, weight, () -> {
+            if (leader.batcher().accepts(forward)) {
+                leader.batcher().add(forward);
+            } else {
+                sendSingle(forward);
+            }
+        });
     }
 
     private Optional<String> proofFor(String url) {
@@ -162,7 +180,7 @@ public final class LeaderClient implements AutoCloseable {
     private void resendIndividually(List<PendingForward> batch) {
         String url = batch.get(0).url();
         LOG.debug("the leader rejected a batch, forwarding requests individually leader={}", url);
-        batchers.get(url).suspend();
+        destinations.get(url).batcher().suspend();
         batch.forEach(PendingForward::reset);
         batch.forEach(this::sendSingle);
     }

@@ -1,6 +1,7 @@
 package io.raftkv.http;
 
 import io.raftkv.api.ErrorCode;
+import io.raftkv.api.Role;
 import io.raftkv.auth.AuthException;
 import io.raftkv.limit.Permit;
 import io.raftkv.limit.SharedLimit;
@@ -9,8 +10,9 @@ import java.util.List;
 /**
  * Holds one request's share of the {@link ServerLimits}, and queues the request if its client would not retry a rejection.
  *
- * <p>A request waits for the memory of its body, then for a slot among the running requests, and then for the memory of
- * its response. It never waits for one of these while it holds a later one, so requests cannot deadlock.
+ * <p>A request waits for the memory of its body, then for a slot among the running requests, for its turn to be
+ * forwarded, and for the memory of its response. It never waits for one of these while it holds a later one, so
+ * requests cannot deadlock.
  */
 final class RequestPermits {
     /** The approximate heap of a request, including the part of its body that is not counted as request memory. */
@@ -26,9 +28,12 @@ final class RequestPermits {
     private volatile Permit slot;
     /** {@code null} until the request is first queued. */
     private volatile Permit queue;
+    /** {@code null} until the request is first forwarded. */
+    private volatile Permit forwarding;
 
     private volatile boolean needsSlot;
     private volatile boolean queued;
+    private volatile boolean cancelable;
     private volatile long resumedNanos;
     private volatile boolean closed;
 
@@ -71,7 +76,8 @@ final class RequestPermits {
         }
         slot = candidates.get(0).permitFor(exchange.client());
         needsSlot = true;
-        if (exchange.isParked()) {
+        // A watch might wait indefinitely, and unauthenticated clients must not be able to fill the queue.
+        if (exchange.isParked() || exchange.route().role() == Role.PUBLIC) {
             throw slot.reject();
         }
         reserveQueueMemory(slot, 1, 0);
@@ -112,6 +118,18 @@ final class RequestPermits {
         await(body, bytes, next);
     }
 
+    /** Runs the next step once the permit holds the weight. A request of any API waits, because its slot bounds the memory. */
+    void whenForwardable(Permit turn, int weight, Runnable next) {
+        forwarding = turn;
+        if (closed) {
+            turn.close();
+        } else if (turn.tryGrowInTurn(weight)) {
+            next.run();
+        } else {
+            await(turn, weight, next);
+        }
+    }
+
     /** Queues the request until its response fits; see {@link #awaitBodyMemory}. */
     void awaitResponseMemory(long bytes, long retainedBytes, Runnable next) {
         reserveQueueMemory(response, bytes, retainedBytes);
@@ -128,6 +146,9 @@ final class RequestPermits {
         if (queue != null) {
             queue.close();
         }
+        if (forwarding != null) {
+            forwarding.close();
+        }
     }
 
     private void reserveQueueMemory(Permit awaited, long amount, long retainedBytes) {
@@ -140,7 +161,6 @@ final class RequestPermits {
                 queue.close(); // the request has just timed out
                 return;
             }
-            exchange.connection().onReset(this::cancelIfQueued);
         }
         if (!queue.tryGrowTo(QUEUED_REQUEST_BYTES + retainedBytes) && !closed) {
             throw queue.reject();
@@ -150,6 +170,10 @@ final class RequestPermits {
 
     private void await(Permit permit, long amount, Runnable next) {
         queued = true;
+        if (!cancelable && !closed) {
+            cancelable = true;
+            exchange.connection().onReset(this::cancelIfQueued);
+        }
 
         ClientSocket socket = exchange.connection().socket();
         permit.await(amount, () -> socket.execute(() -> resume(next)));
@@ -158,7 +182,9 @@ final class RequestPermits {
     private void resume(Runnable next) {
         resumedNanos = System.nanoTime();
         queued = false;
-        queue.shrinkTo(needsSlot ? QUEUED_REQUEST_BYTES : 0);
+        if (queue != null) {
+            queue.shrinkTo(needsSlot ? QUEUED_REQUEST_BYTES : 0);
+        }
         if (!exchange.hasResponded()) {
             exchange.beginAttempt();
             try {

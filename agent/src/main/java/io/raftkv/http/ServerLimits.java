@@ -9,6 +9,7 @@ import io.raftkv.limit.SharedLimit;
  *
  * @param memberRequests further requests of members and administrators, once {@code requests} is exhausted
  * @param controlRequests further renewals and requests for cluster management
+ * @param logins etcd logins, which need no credentials and therefore must not use up {@code requests}
  * @param watches watches and other requests that wait for a change
  * @param responseMemory large responses that their clients have not yet read
  * @param queueMemory etcd requests that are waiting for one of the other limits
@@ -17,6 +18,7 @@ public record ServerLimits(
         SharedLimit requests,
         SharedLimit memberRequests,
         SharedLimit controlRequests,
+        SharedLimit logins,
         SharedLimit watches,
         SharedLimit renewalStreams,
         SharedLimit requestMemory,
@@ -29,6 +31,9 @@ public record ServerLimits(
 
     /** Applies regardless of {@code limits.max_connections}. */
     private static final int REQUESTS_MAX = 4096;
+
+    /** One connection can start this many RPCs at once. */
+    private static final int LOGINS_MAX = 512;
 
     private static final int RENEWAL_STREAMS_MIN = 1024;
     private static final long REQUEST_MEMORY_MIN_BYTES = 64L << 20;
@@ -56,6 +61,7 @@ public record ServerLimits(
                 limit(LimitKind.REQUESTS, requestsMax, tooManyRequests, log),
                 limit(LimitKind.REQUESTS, RESERVED_FOR_MEMBERS, tooManyRequests, log),
                 limit(LimitKind.REQUESTS, RESERVED_FOR_CONTROL, tooManyRequests, log),
+                limit(LimitKind.LOGINS, LOGINS_MAX, "too many clients are logging in at once", log),
                 limit(
                         LimitKind.WATCHES,
                         streamsMax,

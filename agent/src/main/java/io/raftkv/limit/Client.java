@@ -12,7 +12,7 @@ import io.raftkv.api.usage.ClientUsage;
  *     that they can use the reserve even if the client's other requests have exhausted the limit.
  */
 public record Client(String token, String address, int port, boolean control) {
-    /** Accounts for use that cannot be attributed, such as a read for many watchers at once. */
+    /** Accounts for use that cannot be attributed to a client. */
     public static final Client UNKNOWN = new Client(null, null, 0, false);
 
     private static final int NAME_CHARS_MAX = 128;

@@ -25,6 +25,11 @@ public final class Permit implements AutoCloseable {
         return total <= 0 || limit.tryGrow(this, total);
     }
 
+    /** Works like {@link #tryGrowTo}, but does not overtake the client's waiting permits. */
+    public boolean tryGrowInTurn(long total) {
+        return limit.tryGrowInTurn(this, total);
+    }
+
     /** Releases any amount above {@code total}. */
     public void shrinkTo(long total) {
         limit.shrink(this, total);

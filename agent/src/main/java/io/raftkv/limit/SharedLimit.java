@@ -43,6 +43,11 @@ public final class SharedLimit {
         this.log = log;
     }
 
+    /** Returns a limit for which waiting is normal, so that it neither rejects requests nor is reported. */
+    public static SharedLimit unreported(long max, long reserve) {
+        return new SharedLimit(LimitKind.REQUESTS, max, reserve, "", new LimitLog(System::nanoTime));
+    }
+
     /** Returns a permit that holds nothing yet. */
     public Permit permitFor(Client client) {
         return new Permit(this, client);
@@ -61,6 +66,10 @@ public final class SharedLimit {
         }
         resize(permit, total);
         return true;
+    }
+
+    synchronized boolean tryGrowInTurn(Permit permit, long total) {
+        return !waiting.containsKey(permit.client) && tryGrow(permit, total);
     }
 
     void shrink(Permit permit, long total) {

@@ -90,10 +90,10 @@ final class ForwardingTest {
 
     @Test
     void shouldQueueWritesOnFollowerInsteadOfOverloadingLeader() throws IOException {
-        int writes = 3 * ForwardBatcher.IN_FLIGHT_MAX;
+        int writes = 3 * LeaderClient.IN_FLIGHT_MAX;
         stop();
         leader = new TestServer()
-                .limits(1 << 20, 2 * ForwardBatcher.IN_FLIGHT_MAX, Duration.ofMinutes(1), 0)
+                .limits(1 << 20, 2 * LeaderClient.IN_FLIGHT_MAX, Duration.ofMinutes(1), 0)
                 .start();
         follower = new TestServer()
                 .limits(1 << 20, 2 * writes, Duration.ofMinutes(1), 0)
@@ -110,12 +110,23 @@ final class ForwardingTest {
         Await.that(() -> follower.kv.asked.get() == writes);
 
         arrived.completeExceptionally(new NotLeaderException(Optional.of(leader.url())));
-        Await.that(() -> leader.kv.asked.get() >= ForwardBatcher.IN_FLIGHT_MAX);
+        Await.that(() -> leader.kv.asked.get() >= LeaderClient.IN_FLIGHT_MAX);
 
         try (RawClient direct = leader.client()) {
             assertThat(direct.get("/keys/a").code()).isEqualTo("KEY_NOT_FOUND");
         }
-        assertThat(leader.kv.asked).hasValue(ForwardBatcher.IN_FLIGHT_MAX);
+        assertThat(leader.kv.asked).hasValue(LeaderClient.IN_FLIGHT_MAX);
+        follower.sessions.refusal = Optional.of(new NotLeaderException(Optional.of(leader.url())));
+        try (RawClient direct = leader.client();
+                RawClient holder = follower.client()) {
+            String session = direct.post("/sessions?ttl=1m", "")
+                    .json()
+                    .required("session")
+                    .asText();
+            assertThat(holder.put("/sessions?session=" + session, "").status())
+                    .as("a renewal passes the queue")
+                    .isBetween(200, 204);
+        }
         committed.complete(null);
         for (RawClient client : clients) {
             try (client) {

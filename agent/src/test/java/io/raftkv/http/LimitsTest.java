@@ -94,6 +94,10 @@ final class LimitsTest {
             for (int i = 0; i < 20; i++) {
                 assertThat(client.get("/health").status()).isEqualTo(200);
             }
+            assertThat(server.limitLog.recent())
+                    .singleElement()
+                    .matches(limit -> limit.limit().equals("request_rate")
+                            && limit.topClient().address().equals("127.0.0.1"));
         }
     }
 

@@ -15,7 +15,6 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 import org.eclipse.jetty.http.HttpHeader;
@@ -34,10 +33,6 @@ import org.eclipse.jetty.util.Callback;
  * HTTP paths that kubeadm and load balancers use.
  */
 public final class EtcdPortHandler extends Handler.Wrapper {
-    /** Logins need no credentials, so they must not be able to use up the node's limit on in-flight requests. */
-    private static final int LOGINS_MAX = 128;
-
-    private static final int LOGINS_PER_CONNECTION_MAX = 8;
 
     private static final Map<String, String> EQUIVALENT_COMMANDS = Map.of(
             RoutePaths.ETCD_PREFIX + "Maintenance/Snapshot", "raftkvctl backup create",
@@ -47,9 +42,8 @@ public final class EtcdPortHandler extends Handler.Wrapper {
     private final Connector connector;
     private final NodeService node;
     private final boolean identifiesClients;
-    private final Semaphore logins = new Semaphore(LOGINS_MAX);
 
-    private record Client(Optional<String> certificateName, Semaphore logins) {}
+    private record Client(Optional<String> certificateName) {}
 
     /** @param identifiesClients whether the port requires certificates from its own CAs */
     public EtcdPortHandler(Handler dispatcher, Connector connector, NodeService node, boolean identifiesClients) {
@@ -81,10 +75,7 @@ public final class EtcdPortHandler extends Handler.Wrapper {
                     callback);
         }
         Client client = clientOf(connection);
-        if (path.equals(RoutePaths.ETCD_AUTHENTICATE)
-                && !(holdDuring(request, client.logins()) && holdDuring(request, logins))) {
-            return reject(EtcdError.TOO_MANY_REQUESTS.status(), response, callback);
-        }
+
         return super.handle(new GrpcRequest(request, http2, client.certificateName()), response, callback);
     }
 
@@ -94,14 +85,6 @@ public final class EtcdPortHandler extends Handler.Wrapper {
         return request.getMethod().equals("POST")
                 && type != null
                 && type.startsWith(GrpcStatus.CONTENT_TYPE.getValue());
-    }
-
-    private static boolean holdDuring(Request request, Semaphore permits) {
-        boolean acquired = permits.tryAcquire();
-        if (acquired) {
-            Request.addCompletionListener(request, failure -> permits.release());
-        }
-        return acquired;
     }
 
     private Client clientOf(ConnectionMetaData connection) throws InvalidNameException, IOException {
@@ -114,8 +97,7 @@ public final class EtcdPortHandler extends Handler.Wrapper {
         // Without probes, the quiet watches of a host that has lost power would stay open forever.
         ClientSocket.of(endPoint).getChannel().socket().setKeepAlive(true);
         Client client = new Client(
-                identifiesClients ? commonName(endPoint.getSslSessionData().peerCertificates()[0]) : Optional.empty(),
-                new Semaphore(LOGINS_PER_CONNECTION_MAX));
+                identifiesClients ? commonName(endPoint.getSslSessionData().peerCertificates()[0]) : Optional.empty());
         connection.setAttribute(Client.class.getName(), client);
         return client;
     }

@@ -8,6 +8,7 @@ import io.raftkv.http.EtcdError;
 import io.raftkv.http.QueryParameters;
 import io.raftkv.http.endpoint.WatchEndpoint;
 import io.raftkv.http.etcd.proto.Etcd;
+import io.raftkv.limit.Client;
 import io.raftkv.limit.Permit;
 import io.raftkv.metrics.StreamEndReason;
 import io.raftkv.metrics.WatchMetrics;
@@ -308,6 +309,11 @@ final class WatchRpc implements GrpcStreamListener {
         void release() {
             releaseSlot();
             subscription.close();
+        }
+
+        @Override
+        public Client client() {
+            return stream.exchange().client();
         }
 
         @Override

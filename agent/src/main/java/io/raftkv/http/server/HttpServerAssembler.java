@@ -218,8 +218,9 @@ final class HttpServerAssembler {
                 forwarder);
 
         ServerConnector connector = JettySetup.connector(server, config, certificates.http(), 1);
-        int etcdSocketsMax =
-                config.etcd().isPresent() ? JettySetup.etcdSocketsMax(limits.maxConnections(), streamsMax) : 0;
+        int etcdSocketsMax = config.etcd().isPresent()
+                ? JettySetup.etcdSocketsMax(limits.maxConnections(), streamsMax, heapBytes)
+                : 0;
         int socketsMax =
                 JettySetup.socketsMax(limits.maxConnections(), watches.isPresent() ? streamsMax : 0, etcdSocketsMax);
         ConnectionLimiter connections = new ConnectionLimiter(

@@ -1,6 +1,7 @@
 package io.raftkv.http.server;
 
 import com.google.common.primitives.Ints;
+import com.google.common.primitives.Longs;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.ListenAddress;
@@ -38,6 +39,9 @@ public final class JettySetup {
     private static final int STREAMS_DEFAULT = 10_000;
     /** Four times the heap that a TLS watcher uses. */
     private static final long HEAP_BYTES_PER_STREAM = 48 << 10;
+
+    /** Three times the heap that an HTTP/2 connection uses with TLS and one watch. */
+    private static final long HEAP_BYTES_PER_ETCD_SOCKET = 80 << 10;
 
     private JettySetup() {}
 
@@ -78,8 +82,10 @@ public final class JettySetup {
     }
 
     /** Returns the hard limit on the etcd port's sockets. It leaves the HTTP port enough for the default number of watches. */
-    static int etcdSocketsMax(int connectionsMax, int streamsMax) {
-        return Ints.saturatedCast(Math.min(clientSockets(connectionsMax, streamsMax), openFilesMax() / 16 * 5));
+    static int etcdSocketsMax(int connectionsMax, int streamsMax, long heapBytes) {
+        long affordable = Math.max(clientSockets(connectionsMax, 0), heapBytes / HEAP_BYTES_PER_ETCD_SOCKET);
+        return Ints.saturatedCast(
+                Longs.min(clientSockets(connectionsMax, streamsMax), affordable, openFilesMax() / 16 * 5));
     }
 
     private static long clientSockets(int connectionsMax, int streamsMax) {

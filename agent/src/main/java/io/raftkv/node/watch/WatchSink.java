@@ -19,9 +19,7 @@ public interface WatchSink {
     void disconnect();
 
     /** Returns the client that owns the watch. Called once, on the thread that opens the watch. */
-    default Client client() {
-        return Client.UNKNOWN;
-    }
+    Client client();
 
     /** Returns whether the watch continues on a drained node, until the node stops. */
     default boolean survivesDrain() {

@@ -29,7 +29,7 @@ public final class SteppedExpiry implements LeaderOperations {
             new RaftSessionService(expiryState, this, expiry, state, Runnable::run, new LimitLog(System::nanoTime));
     final List<CommandGroup> log = new ArrayList<>();
 
-    Optional<ApiException> refusal = Optional.empty();
+    public Optional<ApiException> refusal = Optional.empty();
     boolean majority = true;
     /** Whether proposals fail with an unknown outcome, and are never committed. */
     boolean losesProposals;

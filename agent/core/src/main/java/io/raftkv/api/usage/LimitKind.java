@@ -8,6 +8,7 @@ public enum LimitKind {
     ETCD_CONNECTIONS,
     REQUEST_RATE,
     REQUESTS,
+    LOGINS,
     WATCHES,
     RENEWAL_STREAMS,
     SESSIONS,

@@ -55,10 +55,11 @@ final class LimitFindings {
             case ETCD_CONNECTIONS ->
                 new Wording(
                         "etcd connections",
-                        "restart the client if it leaks connections, or raise watch.max_streams and the open-file limit");
+                        "restart the client if it leaks connections, or raise limits.memory, watch.max_streams and the open-file limit");
             case REQUEST_RATE -> new Wording("requests per second", "slow the client down, or raise limits.rate_limit");
             case REQUESTS ->
                 new Wording("concurrent requests", SEND_FEWER + ", or raise limits.max_connections (up to 4096)");
+            case LOGINS -> new Wording("concurrent etcd logins", "make the client reuse its connection and its token");
             case WATCHES ->
                 new Wording("watches", "restart the client if it leaks watches, or raise watch.max_streams");
             case RENEWAL_STREAMS ->
