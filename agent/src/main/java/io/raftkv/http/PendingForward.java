@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
+import io.raftkv.api.kv.BatchRequest;
 import io.raftkv.node.write.RequestPhase;
 import java.io.IOException;
 import java.util.List;
@@ -28,8 +29,8 @@ final class PendingForward {
 
     private static final List<HttpHeader> FORWARDED_HEADERS =
             List.of(HttpHeader.CONTENT_TYPE, HttpHeader.IF_MATCH, HttpHeader.IF_NONE_MATCH);
-    private static final List<String> FORWARDED_HEADER_NAMES =
-            List.of(ApiHeaders.LEASE, ApiHeaders.KEEP_HISTORY, AgentAuditLog.OPERATION, AgentAuditLog.OPERATOR);
+    private static final List<String> FORWARDED_HEADER_NAMES = List.of(
+            ApiHeaders.LEASE, BatchRequest.KEEP_HISTORY_HEADER, AgentAuditLog.OPERATION, AgentAuditLog.OPERATOR);
     private static final List<HttpHeader> RELAYED_RESPONSE_HEADERS = List.of(
             HttpHeader.CONTENT_TYPE,
             HttpHeader.ETAG,

@@ -11,7 +11,6 @@ import io.raftkv.command.CommandResult;
 import io.raftkv.command.ExpiryPolicy;
 import io.raftkv.command.Mutation;
 import io.raftkv.command.MutationResult;
-import io.raftkv.http.ApiHeaders;
 import io.raftkv.http.Exchange;
 import io.raftkv.node.ListItem;
 import io.raftkv.node.ReadConsistency;
@@ -41,7 +40,8 @@ public final class BatchEndpoint {
         }
         kv.requireWritable(exchange.caller(), conditions.withoutValues(), mutations);
         Batch batch = new Batch(exchange, conditions, mutations, Boolean.TRUE.equals(request.showCurrent()));
-        if (mutations.size() > 1 && exchange.request().getHeaders().contains(ApiHeaders.KEEP_HISTORY, "true")) {
+        if (mutations.size() > 1
+                && exchange.request().getHeaders().contains(BatchRequest.KEEP_HISTORY_HEADER, "true")) {
             exchange.respondWhen(kv.fitsInHistory(exchange, mutations), fits -> {
                 if (!fits) {
                     throw new ApiException(

@@ -7,4 +7,7 @@ import java.util.List;
  *
  * @param showCurrent whether a rejection includes the key whose condition failed
  */
-public record BatchRequest(List<BatchOperation> operations, List<BatchCondition> conditions, Boolean showCurrent) {}
+public record BatchRequest(List<BatchOperation> operations, List<BatchCondition> conditions, Boolean showCurrent) {
+    /** With this header set to {@code true}, a batch fails with {@code TOO_LARGE} if it risks erasing the revision history. */
+    public static final String KEEP_HISTORY_HEADER = "X-Raftkv-Keep-History";
+}

@@ -26,6 +26,7 @@ import io.raftkv.api.cluster.TransferResponse;
 import io.raftkv.api.event.EventLogResponse;
 import io.raftkv.api.history.HistoryResolution;
 import io.raftkv.api.history.HistoryResponse;
+import io.raftkv.api.kv.BatchRequest;
 import io.raftkv.api.kv.BatchResponse;
 import io.raftkv.api.kv.KeyFlags;
 import io.raftkv.api.kv.KeysResponse;
@@ -45,7 +46,6 @@ import io.raftkv.api.usage.UsageResponse;
 import io.raftkv.backup.BackupStart.Continuation;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.http.ApiHeaders;
 import java.io.Closeable;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -510,7 +510,7 @@ public final class AgentClient implements Closeable {
      */
     public BatchResponse batch(byte[] json) {
         Map<String, String> headers = new HashMap<>(JSON);
-        headers.put(ApiHeaders.KEEP_HISTORY, "true");
+        headers.put(BatchRequest.KEEP_HISTORY_HEADER, "true");
         return requestSender.json(
                 requestSender.send(new HttpCall("POST", "/batch", withHeader(headers), json), timeout),
                 BatchResponse.class);
