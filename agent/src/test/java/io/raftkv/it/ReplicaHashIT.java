@@ -1,13 +1,16 @@
 package io.raftkv.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.StateHash;
 import io.raftkv.command.StateHeader;
 import io.raftkv.disk.LocalDisk;
+import io.raftkv.http.RawClient;
 import io.raftkv.it.cluster.Await;
+import io.raftkv.it.cluster.FreePorts;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
 import io.raftkv.node.bootstrap.SnapshotOrigin;
@@ -20,6 +23,7 @@ import io.raftkv.snapshot.SnapshotStore;
 import io.raftkv.statemachine.ChangeSet;
 import io.raftkv.statemachine.StoredValue;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -72,7 +76,8 @@ final class ReplicaHashIT {
         third.terminate();
         differ(third.data());
         // The node may never become ready, because replicated node events alone can trigger the next comparison.
-        third.start();
+        int etcdPort = FreePorts.next();
+        third.set("etcd.addr", "127.0.0.1:" + etcdPort).start();
         write(100);
 
         Await.that(third.id() + " says that it differs", SOON, () -> {
@@ -81,6 +86,10 @@ final class ReplicaHashIT {
         });
         assertThat(third.get("/keys/key0?consistency=stale").status()).isEqualTo(503);
         assertThat(third.logText()).contains("replicas differ");
+        Await.that(
+                "the etcd port is closed",
+                SOON,
+                () -> catchThrowable(() -> RawClient.connect(etcdPort).close()) instanceof ConnectException);
         assertThat(metric(third, "raftkv_replica_divergence")).isEqualTo("1");
         for (TestNode node : cluster.alive()) {
             if (node != third) {

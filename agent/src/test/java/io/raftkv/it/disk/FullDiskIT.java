@@ -3,6 +3,7 @@ package io.raftkv.it.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.it.cluster.Await;
+import io.raftkv.it.cluster.FreePorts;
 import io.raftkv.it.cluster.Http;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
@@ -50,6 +51,8 @@ class FullDiskIT {
 
     @Test
     void shouldRejectPutsBelowDiskReserveUntilSpaceIsFreed() throws IOException {
+        String etcd = "127.0.0.1:" + FreePorts.next();
+        node.set("etcd.addr", etcd);
         start("16MiB");
         write(20, 100);
 
@@ -67,6 +70,9 @@ class FullDiskIT {
         TestNode second = cluster.joining("node2", node).start();
         cluster.awaitVoters(2);
         assertThat(second.put("too-much", "1").status()).isEqualTo(507);
+        assertThat(Http.send("GET", "http://" + etcd + "/livez", null).status())
+                .as("the etcd port stays open")
+                .isEqualTo(200);
         assertThat(node.post("/cluster/remove", "{\"node_id\":\"node2\"}").status())
                 .isEqualTo(200);
         second.kill9();
