@@ -1,6 +1,8 @@
 package io.raftkv.limit;
 
 import io.raftkv.api.usage.ClientUsage;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * The unit by which the use of a {@link SharedLimit} is counted.
@@ -27,6 +29,16 @@ public record Client(String token, String address, int port, boolean control) {
 
     public static Client ofConnection(String address, int port) {
         return new Client(null, address, port, false);
+    }
+
+    /** Adds up the amounts by {@link #owner}, and returns the largest sum. */
+    public static ClientUsage heaviest(Map<Client, Long> amounts) {
+        Map<Client, Long> byOwner = new HashMap<>();
+        amounts.forEach((client, amount) -> byOwner.merge(client.owner(), amount, Long::sum));
+        return byOwner.entrySet().stream()
+                .max(Map.Entry.comparingByValue())
+                .map(top -> top.getKey().using(top.getValue()))
+                .orElse(UNKNOWN.using(0));
     }
 
     public Client forControl() {

@@ -17,7 +17,7 @@ public final class LimitLog {
     public static final Duration RETENTION = Duration.ofMinutes(5);
 
     /** Finding the top client may visit every client, which would be too slow for each rejection. */
-    private static final Duration RANKING_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration RANKING_INTERVAL = Duration.ofMillis(100);
 
     private final LongSupplier nanoClock;
     private final Map<LimitKind, Episode> episodes = new EnumMap<>(LimitKind.class);

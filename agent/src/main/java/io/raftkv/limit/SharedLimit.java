@@ -5,7 +5,6 @@ import io.raftkv.api.ErrorCode;
 import io.raftkv.api.usage.ClientUsage;
 import io.raftkv.api.usage.LimitKind;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -177,11 +176,9 @@ public final class SharedLimit {
 
     /** Ranks the clients by the amount that they hold or are waiting for. */
     private synchronized ClientUsage topClient(Client ifUnused) {
-        Map<Client, Long> demand = new HashMap<>(Map.of(ifUnused.owner(), 0L));
-        held.forEach((client, amount) -> demand.merge(client.owner(), amount, Long::sum));
-        waiting.forEach(
-                (client, permits) -> permits.forEach(permit -> demand.merge(client.owner(), permit.wanted, Long::sum)));
-        Map.Entry<Client, Long> top = Collections.max(demand.entrySet(), Map.Entry.comparingByValue());
-        return top.getKey().using(top.getValue());
+        Map<Client, Long> demand = new HashMap<>(held);
+        demand.putIfAbsent(ifUnused, 0L);
+        waiting.forEach((client, permits) -> permits.forEach(permit -> demand.merge(client, permit.wanted, Long::sum)));
+        return Client.heaviest(demand);
     }
 }

@@ -234,7 +234,7 @@ public final class RunningNode implements AutoCloseable {
                         config.storage().snapshotsKeep()),
                 divergenceDetector,
                 Long.getLong(STATE_HASH_INTERVAL, DivergenceDetector.INTERVAL_ENTRIES));
-        WatchNodeAdapter watched = new WatchNodeAdapter(gate, expiryState.revisions());
+        WatchNodeAdapter watched = new WatchNodeAdapter(gate, expiryState.revisions(), limitLog);
         watches = options.watches()
                 .map(limits -> new WatchHub(watched, parts.state().header().revision(), limits));
         events = new EngineEventDispatcher(

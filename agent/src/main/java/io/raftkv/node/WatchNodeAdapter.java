@@ -3,6 +3,7 @@ package io.raftkv.node;
 import io.raftkv.api.ApiException;
 import io.raftkv.command.KeyRange;
 import io.raftkv.limit.Client;
+import io.raftkv.limit.LimitLog;
 import io.raftkv.node.cluster.LeaderTracker;
 import io.raftkv.node.cluster.ServingGate;
 import io.raftkv.node.revision.RevisionPruner;
@@ -23,13 +24,15 @@ import java.util.function.Function;
  */
 final class WatchNodeAdapter implements WatchBackend {
     private final ServingGate gate;
+    private final LimitLog limitLog;
     private final RevisionPruner revisions;
     private volatile Running running;
 
     private record Running(
             ReadIndexBatcher rounds, LeaderTracker leadership, KvService keys, TransactionService views) {}
 
-    WatchNodeAdapter(ServingGate gate, RevisionPruner revisions) {
+    WatchNodeAdapter(ServingGate gate, RevisionPruner revisions, LimitLog limitLog) {
+        this.limitLog = limitLog;
         this.revisions = revisions;
         this.gate = gate;
     }
@@ -81,5 +84,10 @@ final class WatchNodeAdapter implements WatchBackend {
     @Override
     public <T> CompletableFuture<T> lookUp(Function<KeySpaceReader, T> query) {
         return running.views().lookUp(ReadConsistency.STALE, query);
+    }
+
+    @Override
+    public LimitLog limitLog() {
+        return limitLog;
     }
 }

@@ -12,6 +12,7 @@ import io.raftkv.command.MutationResult;
 import io.raftkv.command.StateHash;
 import io.raftkv.command.StateHeader;
 import io.raftkv.limit.Client;
+import io.raftkv.limit.LimitLog;
 import io.raftkv.node.KvService;
 import io.raftkv.node.ListItem;
 import io.raftkv.node.ListPage;
@@ -41,6 +42,7 @@ import java.util.function.Supplier;
 /** A key space in memory with the rules of the real one; {@link #before} lets a test get in the way. */
 public final class FakeKv implements KvService, WatchBackend {
     final NavigableMap<Bytes, StoredValue> values = new TreeMap<>();
+    private final LimitLog limitLog = new LimitLog(System::nanoTime);
     long revision = 0;
     public volatile Supplier<CompletableFuture<?>> before = () -> CompletableFuture.completedFuture(null);
     public volatile Supplier<CompletableFuture<?>> beforeWrites = () -> before.get();
@@ -206,5 +208,10 @@ public final class FakeKv implements KvService, WatchBackend {
     @Override
     public <T> CompletableFuture<T> lookUp(Function<KeySpaceReader, T> query) {
         return views.lookUp(ReadConsistency.STALE, query);
+    }
+
+    @Override
+    public LimitLog limitLog() {
+        return limitLog;
     }
 }

@@ -57,7 +57,7 @@ public final class TestServer implements AutoCloseable {
     final FakeRecords records = new FakeRecords();
     public final FakeTokens tokens = new FakeTokens();
     public final FakeNode node = new FakeNode();
-    final LimitLog limitLog = new LimitLog(System::nanoTime);
+    final LimitLog limitLog = kv.limitLog();
     final Metrics metrics = Metrics.create();
     LimitsConfig limits = new LimitsConfig(1 << 20, 4096, 64, Duration.ofSeconds(10), 0, 256 << 20);
     TlsConfig tls =

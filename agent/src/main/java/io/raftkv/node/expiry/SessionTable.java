@@ -4,14 +4,13 @@ import io.raftkv.api.usage.ClientUsage;
 import io.raftkv.limit.Client;
 import io.raftkv.statemachine.SessionRecord;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Tracks all sessions and their last renewal times. The times are meaningful only on the leader, and a new leader
@@ -107,10 +106,10 @@ final class SessionTable {
 
     /** Returns the token with the most sessions. Sessions that were opened without credentials have no known owner. */
     synchronized ClientUsage topOwner() {
-        Map<String, Long> counts = new HashMap<>(Map.of("", 0L));
-        rows.values().forEach(row -> counts.merge(row.record.by().toUtf8(), 1L, Long::sum));
-        Map.Entry<String, Long> top = Collections.max(counts.entrySet(), Map.Entry.comparingByValue());
-        return (top.getKey().isEmpty() ? Client.UNKNOWN : Client.ofToken(top.getKey())).using(top.getValue());
+        return Client.heaviest(rows.values().stream()
+                .map(row -> row.record.by().toUtf8())
+                .collect(Collectors.groupingBy(
+                        owner -> owner.isEmpty() ? Client.UNKNOWN : Client.ofToken(owner), Collectors.counting())));
     }
 
     private ActiveSession session(long id, Row row) {

@@ -68,6 +68,10 @@ final class InitialStateLoader {
         return watcher.initialState != null && !queue.isEmpty() && !budget.admits(watcher.initialState.client);
     }
 
+    void recordRejectionIfFull() {
+        budget.recordRejectionIfFull(node.limitLog());
+    }
+
     /** Starts as many queued reads as the concurrency and memory limits allow. */
     void read() {
         while (activeReads < MAX_CONCURRENT_READS && queue.hasNext()) {

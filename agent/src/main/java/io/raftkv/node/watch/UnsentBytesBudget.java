@@ -1,6 +1,8 @@
 package io.raftkv.node.watch;
 
+import io.raftkv.api.usage.LimitKind;
 import io.raftkv.limit.Client;
+import io.raftkv.limit.LimitLog;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -43,6 +45,13 @@ final class UnsentBytesBudget {
     void release(Client client, long bytes) {
         totalBytes -= bytes;
         byClient.computeIfPresent(client, (same, held) -> held == bytes ? null : held - bytes);
+    }
+
+    /** Records that a watch was ended because of this limit, if the limit has been reached. */
+    void recordRejectionIfFull(LimitLog log) {
+        if (totalBytes >= limitBytes) {
+            log.recordRejection(LimitKind.WATCH_MEMORY, limitBytes, () -> Client.heaviest(byClient));
+        }
     }
 
     private long bytesOf(Client client) {

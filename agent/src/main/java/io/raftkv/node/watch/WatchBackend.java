@@ -3,6 +3,7 @@ package io.raftkv.node.watch;
 import io.raftkv.api.ApiException;
 import io.raftkv.command.KeyRange;
 import io.raftkv.limit.Client;
+import io.raftkv.limit.LimitLog;
 import io.raftkv.statemachine.KeySpaceReader;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -25,4 +26,6 @@ public interface WatchBackend {
 
     /** Runs a short query on a view of the local state. */
     <T> CompletableFuture<T> lookUp(Function<KeySpaceReader, T> query);
+
+    LimitLog limitLog();
 }

@@ -238,6 +238,12 @@ final class WatchDispatcher {
         return (hasWaiters && !budget.admits(watcher.client)) || initialStateLoader.isBlockedBy(watcher);
     }
 
+    /** Records the client that has filled the memory, if there is one, before a watch is ended for being too slow. */
+    void recordRejectionIfFull() {
+        budget.recordRejectionIfFull(node.limitLog());
+        initialStateLoader.recordRejectionIfFull();
+    }
+
     /**
      * Sends pending responses.
      *

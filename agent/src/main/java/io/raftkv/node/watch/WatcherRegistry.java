@@ -151,6 +151,7 @@ final class WatcherRegistry {
         List<Watcher> stalled = new ArrayList<>();
         for (Watcher watcher : all) {
             if (watcher.writing && now - watcher.writingSinceNanos >= writeTimeoutNanos(watcher)) {
+                watchDispatcher.recordRejectionIfFull();
                 stalled.add(watcher);
             } else if (watcher.isLive()) {
                 check(watcher, now);
@@ -170,6 +171,7 @@ final class WatcherRegistry {
             watchDispatcher.end(watcher, WatchDispatcher.REVOKED);
         } else if (watcher.stage == WatcherStage.LOADING) {
             if (now - watcher.loadingSinceNanos >= limits.doubt().toNanos()) {
+                watchDispatcher.recordRejectionIfFull();
                 watchDispatcher.end(watcher, LOAD_TIMED_OUT);
             }
         } else if (now - watcher.bookmarkDueNanos >= 0

@@ -13,6 +13,7 @@ import io.raftkv.command.LogPosition;
 import io.raftkv.command.Mutation;
 import io.raftkv.command.StateHeader;
 import io.raftkv.limit.Client;
+import io.raftkv.limit.LimitLog;
 import io.raftkv.statemachine.ApplyResult;
 import io.raftkv.statemachine.CommittedEntry;
 import io.raftkv.statemachine.KeyChange;
@@ -65,6 +66,7 @@ final class SteppedWatches implements WatchBackend {
         }
     });
     private int connections;
+    private final LimitLog limitLog = new LimitLog(() -> nanos);
     private final List<WatchResponse> encoded = new ArrayList<>();
     private final WatchEncoder lines = new Numbering(true, false);
     private final WatchEncoder complete = new Numbering(false, true);
@@ -279,6 +281,11 @@ final class SteppedWatches implements WatchBackend {
     @Override
     public <T> CompletableFuture<T> lookUp(Function<KeySpaceReader, T> query) {
         return CompletableFuture.supplyAsync(() -> query.apply(new CountingReader()), lookUps::add);
+    }
+
+    @Override
+    public LimitLog limitLog() {
+        return limitLog;
     }
 
     private final class CountingReader implements KeySpaceReader {

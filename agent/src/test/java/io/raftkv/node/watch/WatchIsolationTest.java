@@ -108,6 +108,9 @@ final class WatchIsolationTest {
         assertThat(stalled).anyMatch(client -> client.disconnected);
         node.pass(Duration.ofSeconds(5));
         assertThat(other.disconnected).isFalse();
+        assertThat(node.limitLog().recent())
+                .extracting(limit -> limit.limit() + " " + limit.topClient().token())
+                .containsExactly("watch_memory offender");
     }
 
     @Test

@@ -15,6 +15,8 @@ public enum LimitKind {
     LIST_THREADS,
     REQUEST_MEMORY,
     RESPONSE_MEMORY,
+    /** The memory of the events and initial states that watchers have not yet read. */
+    WATCH_MEMORY,
     /** The memory of the etcd requests that are waiting for another limit. */
     QUEUE_MEMORY;
 

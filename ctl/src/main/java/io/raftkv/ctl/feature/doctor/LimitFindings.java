@@ -25,7 +25,8 @@ final class LimitFindings {
                 .findFirst()
                 .map(LimitFindings::wording)
                 .orElse(new Wording(reached.limit(), "reduce the client's load"));
-        boolean connections = reached.limit().endsWith(LimitKind.CONNECTIONS.label());
+        boolean connections = reached.limit().endsWith(LimitKind.CONNECTIONS.label())
+                || reached.limit().equals(LimitKind.WATCH_MEMORY.label());
         LongFunction<String> amount = reached.limit().endsWith("_memory") ? HumanSize::format : Long::toString;
         StringJoiner effects = new StringJoiner(", ");
         if (reached.rejected() > 0) {
@@ -75,6 +76,10 @@ final class LimitFindings {
                         "for unread responses",
                         "restart the client if it has stopped reading; otherwise, make it request less at once"
                                 + MORE_MEMORY);
+            case WATCH_MEMORY ->
+                new Wording(
+                        "for unread watch events",
+                        "restart the client if it has stopped reading its watches" + MORE_MEMORY);
             case QUEUE_MEMORY -> new Wording("for queued etcd requests", SEND_FEWER + MORE_MEMORY);
         };
     }
