@@ -172,6 +172,7 @@ abstract class ErrorResponsesContract {
                 List.of("", "JSON", "html", "text/html")));
         malformed.put("revision", malformed.get("after"));
         malformed.put("pin_revision", malformed.get("initial"));
+        malformed.put("prefixes", malformed.get("initial"));
         malformed.put("previous_values", malformed.get("initial"));
         // Each parameter of an incremental backup is sent without the others.
         for (String ofContinuation : List.of("parent", "cluster_id", "epoch", "after_term", "after_index")) {
