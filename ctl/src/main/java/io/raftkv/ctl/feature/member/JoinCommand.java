@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Add a node to the cluster.",
             "The node joins as a nonvoter and is promoted once it has caught up. The command is safe to repeat. To"
-                    + " bring back a removed node, add it first and then start its agent. Use --no-wait in that"
+                    + " bring back a removed node, move its data directory aside, add the node, and then start its agent. Use --no-wait in that"
                     + " case, so that the command does not wait for an agent that is not running yet.",
             "With --install, the command first installs the agent on the host over SSH, copies a member's"
                     + " configuration and starts the agent. If the installation is interrupted, continue with"
@@ -87,10 +87,11 @@ public class JoinCommand extends CtlCommand {
         if (install) {
             return install(invocation, status, address);
         }
+        String url = http == null ? null : Endpoint.parse(http).toString();
+        new OldDataCheck(invocation, id).beforeJoin(status, address, url);
         if (!new ConfirmationPrompt(invocation, change).confirm(plan(invocation, status, address))) {
             return ExitCode.OK;
         }
-        String url = http == null ? null : Endpoint.parse(http).toString();
         JoinRequest request =
                 new JoinRequest(id, address, url, null, null, null, null, nonvoter ? Boolean.TRUE : null, null);
         JoinResponse response = invocation.changeMembers("join " + id, leader -> leader.join(request));
@@ -174,7 +175,11 @@ public class JoinCommand extends CtlCommand {
             cluster.timeouts()
                     .awaitCondition(
                             timeout,
-                            () -> unmetCondition(awaitRunning(invocation, cluster)),
+                            () -> {
+                                ClusterStatus status = awaitRunning(invocation, cluster);
+                                new OldDataCheck(invocation, id).afterJoin(status);
+                                return unmetCondition(status);
+                            },
                             progress::note,
                             description -> new CtlException(
                                     ExitCode.TIMEOUT,

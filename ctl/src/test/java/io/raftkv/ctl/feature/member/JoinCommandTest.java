@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.HealthProblem;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.FakeCluster;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands that add members and votes, and move leadership. */
 final class JoinCommandTest {
@@ -79,6 +83,61 @@ final class JoinCommandTest {
         assertThat(run.err())
                 .contains("start it now so that it can join")
                 .contains("node3 was added but did not respond within 1.0s", "--no-wait");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldRefuseRemovedNodeThatStillHasItsData(boolean hasDetectedRemoval) {
+        removeNode3();
+        if (hasDetectedRemoval) {
+            cluster.node(3).stopReplicating(HealthProblem.REMOVED);
+        }
+        endpoints = cluster.node(1).url();
+
+        for (String mode : List.of("--yes", "--dry-run")) {
+            CtlRun run = setup().run("join", "node3", "127.0.0.1", mode);
+
+            assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.REFUSED);
+            assertThat(run.err())
+                    .contains("nothing was changed", "move its data directory aside")
+                    .containsOnlyOnce("runbook show containers");
+        }
+        assertThat(requests("POST /cluster/join")).isZero();
+    }
+
+    @Test
+    void shouldAddRemovedNodeThatIsStopped() {
+        removeNode3();
+        cluster.node(3).stop();
+
+        assertThat(setup().run("join", "node3", "127.0.0.1", "--no-wait", "--yes")
+                        .out())
+                .isEqualTo("node3 joined, Nonvoter\n");
+    }
+
+    @Test
+    void shouldReuseIdOnAnotherHostWhileRemovedAgentRuns() {
+        removeNode3();
+        cluster.node(3).stopReplicating(HealthProblem.REMOVED);
+
+        assertThat(setup().run("join", "node3", "other.example", "--no-wait", "--yes")
+                        .out())
+                .isEqualTo("node3 joined, Nonvoter\n");
+    }
+
+    @Test
+    void shouldAdviseRemovalOfFencedMember() {
+        cluster.node(3).stopReplicating(HealthProblem.REMOVED);
+
+        CtlRun run = setup().run("join", "node3", "node3", "--yes");
+
+        assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.REFUSED);
+        assertThat(run.err()).contains("try: raftkvctl remove node3; then stop node3");
+        assertThat(requests("POST /cluster/join")).isZero();
+    }
+
+    private void removeNode3() {
+        assertThat(setup().run("remove", "node3", "--yes").code()).isEqualTo(ExitCode.OK);
     }
 
     @Test
