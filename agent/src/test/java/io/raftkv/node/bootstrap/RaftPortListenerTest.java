@@ -1,7 +1,10 @@
 package io.raftkv.node.bootstrap;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkv.config.RaftConfig;
+import io.raftkv.node.bootstrap.BootstrapCheck.RaftPortListener;
 import io.raftkv.tls.TestAuthority;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -56,10 +59,24 @@ class RaftPortListenerTest {
 
     @Test
     void shouldIgnoreNonRaftTraffic() throws Exception {
-        StartingNode node = founderWithSomebodyToAsk();
-        CompletableFuture<Void> caller = call(node, "GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-        node.start().close();
-        caller.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        RaftConfig raft = founderWithSomebodyToAsk().config().raft();
+        try (RaftPortListener listener = RaftPortListener.open(raft.raftAddr(), raft.tls())) {
+            deliver(raft, "GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            assertThat(listener.sender()).isEmpty();
+
+            deliver(raft, raftRequest());
+            assertThat(listener.sender()).contains("127.0.0.1");
+        }
+    }
+
+    /** Returns after the listener has classified the content and closed the connection. */
+    private static void deliver(RaftConfig raft, byte[] content) throws IOException {
+        try (Socket socket = new Socket("127.0.0.1", raft.raftAddr().port())) {
+            socket.setSoTimeout((int) TIMEOUT.toMillis());
+            socket.getOutputStream().write(content);
+            socket.shutdownOutput();
+            assertThat(socket.getInputStream().read()).isEqualTo(-1);
+        }
     }
 
     private StartingNode founderWithSomebodyToAsk() throws Exception {

@@ -2,6 +2,7 @@ package io.raftkv.ctl.base.output;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import sun.misc.Signal;
 import sun.misc.SignalHandler;
@@ -14,14 +15,21 @@ import sun.misc.SignalHandler;
 public final class GracefulStopHandler implements AutoCloseable, BooleanSupplier {
     private final Output output;
     private final Map<Signal, SignalHandler> previousHandlers = new LinkedHashMap<>();
+    private final BiFunction<Signal, SignalHandler, SignalHandler> installer;
     private volatile boolean requested;
 
     public GracefulStopHandler(Output output) {
+        this(output, Signal::handle);
+    }
+
+    /** @param installer installs a signal's handler and returns the previous handler */
+    GracefulStopHandler(Output output, BiFunction<Signal, SignalHandler, SignalHandler> installer) {
         this.output = output;
+        this.installer = installer;
         for (String name : new String[] {"INT", "TERM", "HUP"}) {
             try {
                 Signal signal = new Signal(name);
-                previousHandlers.put(signal, Signal.handle(signal, this::request));
+                previousHandlers.put(signal, installer.apply(signal, this::request));
             } catch (IllegalArgumentException e) {
                 continue; // the JVM reserves the signal when run with -Xrs
             }
@@ -39,7 +47,9 @@ public final class GracefulStopHandler implements AutoCloseable, BooleanSupplier
     }
 
     private void restore() {
-        previousHandlers.forEach(Signal::handle);
+        for (Map.Entry<Signal, SignalHandler> previous : previousHandlers.entrySet()) {
+            SignalHandler unused = installer.apply(previous.getKey(), previous.getValue());
+        }
     }
 
     @Override

@@ -5,12 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.ctl.testing.Await;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.PrintStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,43 +46,27 @@ final class GracefulStopHandlerTest {
         }
     }
 
-    /** {@code SigIgn} of proc(5): signal N is bit N - 1. */
-    private static boolean isIgnoredByWhoStartedUs(String name) {
-        try {
-            String mask = Files.readAllLines(Path.of("/proc/self/status")).stream()
-                    .filter(line -> line.startsWith("SigIgn:"))
-                    .findFirst()
-                    .orElseThrow()
-                    .substring("SigIgn:".length())
-                    .strip();
-            return (Long.parseUnsignedLong(mask, 16) >> (new Signal(name).getNumber() - 1) & 1) == 1;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
     private String output() {
         return err.toString(StandardCharsets.UTF_8);
     }
 
+    /** The signals are simulated, because a JVM cannot handle SIGINT in a background job or SIGHUP under nohup. */
     @ParameterizedTest
     @ValueSource(strings = {"INT", "TERM", "HUP"})
     void shouldRequestStopOnFirstSignalAndExitOnSecond(String name) {
-        if (isIgnoredByWhoStartedUs(name)) {
-            System.out.println(name + " is ignored here (nohup, or a background job): no program of Java can hear it");
-            return;
-        }
-        try (GracefulStopHandler stop = new GracefulStopHandler(output)) {
+        Signal signal = new Signal(name);
+        Map<Signal, SignalHandler> handlers = new HashMap<>();
+        handlers.put(signal, received -> ends.incrementAndGet());
+        try (GracefulStopHandler stop = new GracefulStopHandler(output, handlers::put)) {
             assertThat(stop.getAsBoolean()).isFalse();
 
-            Signal.raise(new Signal(name));
-            Await.until(stop);
-            Await.until(() -> output().contains("stopping after this step"));
-            assertThat(ends.get()).isZero();
+            handlers.get(signal).handle(signal);
+            assertThat(stop.getAsBoolean()).isTrue();
+            assertThat(ends).hasValue(0);
 
-            Signal.raise(new Signal(name));
-            Await.until(() -> ends.get() == 1);
-            assertThat(output()).containsOnlyOnce("stopping after");
+            handlers.get(signal).handle(signal);
+            assertThat(ends).hasValue(1);
+            assertThat(output()).containsOnlyOnce("stopping after this step");
         }
     }
 
