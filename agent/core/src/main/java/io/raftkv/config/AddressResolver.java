@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /** Resolves a node's listen, advertised and join addresses from its settings. */
 final class AddressResolver {
-    private static final Set<String> WILDCARDS = Set.of("", "0.0.0.0", "[::]");
+    static final Set<String> WILDCARDS = Set.of("", "0.0.0.0", "[::]");
 
     private final SettingsParser settings;
     private final HostInfo host;
@@ -111,7 +111,7 @@ final class AddressResolver {
         return url.endsWith(self.substring(self.lastIndexOf(':'))) && ownNames.contains(hostOf(authorityOf(url)));
     }
 
-    private static String authorityOf(String url) {
+    static String authorityOf(String url) {
         return url.substring(url.indexOf("://") + 3);
     }
 
@@ -119,11 +119,11 @@ final class AddressResolver {
         return WILDCARDS.contains(configured) ? host.name() : configured;
     }
 
-    private static String hostOf(String authority) {
+    static String hostOf(String authority) {
         return authority.substring(0, authority.lastIndexOf(':'));
     }
 
-    private static boolean isLoopbackLiteral(String name) {
+    static boolean isLoopbackLiteral(String name) {
         return name.equalsIgnoreCase("localhost") || name.startsWith("127.") || name.equals("[::1]");
     }
 

@@ -72,6 +72,9 @@ public final class ConfigLoader {
     private LoadedConfig resolve(ConfigSources sources, boolean strict) throws InvalidConfigException {
         Map<String, RawSetting> byKey = read(sources);
         AgentConfig config = config();
+        if (problems.isEmpty()) {
+            new InitialMembersCheck(settings, config, host).report(warnings);
+        }
         if (strict || !host.hasRaftState(config.storage().dataDir())) {
             problems.addAll(ambiguities);
         }

@@ -149,7 +149,7 @@ final class ClusterInitCommand extends CtlCommand {
                             detail -> new CtlException(
                                     ExitCode.TIMEOUT,
                                     "timed out waiting for " + goal + ": " + detail,
-                                    "raftkvctl status"));
+                                    "raftkvctl status; also check the nodes' logs for warnings about raft.initial_members"));
         }
         return result.get(0);
     }
