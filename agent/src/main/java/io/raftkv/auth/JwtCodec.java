@@ -89,11 +89,12 @@ public final class JwtCodec {
 
     /** Issues a token that is signed with the first secret and is valid for the given duration. */
     public String sign(String subject, Role role, Duration ttl) {
+        Instant now = clock.instant();
         JWTCreator.Builder token = JWT.create()
                 .withSubject(subject)
                 .withClaim(ROLE, role.label())
-                .withIssuedAt(clock.instant())
-                .withExpiresAt(clock.instant().plus(ttl));
+                .withIssuedAt(now)
+                .withExpiresAt(now.plus(ttl));
         audience.ifPresent(token::withAudience);
         return token.sign(algorithms.get(0));
     }

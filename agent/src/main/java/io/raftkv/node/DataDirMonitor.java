@@ -66,10 +66,11 @@ final class DataDirMonitor {
             failedChecks++;
             if (failedChecks % CHECKS_BETWEEN_PEER_QUERIES == 0 && safeWithoutThisNode.getAsBoolean()) {
                 hasLeft = true;
-                leave.accept(problem(
-                        HealthProblem.FILES_DELETED,
-                        "do not restart it: run raftkvctl replace " + nodeId
-                                + ", which copies the data from the other members (raftkvctl runbook show replace)"));
+                leave.accept(
+                        problem(
+                                HealthProblem.FILES_DELETED,
+                                "do not restart it: run raftkvctl replace " + nodeId
+                                        + ", which copies the data from the other members (raftkvctl runbook show replace; in containers: raftkvctl runbook show containers)"));
             }
             return;
         }

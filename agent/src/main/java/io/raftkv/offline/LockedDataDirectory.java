@@ -97,7 +97,7 @@ record LockedDataDirectory(Path path, DirectoryLock lock) implements AutoCloseab
         return new OfflineException(
                 AgentExitCode.IN_USE,
                 e.reason(),
-                "stop that agent first: systemctl stop raftkv. To inspect a running node, use raftkvctl status");
+                "stop that agent first: systemctl stop raftkv, or stop its container. To inspect a running node, use raftkvctl status");
     }
 
     @Override

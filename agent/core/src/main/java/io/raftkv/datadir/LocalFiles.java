@@ -186,7 +186,7 @@ public class LocalFiles implements FileView {
             throw new OfflineException(
                     AgentExitCode.IN_USE,
                     "an agent is using " + dataDirectory,
-                    "stop it first, e.g. systemctl stop raftkv");
+                    "stop it first, e.g. systemctl stop raftkv, or stop its container");
         }
         return channel;
     }

@@ -10,6 +10,6 @@ public final class ReplaceRemedy {
     public static String of(String nodeId) {
         return "run raftkvctl replace " + nodeId
                 + ": the node receives a fresh copy of the data, and its old data is kept (raftkvctl runbook"
-                + " show replace)";
+                + " show replace; in containers: raftkvctl runbook show containers)";
     }
 }

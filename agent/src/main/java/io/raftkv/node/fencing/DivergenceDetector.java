@@ -160,7 +160,7 @@ public final class DivergenceDetector {
                     new HealthProblem(
                             HealthProblem.REPLICAS_DIFFER,
                             text,
-                            "replace the member that differs (raftkvctl runbook show replace)",
+                            "replace the member that differs (raftkvctl runbook show replace; in containers: raftkvctl runbook show containers)",
                             details));
         }
     }

@@ -1,6 +1,7 @@
 package io.raftkv.ctl.cli;
 
 import io.raftkv.ctl.base.context.TildeExpander;
+import io.raftkv.ctl.base.host.ContainerAdvice;
 import io.raftkv.ctl.base.output.CtlException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -22,10 +23,23 @@ public abstract class LeafCommand implements Callable<Integer> {
             try {
                 return exitStatus(invocation);
             } catch (CtlException e) {
+                if (needsContainerAdvice(invocation, e)) {
+                    e.addRemedy(ContainerAdvice.TEXT);
+                }
                 throw new SudoAdvice(invocation, spec).applyTo(e);
             } finally {
                 TildeExpander.flushWarnings(invocation::warn);
             }
+        }
+    }
+
+    private static boolean needsContainerAdvice(Invocation invocation, CtlException failure) {
+        try {
+            return failure.remedy()
+                    .filter(remedy -> ContainerAdvice.isNeeded(invocation.context(), remedy))
+                    .isPresent();
+        } catch (CtlException noContext) {
+            return false;
         }
     }
 

@@ -22,7 +22,6 @@ import io.raftkv.ctl.base.cluster.Timeouts;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.HostService;
-import io.raftkv.ctl.base.host.SshAdvice;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.service.config.JoinAddressEditor;
 import io.raftkv.util.DaemonThreads;
@@ -152,8 +151,7 @@ final class LiveCluster implements Cluster {
                     ExitCode.REFUSED,
                     id + " is not in the inventory of context "
                             + invocation.context().name() + ", so its host cannot be reached",
-                    SshAdvice.orWithoutSsh(
-                            ContextDrift.remedy(invocation.context().name()))));
+                    ContextDrift.remedy(invocation.context().name())));
         }
 
         @Override

@@ -4,7 +4,6 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.ContextDrift;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
-import io.raftkv.ctl.base.host.SshAdvice;
 import io.raftkv.ctl.base.output.CtlException;
 import java.util.List;
 import picocli.CommandLine.Parameters;
@@ -34,9 +33,7 @@ public final class NodeArgument {
             return new CtlException(
                     ExitCode.NOT_FOUND,
                     "there is no node '" + id + "' in the inventory of context " + context.name(),
-                    known.isEmpty()
-                            ? SshAdvice.orWithoutSsh(remedy)
-                            : "known nodes: " + String.join(", ", known) + "; " + remedy);
+                    known.isEmpty() ? remedy : "known nodes: " + String.join(", ", known) + "; " + remedy);
         });
     }
 
@@ -50,7 +47,7 @@ public final class NodeArgument {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "context " + context.name() + " has no inventory, so its nodes' hosts are unknown",
-                    SshAdvice.orWithoutSsh(ContextDrift.remedy(context.name())));
+                    ContextDrift.remedy(context.name()));
         }
         return context.nodes();
     }

@@ -22,6 +22,7 @@ import io.raftkv.api.cluster.RemoveResponse;
 import io.raftkv.api.cluster.RemovedNode;
 import io.raftkv.api.cluster.TransferRequest;
 import io.raftkv.api.cluster.TransferResponse;
+import io.raftkv.api.kv.RevisionsResponse;
 import io.raftkv.api.node.CacheStats;
 import io.raftkv.api.node.CompactResponse;
 import io.raftkv.api.node.ConfigResponse;
@@ -291,6 +292,7 @@ public final class FakeAgent {
                 new HealthResponse(
                         reasons.isEmpty() ? "healthy" : "degraded", id, reasons, vote.of(suffrage), problems);
             case "/stats" -> stats();
+            case "/admin/revisions" -> revisions(body);
             case "/admin/consul" -> {
                 if (!cluster.knowsTtl) {
                     throw new FakeFailure(ErrorCode.UNKNOWN_PATH, "no such path", null);
@@ -353,6 +355,16 @@ public final class FakeAgent {
 
     private ConfigResponse configuration() {
         return new ConfigResponse(id, configFile, List.copyOf(settings.values()), List.of());
+    }
+
+    private RevisionsResponse revisions(byte[] settings) {
+        if (!cluster.knowsRevisions) {
+            throw new FakeFailure(ErrorCode.UNKNOWN_PATH, "no such path", null);
+        }
+        if (settings.length > 0) {
+            cluster.revisionsEnabled = true;
+        }
+        return new RevisionsResponse(cluster.revisionsEnabled, cluster.revision, 0L, 0L, 0L, 0L, 0L);
     }
 
     private String state() {

@@ -30,6 +30,8 @@ public final class FakeCluster implements Closeable {
     volatile long term = 42;
     volatile boolean knowsTtl = true;
     volatile int commandFormat = 1;
+    volatile boolean knowsRevisions;
+    volatile boolean revisionsEnabled;
     long revision;
     private volatile FakeAgent joining;
     private boolean joinsWithoutVote;
@@ -135,6 +137,14 @@ public final class FakeCluster implements Closeable {
 
     public long flags(String key) {
         return data.get(Bytes.utf8(key)).flags();
+    }
+
+    public void supportRevisions() {
+        knowsRevisions = true;
+    }
+
+    public boolean hasRevisionHistory() {
+        return revisionsEnabled;
     }
 
     public void enableConsul() {

@@ -98,4 +98,9 @@ public record Context(
     public Optional<NodeEntry> node(String id) {
         return nodes.stream().filter(node -> node.id().equals(id)).findFirst();
     }
+
+    /** Returns whether the inventory leads to any node's host. A context for containers does not. */
+    public boolean hasHostAccess() {
+        return nodes.stream().anyMatch(node -> node.ssh().isPresent() || node.isLocal());
+    }
 }

@@ -81,8 +81,7 @@ public final class HostConnector implements AutoCloseable {
                     HostProblem.HOST_UNREACHABLE,
                     node.id() + ": the context has no SSH host for this node, and " + node.http()
                             + " is not a local address",
-                    SshAdvice.orWithoutSsh(
-                            "raftkvctl context set --node id=" + node.id() + ",ssh=HOST (runbook page hosts)"));
+                    "raftkvctl context set --node id=" + node.id() + ",ssh=HOST (runbook page hosts)");
         };
     }
 

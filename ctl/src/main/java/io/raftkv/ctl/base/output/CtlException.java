@@ -19,7 +19,7 @@ public class CtlException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final ExitCode exitCode;
-    private final String remedy;
+    private String remedy;
 
     public CtlException(ExitCode exitCode, String message) {
         this(exitCode, message, null, null);
@@ -50,6 +50,11 @@ public class CtlException extends RuntimeException {
 
     public Optional<String> remedy() {
         return Optional.ofNullable(remedy);
+    }
+
+    /** Appends an alternative as a shell comment, so that a remedy that is a command can still be pasted. */
+    public void addRemedy(String alternative) {
+        remedy = remedy == null ? alternative : remedy + "   # " + alternative;
     }
 
     /** Returns the machine-readable error code, which is the agent's code if the error came from an agent. */

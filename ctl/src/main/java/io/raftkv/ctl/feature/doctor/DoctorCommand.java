@@ -1,6 +1,7 @@
 package io.raftkv.ctl.feature.doctor;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.output.Cell;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
@@ -126,6 +127,7 @@ public final class DoctorCommand extends CtlCommand {
                     .toList();
         }
         invocation.print(report(
+                invocation.context(),
                 facts,
                 diagnosis,
                 remarks,
@@ -163,7 +165,11 @@ public final class DoctorCommand extends CtlCommand {
     }
 
     private static CommandReport report(
-            ClusterFacts facts, DoctorDiagnosis diagnosis, List<String> remarks, List<ClusterNote> notes) {
+            Context context,
+            ClusterFacts facts,
+            DoctorDiagnosis diagnosis,
+            List<String> remarks,
+            List<ClusterNote> notes) {
         boolean healthy = diagnosis.findings().isEmpty();
         CommandReport report = CommandReport.of(
                 "DoctorReport",
@@ -175,6 +181,7 @@ public final class DoctorCommand extends CtlCommand {
             printer.print(finding.finding(), finding.meaning());
             report.line(Cell.of("     more: ", TextStyle.FAINT), "raftkvctl runbook show " + finding.page());
         }
+        printer.printContainerAdvice(context);
         notes.forEach(note -> note.addTo(report));
         Stream.concat(remarks.stream(), facts.silences().stream())
                 .forEach(line -> report.wrappedLine(INDENT, Cell.of("     " + line, TextStyle.FAINT)));

@@ -50,11 +50,13 @@ final class EtcdCheck {
                     .status()
                     .filter(RevisionsResponse::enabled)
                     .isEmpty()) {
-                findings.add(warning(
+                findings.add(DoctorFinding.warning(
                         "ETCD_WITHOUT_HISTORY",
                         null,
                         "the etcd port is open, but the revision history is disabled",
-                        "etcd clients cannot read or write keys"));
+                        "etcd clients cannot read or write keys",
+                        "raftkvctl revisions enable",
+                        "kubernetes"));
             }
         } catch (CtlException e) {
             skipped.accept("the revision history was not checked: " + e.getMessage());

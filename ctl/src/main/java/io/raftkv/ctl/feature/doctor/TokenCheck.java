@@ -1,5 +1,6 @@
 package io.raftkv.ctl.feature.doctor;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.Json;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.cli.Invocation;
@@ -12,6 +13,9 @@ import java.util.Optional;
 /** Warns before the operator's own JWT expires. */
 final class TokenCheck {
     private static final Duration TOKEN_EXPIRY_WARNING = Duration.ofDays(14);
+
+    /** A token with a TTL up to this value was issued for one task, so scheduled jobs cannot depend on it. */
+    private static final Duration SHORT_TTL = Duration.ofHours(1);
 
     private TokenCheck() {}
 
@@ -35,17 +39,20 @@ final class TokenCheck {
                         "health"));
     }
 
+    /** Returns empty for a token that needs no renewal: one without an expiry, or a short-lived token that is still valid. */
     private static Optional<Instant> expiry(String token) {
         String[] parts = token.split("\\.");
         if (parts.length != 3) {
             return Optional.empty();
         }
         try {
-            long seconds = Json.mapper()
-                    .readTree(Base64.getUrlDecoder().decode(parts[1]))
-                    .path("exp")
-                    .asLong();
-            return seconds == 0 ? Optional.empty() : Optional.of(Instant.ofEpochSecond(seconds));
+            JsonNode claims = Json.mapper().readTree(Base64.getUrlDecoder().decode(parts[1]));
+            long seconds = claims.path("exp").asLong();
+            Instant expiry = Instant.ofEpochSecond(seconds);
+            boolean shortLived = seconds - claims.path("iat").asLong() <= SHORT_TTL.toSeconds();
+            return seconds == 0 || (shortLived && expiry.isAfter(Instant.now()))
+                    ? Optional.empty()
+                    : Optional.of(expiry);
         } catch (IOException | IllegalArgumentException notAToken) {
             return Optional.empty();
         }

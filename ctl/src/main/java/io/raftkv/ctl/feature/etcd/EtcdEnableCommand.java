@@ -4,6 +4,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.kv.RevisionSettings;
 import io.raftkv.ctl.base.client.RevisionsClient;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.ChangeOptions;
@@ -29,6 +30,7 @@ import picocli.CommandLine.Option;
         description = {
             "Serve etcd's v3 API on a separate port of every member (experimental).",
             "Opens the port with a rolling restart, raises limits.max_request_size for etcd's largest values, and enables the revision history, which prevents a downgrade.",
+            "Without SSH, as in containers, configure and restart the nodes first. The command then checks their settings and enables the history.",
             "The command is safe to repeat, and restarts only the nodes whose settings change. Replacing the client CA needs no restart. If the command is interrupted, run 'raftkvctl op resume' and then repeat the command."
         },
         footer = {"raftkvctl etcd enable --dry-run", "raftkvctl etcd enable --client-ca /etc/kubernetes/pki/etcd/ca.crt"
@@ -82,7 +84,7 @@ final class EtcdEnableCommand extends CtlCommand {
         Optional<EtcdPortOperation.Parameters> rollout =
                 restarted.isEmpty() ? Optional.empty() : Optional.of(operation.parameters(status, restarted));
 
-        Plan plan = accessPlan(invocation.context().name(), nodes, withoutCa);
+        Plan plan = accessPlan(invocation.context(), nodes, withoutCa);
         plan = rollout.map(operation::plan).map(plan::followedBy).orElse(plan);
         plan = historyPlan.map(plan::followedBy).orElse(plan);
         ConfirmationPrompt prompt = new ConfirmationPrompt(invocation, change).showConsequences();
@@ -120,20 +122,22 @@ final class EtcdEnableCommand extends CtlCommand {
         return CertificateAuthority.text(certificates);
     }
 
-    private static Plan accessPlan(String cluster, List<EtcdNodeSetup> nodes, List<EtcdNodeSetup> withoutCa) {
+    private static Plan accessPlan(Context context, List<EtcdNodeSetup> nodes, List<EtcdNodeSetup> withoutCa) {
         List<String> consequences = new ArrayList<>();
         if (!withoutCa.isEmpty()) {
             consequences.add("new connections to the etcd port need a certificate from the installed client CA");
-        } else if (nodes.stream().allMatch(node -> node.clientCa().isEmpty())) {
+        } else if (nodes.stream().noneMatch(EtcdNodeSetup::requiresCertificate)) {
             consequences.add(
                     nodes.stream().allMatch(EtcdNodeSetup::requiresAuthentication)
                             ? "etcd clients log in with a token's name and secret; Kubernetes needs --client-ca instead"
                             : "UNSECURED: etcd clients need no token to read and change every key");
         }
-        consequences.add(
-                "an existing recovery kit lacks these settings; replace it: raftkvctl kit create FILE --replace");
+        if (context.hasHostAccess()) {
+            consequences.add(
+                    "an existing recovery kit lacks these settings; replace it: raftkvctl kit create FILE --replace");
+        }
         return new Plan(
-                "Enable the etcd API in " + cluster,
+                "Enable the etcd API in " + context.name(),
                 withoutCa.stream().map(EtcdEnableCommand::describeInstallation).toList(),
                 consequences);
     }

@@ -13,18 +13,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Compares a running node with the settings that {@code etcd enable} selected for it.
  *
+ * @param directory fails if the node is not in the inventory
  * @param address the etcd port's listen address
- * @param clientCa the PEM text of the client CAs, or empty if clients need no certificate
+ * @param clientCa the PEM text of the client CAs, or empty to keep the node's setting
  */
-record EtcdNodeSetup(TlsDirectory directory, ConfigResponse config, String address, Optional<String> clientCa) {
+record EtcdNodeSetup(
+        Supplier<TlsDirectory> directory, ConfigResponse config, String address, Optional<String> clientCa) {
     private static final Set<String> OVERRIDING_SOURCES = Set.of("environment", "flag");
 
     String id() {
-        return directory.node().id();
+        return config.nodeId();
     }
 
     /** Returns the settings that the node lacks. */
@@ -65,16 +68,21 @@ record EtcdNodeSetup(TlsDirectory directory, ConfigResponse config, String addre
         return has("auth.enabled", "true");
     }
 
+    boolean requiresCertificate() {
+        return clientCa.isPresent() || config.value(EtcdSettings.CLIENT_CA).isPresent();
+    }
+
     boolean needsClientCa() {
-        return clientCa.isPresent() && !installedClientCa(directory, config).equals(clientCa);
+        return clientCa.isPresent()
+                && !installedClientCa(directory.get(), config).equals(clientCa);
     }
 
     void installClientCa() {
-        directory.writePublic(caFile(), clientCa.orElseThrow());
+        directory.get().writePublic(caFile(), clientCa.orElseThrow());
     }
 
     RemoteFile caFile() {
-        return directory.file(EtcdSettings.CLIENT_CA_FILE);
+        return directory.get().file(EtcdSettings.CLIENT_CA_FILE);
     }
 
     /** Returns the PEM text of the CAs in a node's {@code etcd.client_ca} file. */

@@ -3,6 +3,7 @@ package io.raftkv.ctl.feature.etcd;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.node.ConfigResponse;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.ContextDrift;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.host.FreePortFinder;
 import io.raftkv.ctl.base.output.CtlException;
@@ -43,13 +44,47 @@ final class EtcdSetupPlanner {
     }
 
     List<EtcdNodeSetup> plan(Optional<Integer> port, Optional<String> requestedCa) throws IOException {
-        Optional<String> clientCa = requestedCa.or(this::currentClientCa);
+        boolean hasHostAccess = invocation.context().hasHostAccess();
+        if (!hasHostAccess && requestedCa.isPresent()) {
+            throw needsSsh(
+                    "the client CA cannot be installed",
+                    "set " + EtcdSettings.CLIENT_CA + " instead of passing --client-ca");
+        }
+        Optional<String> clientCa = hasHostAccess ? requestedCa.or(this::currentClientCa) : Optional.empty();
         List<EtcdNodeSetup> nodes = new ArrayList<>();
         for (String id : configs.keySet()) {
-            nodes.add(new EtcdNodeSetup(directory(id), configs.get(id), address(id, port), clientCa));
+            nodes.add(new EtcdNodeSetup(() -> directory(id), configs.get(id), address(id, port), clientCa));
+        }
+        if (!hasHostAccess) {
+            requireConfigured(nodes);
         }
         nodes.forEach(EtcdNodeSetup::requireApplicable);
         return nodes;
+    }
+
+    /** Checks that only the revision history is left to enable, which needs no access to the hosts. */
+    private void requireConfigured(List<EtcdNodeSetup> nodes) {
+        boolean anyRequiresCertificate = nodes.stream().anyMatch(EtcdNodeSetup::requiresCertificate);
+        for (EtcdNodeSetup node : nodes) {
+            List<String> missing = new ArrayList<>();
+            node.edits().forEach(edit -> missing.add(edit.key() + "=" + edit.value()));
+            if (anyRequiresCertificate && !node.requiresCertificate()) {
+                missing.add(EtcdSettings.CLIENT_CA);
+            }
+            if (!missing.isEmpty()) {
+                throw needsSsh(
+                        "the settings of " + node.id() + " cannot be changed", "set " + String.join(" and ", missing));
+            }
+        }
+    }
+
+    private CtlException needsSsh(String problem, String manualStep) {
+        return new CtlException(
+                ExitCode.REFUSED,
+                problem + " without SSH",
+                manualStep + ", restart the nodes one at a time, and repeat this command. To use SSH: "
+                        + ContextDrift.remedy(invocation.context().name())
+                        + ". For containers, see \"Enable the etcd API\" in: raftkvctl runbook show containers");
     }
 
     private Optional<String> currentClientCa() {
@@ -68,7 +103,11 @@ final class EtcdSetupPlanner {
 
     /** A new port listens on the HTTP port's interface, so it does not expose the node to another network. */
     private String address(String id, Optional<Integer> port) throws IOException {
-        boolean playground = invocation.hosts().isPlayground(directory(id).node());
+        boolean playground = invocation
+                .context()
+                .node(id)
+                .filter(invocation.hosts()::isPlayground)
+                .isPresent();
         if (playground && port.isPresent() && configs.size() > 1) {
             throw new CtlException(
                     ExitCode.USAGE, "a playground's nodes cannot share one port", "omit --port to use free ports");

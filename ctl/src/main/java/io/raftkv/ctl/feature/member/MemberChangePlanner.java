@@ -22,7 +22,6 @@ import io.raftkv.ctl.base.host.Host;
 import io.raftkv.ctl.base.host.HostException;
 import io.raftkv.ctl.base.host.HostProblem;
 import io.raftkv.ctl.base.host.RemoteFile;
-import io.raftkv.ctl.base.host.SshAdvice;
 import io.raftkv.ctl.base.journal.StepPhase;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.ProgressBar;
@@ -373,7 +372,7 @@ final class MemberChangePlanner {
                     ExitCode.REFUSED,
                     "the inventory of context " + context.name()
                             + " has no running member to copy the configuration from",
-                    SshAdvice.orWithoutSsh(ContextDrift.remedy(context.name())));
+                    ContextDrift.remedy(context.name()));
         }
         NodeStatus node = candidates.get(0);
         NodeEntry entry = context.node(node.id()).orElseThrow();

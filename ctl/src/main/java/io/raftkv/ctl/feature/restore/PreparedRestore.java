@@ -14,7 +14,6 @@ import io.raftkv.ctl.base.host.HostException;
 import io.raftkv.ctl.base.host.HostProblem;
 import io.raftkv.ctl.base.host.HostService;
 import io.raftkv.ctl.base.host.NodeFileAccess;
-import io.raftkv.ctl.base.host.SshAdvice;
 import io.raftkv.ctl.base.host.StartGuard;
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.Plan;
@@ -290,9 +289,8 @@ record PreparedRestore(
                 throw new CtlException(
                         ExitCode.USAGE,
                         "the inventory of '" + context.name() + "' has no nodes, so they cannot be stopped and started",
-                        SshAdvice.orWithoutSsh(
-                                "raftkvctl context add " + context.name()
-                                        + " --replace --node id=ID,http=URL,ssh=HOST; or, for a stopped node on this machine: --data-dir DIR"));
+                        "raftkvctl context add " + context.name()
+                                + " --replace --node id=ID,http=URL,ssh=HOST; or, for a stopped node on this machine: --data-dir DIR");
             }
             selection.without().forEach(id -> NodeArgument.entry(context, id));
             List<NodeEntry> chosen = selection.node() != null

@@ -18,7 +18,6 @@ import io.raftkv.ctl.base.host.HostProblem;
 import io.raftkv.ctl.base.host.HostService;
 import io.raftkv.ctl.base.host.ServiceState;
 import io.raftkv.ctl.base.host.ServiceStatus;
-import io.raftkv.ctl.base.host.SshAdvice;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import java.time.Duration;
@@ -119,9 +118,9 @@ final class SurvivorProbe {
             throw new CtlException(
                     ExitCode.USAGE,
                     "context " + context.name() + " has no nodes, so their hosts cannot be reached",
-                    SshAdvice.orWithoutSsh("raftkvctl context add " + context.name()
+                    "raftkvctl context add " + context.name()
                             + " --replace --node id=node1,http=http://node1:8080,ssh=node1, with one --node"
-                            + " for each node"));
+                            + " for each node");
         }
         ClusterStatus clusterStatus = invocation.clusterProbe().collect();
         if (clusterStatus.hasLeader()) {

@@ -39,8 +39,8 @@ public final class HealthCommand extends CtlCommand {
         while (true) {
             ClusterStatus status = survey.collectWithRetry();
             boolean healthy = status.verdict() == ClusterVerdict.HEALTHY;
-            CommandReport report =
-                    StatusFormatter.health(status, new SituationReader(invocation, status).diagnoseStatus());
+            CommandReport report = StatusFormatter.health(
+                    invocation.context(), status, new SituationReader(invocation, status).diagnoseStatus());
             if (!repeated) {
                 invocation.print(report);
                 return healthy ? ExitCode.OK : ExitCode.UNHEALTHY;

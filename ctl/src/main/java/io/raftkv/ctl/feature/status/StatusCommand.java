@@ -68,7 +68,7 @@ public final class StatusCommand extends CtlCommand {
         CommandReport report(Invocation invocation, ClusterStatus status) {
             List<DiagnosedFinding> diagnosis =
                     new SituationReader(invocation, since.withStartTimes(status)).diagnoseStatus();
-            return StatusFormatter.status(status, diagnosis, reminders, notes);
+            return StatusFormatter.status(invocation.context(), status, diagnosis, reminders, notes);
         }
     }
 }

@@ -5,6 +5,7 @@ import io.raftkv.ctl.base.cluster.ClusterFinding;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ClusterVerdict;
 import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.output.Cell;
 import io.raftkv.ctl.base.output.Column;
 import io.raftkv.ctl.base.output.CommandReport;
@@ -30,6 +31,7 @@ final class StatusFormatter {
 
     /** Returns the status screen: a headline, one row per node, and any problems. */
     static CommandReport status(
+            Context context,
             ClusterStatus status,
             List<DiagnosedFinding> diagnosis,
             List<ClusterFinding> reminders,
@@ -47,14 +49,14 @@ final class StatusFormatter {
                         "  " + tolerance(status),
                         status.term() == null ? "" : "  term " + status.term())
                 .table(nodes(status));
-        addFindings(report, diagnosis, reminders);
+        addFindings(context, report, diagnosis, reminders);
         notes.forEach(note -> note.addTo(report));
         status.nodes().forEach(node -> report.name(node.id()));
         return report;
     }
 
     /** Returns the health verdict and the findings behind it. */
-    static CommandReport health(ClusterStatus status, List<DiagnosedFinding> diagnosis) {
+    static CommandReport health(Context context, ClusterStatus status, List<DiagnosedFinding> diagnosis) {
         CommandReport report = CommandReport.of("ClusterHealth", diagnosed(status, diagnosis))
                 .wrappedLine(
                         INDENT,
@@ -65,7 +67,7 @@ final class StatusFormatter {
                         "  " + tolerance(status),
                         "  leader " + (status.leader().isEmpty() ? "none" : status.leader()))
                 .name(status.verdict().name());
-        addFindings(report, diagnosis, List.of());
+        addFindings(context, report, diagnosis, List.of());
         ClusterNote.outdatedContext(status).ifPresent(note -> note.addTo(report));
         return report;
     }
@@ -76,12 +78,13 @@ final class StatusFormatter {
     }
 
     private static void addFindings(
-            CommandReport report, List<DiagnosedFinding> diagnosis, List<ClusterFinding> reminders) {
+            Context context, CommandReport report, List<DiagnosedFinding> diagnosis, List<ClusterFinding> reminders) {
         FindingPrinter printer = new FindingPrinter(report);
         diagnosis.stream()
                 .filter(each -> each.role() != FindingRole.SYMPTOM)
                 .forEach(each -> printer.print(each.finding(), null));
         reminders.forEach(reminder -> printer.print(reminder, null));
+        printer.printContainerAdvice(context);
     }
 
     private static String tolerance(ClusterStatus status) {

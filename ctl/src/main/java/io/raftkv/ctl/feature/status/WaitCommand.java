@@ -65,7 +65,8 @@ public final class WaitCommand extends CtlCommand {
                                             + ": " + detail,
                                     "raftkvctl status"));
         }
-        invocation.print(StatusFormatter.health(last[0], new SituationReader(invocation, last[0]).diagnoseStatus()));
+        invocation.print(StatusFormatter.health(
+                invocation.context(), last[0], new SituationReader(invocation, last[0]).diagnoseStatus()));
         return ExitCode.OK;
     }
 

@@ -1,6 +1,8 @@
 package io.raftkv.ctl.service.diagnosis;
 
 import io.raftkv.ctl.base.cluster.ClusterFinding;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.base.host.ContainerAdvice;
 import io.raftkv.ctl.base.output.Cell;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.TextStyle;
@@ -36,6 +38,13 @@ public final class FindingPrinter {
         }
         if (finding.remedy() != null && printedRemedies.add(finding.remedy())) {
             report.line(Cell.of("     try: ", TextStyle.FAINT), finding.remedy());
+        }
+    }
+
+    /** Points to the container runbook once, if any printed remedy needs host access that the context lacks. */
+    public void printContainerAdvice(Context context) {
+        if (printedRemedies.stream().anyMatch(remedy -> ContainerAdvice.isNeeded(context, remedy))) {
+            report.line(Cell.of("NOTE ", TextStyle.STRONG), ContainerAdvice.TEXT);
         }
     }
 }
