@@ -183,8 +183,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "A certificate of {{ $labels.instance }} expires soon"
-          description: "A certificate in the chain of {{ $labels.file }} expires within 14 days and is in the last sixth of its validity. Clients and members will then reject the node."
+          summary: "A certificate in use on {{ $labels.instance }} expires soon"
+          description: "A certificate in the chain of {{ $labels.file }} expires within 14 days and is in the last sixth of its validity. New connections that depend on it will then fail."
           runbook: "CertificateExpiresSoon"
 
       - alert: TokenExpiresSoon

@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
+import java.security.cert.X509Certificate;
+import java.util.Optional;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.ManagedSelector;
 import org.eclipse.jetty.io.SocketChannelEndPoint;
@@ -46,6 +48,7 @@ public final class ClientSocket extends SocketChannelEndPoint {
     private volatile SelectionKey key;
     private volatile boolean drained;
     private volatile boolean member;
+    private volatile X509Certificate certificate;
 
     // The next three fields are guarded by this.
     private boolean readInterestSet;
@@ -116,6 +119,15 @@ public final class ClientSocket extends SocketChannelEndPoint {
     /** Returns the token of the last request, or otherwise the address. */
     Client owner() {
         return lastClient.owner();
+    }
+
+    public void recordCertificate(X509Certificate verified) {
+        certificate = verified;
+    }
+
+    /** Returns the certificate that identifies an etcd client, after its first RPC. */
+    Optional<X509Certificate> certificate() {
+        return Optional.ofNullable(certificate);
     }
 
     void markAsMember() {

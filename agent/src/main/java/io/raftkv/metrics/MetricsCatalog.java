@@ -277,7 +277,7 @@ public enum MetricsCatalog {
     TLS_NOT_AFTER(
             "raftkv_tls_certificate_not_after_timestamp_seconds",
             GAUGE,
-            "Unix time of the earliest expiry in the certificate chain, including its CA.",
+            "Unix time of the earliest expiry in the certificate chain, including its CA. The files etcd.client and etcd.client_ca are the etcd client certificate and client CA that are due first; 0 if no client is connected.",
             "file"),
     TLS_NOT_BEFORE(
             "raftkv_tls_certificate_not_before_timestamp_seconds",

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -19,11 +20,11 @@ final class EtcdTestServer implements AfterEachCallback {
     final int port = FreePorts.next();
     final String address = "127.0.0.1:" + port;
     final EtcdClient client = EtcdClient.connect(address);
+    Optional<Path> clientCa = Optional.empty();
 
     /** Starts the server without waiting for the etcd port. */
     void launch() throws IOException {
-        server.etcd = Optional.of(
-                new EtcdConfig(new ListenAddress("127.0.0.1", port), "http://" + address, Optional.empty()));
+        server.etcd = Optional.of(new EtcdConfig(new ListenAddress("127.0.0.1", port), "http://" + address, clientCa));
         server.transactions.apply(new Command.EnableHistory(3_600_000, 1 << 30, 0));
         server.kv.views = server.transactions;
         server.kv.revision = server.transactions.header().revision();

@@ -96,8 +96,13 @@ public final class EtcdPortHandler extends Handler.Wrapper {
         endPoint.setIdleTimeout(0);
         // Without probes, the quiet watches of a host that has lost power would stay open forever.
         ClientSocket.of(endPoint).getChannel().socket().setKeepAlive(true);
-        Client client = new Client(
-                identifiesClients ? commonName(endPoint.getSslSessionData().peerCertificates()[0]) : Optional.empty());
+        Optional<String> name = Optional.empty();
+        if (identifiesClients) {
+            X509Certificate certificate = endPoint.getSslSessionData().peerCertificates()[0];
+            ClientSocket.of(endPoint).recordCertificate(certificate);
+            name = commonName(certificate);
+        }
+        Client client = new Client(name);
         connection.setAttribute(Client.class.getName(), client);
         return client;
     }

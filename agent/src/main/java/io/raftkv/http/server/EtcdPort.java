@@ -4,6 +4,7 @@ import io.raftkv.api.usage.LimitKind;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.EtcdConfig;
 import io.raftkv.http.ConnectionLimiter;
+import io.raftkv.http.EtcdCertificateMetrics;
 import io.raftkv.http.InFlightRequests;
 import io.raftkv.http.JettyTls;
 import io.raftkv.http.MultiplexedRequest;
@@ -11,6 +12,7 @@ import io.raftkv.http.etcd.EtcdPortHandler;
 import io.raftkv.http.etcd.EtcdRoutes;
 import io.raftkv.http.etcd.FrameRateLimiter;
 import io.raftkv.limit.LimitLog;
+import io.raftkv.metrics.Metrics;
 import io.raftkv.node.NodeService;
 import io.raftkv.node.RevisionServices;
 import java.io.IOException;
@@ -51,7 +53,8 @@ final class EtcdPort {
             RevisionServices revisions,
             InFlightRequests inFlight,
             int socketsMax,
-            LimitLog log)
+            LimitLog log,
+            Metrics metrics)
             throws IOException {
         EtcdConfig etcd = config.etcd().orElseThrow();
         ServerConnector connector = JettySetup.connector(
@@ -61,6 +64,9 @@ final class EtcdPort {
         server.addBean(new NetworkConnectionLimit(socketsMax, connector));
         server.setHandler(new EtcdPortHandler(
                 server.getHandler(), connector, node, etcd.clientCa().isPresent()));
+        if (etcd.clientCa().isPresent()) {
+            EtcdCertificateMetrics.register(metrics, tls.orElseThrow(), connector.getConnectedEndPoints());
+        }
         // gRPC clients would reopen an idle connection, so connections are closed only when the port is nearly full.
         return new ConnectionLimiter(
                 LimitKind.ETCD_CONNECTIONS, socketsMax, socketsMax, inFlight, connector.getConnectedEndPoints(), log);

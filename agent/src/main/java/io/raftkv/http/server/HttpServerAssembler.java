@@ -259,7 +259,8 @@ final class HttpServerAssembler {
                     revisions,
                     inFlight,
                     etcdSocketsMax,
-                    limitLog);
+                    limitLog,
+                    metrics);
             etcdPort = server.getBean(EtcdPortController.class);
             schedulePeriodic(EtcdPortController.CHECK_MILLIS, etcdPort::check);
             schedulePeriodic(CONNECTION_CHECK_MILLIS, etcdConnections::closeExcess);

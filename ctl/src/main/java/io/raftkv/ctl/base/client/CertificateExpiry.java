@@ -5,9 +5,11 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
- * The validity period of the certificate that expires first in one of a node's chains.
+ * The validity period of the certificate that expires first in one of a node's chains, or of an
+ * {@linkplain EtcdCertificateKind etcd client's certificate or CA}.
  *
  * @param notBefore the epoch if the agent is too old to report it, so that no threshold is capped
  */
@@ -22,6 +24,11 @@ public record CertificateExpiry(String file, Instant notBefore, Instant notAfter
                         end.getKey(), instant(starts.getOrDefault(end.getKey(), 0.0)), instant(end.getValue())))
                 .sorted(Comparator.comparing(CertificateExpiry::notAfter))
                 .toList();
+    }
+
+    /** Returns empty for the node's own certificates. */
+    public Optional<EtcdCertificateKind> etcdKind() {
+        return EtcdCertificateKind.ofLabel(file);
     }
 
     public Duration remaining(Instant now) {

@@ -3,6 +3,7 @@ package io.raftkv.ctl.feature.doctor;
 import io.raftkv.api.node.ConfigResponse;
 import io.raftkv.ctl.base.client.CertificateExpiry;
 import io.raftkv.ctl.base.client.CertificateExpiryThreshold;
+import io.raftkv.ctl.base.client.EtcdCertificateKind;
 import io.raftkv.ctl.base.client.MetricsSample;
 import io.raftkv.ctl.base.cluster.FindingSeverity;
 import io.raftkv.ctl.base.output.HumanDuration;
@@ -290,17 +291,28 @@ final class AgentChecks {
     private void checkCertificate(CertificateExpiry expiry) {
         Instant now = Instant.now();
         Duration remaining = expiry.remaining(now);
-        if (expiry.isWithin(CertificateExpiryThreshold.WARNING, now)) {
+        if (!expiry.isWithin(CertificateExpiryThreshold.WARNING, now)) {
+            return;
+        }
+        String state = remaining.isNegative() ? " has expired" : " expires in " + HumanDuration.format(remaining);
+        if (expiry.etcdKind().isPresent()) {
+            // A failure would rank before the cluster's own faults, which a client's certificate cannot cause.
+            EtcdCertificateKind kind = expiry.etcdKind().get();
+            findings.add(DoctorFinding.warning(
+                    "CERTIFICATE",
+                    id,
+                    kind.description() + state,
+                    kind.consequence(),
+                    kind.remedy(),
+                    "CertificateExpiresSoon"));
+        } else {
             findings.add(DoctorFinding.of(
                     expiry.isWithin(CertificateExpiryThreshold.CRITICAL, now)
                             ? FindingSeverity.FAILURE
                             : FindingSeverity.WARNING,
                     "CERTIFICATE",
                     id,
-                    "the certificate " + expiry.file()
-                            + (remaining.isNegative()
-                                    ? " has expired"
-                                    : " expires in " + HumanDuration.format(remaining)),
+                    "the certificate " + expiry.file() + state,
                     "clients and members reject a chain once any certificate in it expires; this is the"
                             + " earliest expiry",
                     "find the certificate to renew: raftkvctl tls show; if you use the built-in CA:"

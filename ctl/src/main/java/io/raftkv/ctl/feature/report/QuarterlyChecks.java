@@ -3,6 +3,7 @@ package io.raftkv.ctl.feature.report;
 import io.raftkv.api.history.HistoryMetric;
 import io.raftkv.ctl.base.client.CertificateExpiry;
 import io.raftkv.ctl.base.client.CertificateExpiryThreshold;
+import io.raftkv.ctl.base.client.EtcdCertificateKind;
 import io.raftkv.ctl.service.credentials.SecurityMode;
 import io.raftkv.ctl.service.credentials.SecurityStage;
 import java.time.Duration;
@@ -89,12 +90,14 @@ final class QuarterlyChecks extends MaintenanceChecks {
 
     private void certificate(ChecklistResultBuilder item, String node, CertificateExpiry expiry) {
         Instant end = expiry.notAfter();
-        String message = "the certificate of " + node
-                + (end.isBefore(reportData.now()) ? " expired on " : " expires on ") + reportData.day(end);
+        String remedy = expiry.etcdKind().map(EtcdCertificateKind::remedy).orElse("raftkvctl tls renew");
+        String message = expiry.etcdKind().map(EtcdCertificateKind::description).orElse("the certificate of " + node)
+                + (end.isBefore(reportData.now()) ? " expired on " : " expires on ")
+                + reportData.day(end);
         if (expiry.isWithin(CertificateExpiryThreshold.WARNING, reportData.now())) {
-            item.due(message, "raftkvctl tls renew");
+            item.due(message, remedy);
         } else if (expiry.isWithin(CertificateExpiryThreshold.NOTICE, reportData.now())) {
-            item.note(message, "raftkvctl tls renew");
+            item.note(message, remedy);
         } else {
             item.summary("certificates are valid until " + reportData.day(end));
         }

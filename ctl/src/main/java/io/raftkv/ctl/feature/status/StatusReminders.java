@@ -3,6 +3,7 @@ package io.raftkv.ctl.feature.status;
 import io.raftkv.api.HealthProblem;
 import io.raftkv.ctl.base.client.CertificateExpiry;
 import io.raftkv.ctl.base.client.CertificateExpiryThreshold;
+import io.raftkv.ctl.base.client.EtcdCertificateKind;
 import io.raftkv.ctl.base.client.MetricsSample;
 import io.raftkv.ctl.base.cluster.ClusterFinding;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
@@ -18,8 +19,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Warns about certificates and tokens that expire soon and about a stalled backup, based on the agents' metrics. The
@@ -28,25 +31,19 @@ import java.util.Optional;
 final class StatusReminders {
     private static final String TOKEN_EXPIRY_METRIC = "raftkv_token_expiry_timestamp_seconds";
     private static final Duration TOKEN_WARNING_PERIOD = Duration.ofDays(14);
+    private static final String RENEW_NODE_CERTIFICATE =
+            "raftkvctl tls renew   # if an external CA issued the certificate, renew it with that CA";
 
     private StatusReminders() {}
 
     private record NodeReminders(
-            String node, Optional<Duration> certificate, Optional<Duration> token, Optional<StalledBackup> backup) {}
+            String node, List<ClusterFinding> certificates, Optional<Duration> token, Optional<StalledBackup> backup) {}
 
     static List<ClusterFinding> of(Invocation invocation, ClusterStatus status) {
         List<NodeReminders> reminders =
                 Parallel.map(ResponsiveAgentSelector.of(invocation::agentOf, status), StatusReminders::reminders);
         List<ClusterFinding> findings = new ArrayList<>();
-        for (NodeReminders each : reminders) {
-            each.certificate()
-                    .ifPresent(remaining -> findings.add(warning(
-                            "CERTIFICATE",
-                            each.node(),
-                            "the certificate " + describe(remaining),
-                            "raftkvctl tls renew   # if an external CA issued the certificate, renew it"
-                                    + " with that CA")));
-        }
+        reminders.forEach(each -> findings.addAll(each.certificates()));
         reminders.stream()
                 .flatMap(each -> each.token().stream())
                 .min(Comparator.naturalOrder())
@@ -70,20 +67,28 @@ final class StatusReminders {
             MetricsSample metrics = MetricsSample.parse(agent.client().metrics());
             return new NodeReminders(
                     node,
-                    expiringCertificate(metrics),
+                    expiringCertificates(node, metrics),
                     remaining(metrics, TOKEN_EXPIRY_METRIC),
                     StalledBackup.of(metrics));
         } catch (CtlException unavailable) {
-            return new NodeReminders(node, Optional.empty(), Optional.empty(), Optional.empty());
+            return new NodeReminders(node, List.of(), Optional.empty(), Optional.empty());
         }
     }
 
-    private static Optional<Duration> expiringCertificate(MetricsSample metrics) {
+    /** Returns one warning for each kind of certificate, because each kind has its own remedy. */
+    private static List<ClusterFinding> expiringCertificates(String node, MetricsSample metrics) {
         Instant now = Instant.now();
-        return CertificateExpiry.of(metrics).stream()
-                .filter(expiry -> expiry.isWithin(CertificateExpiryThreshold.NOTICE, now))
-                .map(expiry -> expiry.remaining(now))
-                .findFirst();
+        Set<String> reported = new HashSet<>();
+        List<ClusterFinding> findings = new ArrayList<>();
+        for (CertificateExpiry expiry : CertificateExpiry.of(metrics)) {
+            String subject =
+                    expiry.etcdKind().map(EtcdCertificateKind::description).orElse("the certificate");
+            String remedy = expiry.etcdKind().map(EtcdCertificateKind::remedy).orElse(RENEW_NODE_CERTIFICATE);
+            if (expiry.isWithin(CertificateExpiryThreshold.NOTICE, now) && reported.add(subject)) {
+                findings.add(warning("CERTIFICATE", node, subject + " " + describe(expiry.remaining(now)), remedy));
+            }
+        }
+        return findings;
     }
 
     private static Optional<Duration> remaining(MetricsSample metrics, String metric) {

@@ -123,15 +123,36 @@ final class DoctorChecksTest {
         assertThat(certificateFindings(365 * 24, 47)).containsExactly(FindingSeverity.FAILURE);
     }
 
+    @Test
+    void shouldWarnAboutAnEtcdClientsCertificateAndCaWithTheirOwnRemedies() {
+        Map.of("etcd.client", "restart the client", "etcd.client_ca", "replace the CA")
+                .forEach((file, remedy) -> {
+                    assertThat(certificateFindings(file, 365 * 24, 15 * 24)).isEmpty();
+                    assertThat(certificateFindings(file, 365 * 24, 1))
+                            .singleElement()
+                            .satisfies(found -> {
+                                assertThat(found.finding().code()).isEqualTo("CERTIFICATE");
+                                assertThat(found.finding().severity()).isEqualTo(FindingSeverity.WARNING);
+                                assertThat(found.finding().problem().remedy())
+                                        .contains(remedy)
+                                        .doesNotContain("tls renew");
+                            });
+                });
+    }
+
     private static List<FindingSeverity> certificateFindings(long validityHours, long remainingHours) {
-        long notAfter = Instant.now().getEpochSecond() + remainingHours * 3600;
-        String metrics = HEALTHY + """
-                raftkv_tls_certificate_not_before_timestamp_seconds{file="node.pem"} %d
-                raftkv_tls_certificate_not_after_timestamp_seconds{file="node.pem"} %d
-                """.formatted(notAfter - validityHours * 3600, notAfter);
-        return AgentChecks.of(null, node(true, metrics, Map.of(), ServiceState.RUNNING)).stream()
+        return certificateFindings("node.pem", validityHours, remainingHours).stream()
                 .map(doctorFinding -> doctorFinding.finding().severity())
                 .toList();
+    }
+
+    private static List<DoctorFinding> certificateFindings(String file, long validityHours, long remainingHours) {
+        long notAfter = Instant.now().getEpochSecond() + remainingHours * 3600;
+        String metrics = HEALTHY + """
+                raftkv_tls_certificate_not_before_timestamp_seconds{file="%s"} %d
+                raftkv_tls_certificate_not_after_timestamp_seconds{file="%s"} %d
+                """.formatted(file, notAfter - validityHours * 3600, file, notAfter);
+        return AgentChecks.of(null, node(true, metrics, Map.of(), ServiceState.RUNNING));
     }
 
     private static HostFacts look(Map<String, String> facts, double ahead, double error) {

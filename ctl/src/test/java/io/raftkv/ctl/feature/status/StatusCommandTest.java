@@ -54,7 +54,7 @@ final class StatusCommandTest {
     @Test
     void shouldWarnAboutExpiringCertificatesAndTokensAndStayHealthy() throws Exception {
         try (FakeCluster cluster = FakeCluster.of(3)) {
-            cluster.node(1).measure(ends(59, 15));
+            cluster.node(1).measure(ends(59, 15) + "\n" + ends(30, 15).replace("node.pem", "etcd.client"));
             cluster.node(2).measure(ends(61, 13));
             long now = Instant.now().getEpochSecond();
             cluster.node(3).measure("""
@@ -68,6 +68,7 @@ final class StatusCommandTest {
             assertThat(run.code()).isEqualTo(ExitCode.OK);
             assertThat(run.out())
                     .contains("HEALTHY", "WARN CERTIFICATE node1: the certificate expires in 58d", "tls renew")
+                    .contains("node1: an etcd client's certificate expires in 29d", "restart the client")
                     .contains("WARN TOKEN_EXPIRY: a token that is in use expires in 12d")
                     .doesNotContain("CERTIFICATE node2", "CERTIFICATE node3");
         }
