@@ -3,8 +3,10 @@ package io.raftkv.ctl.feature.kv;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -21,14 +23,34 @@ record UndoHints(
         long latestEpoch,
         Function<UndoPoint, Optional<List<String>>> pointOptions,
         String notCovered) {
+    private static final Pattern KUBERNETES_NAMESPACE = Pattern.compile("/registry/namespaces/[^/]+");
+    /** Kubernetes marks a namespace as terminating and deletes its objects before it deletes the namespace's key. */
+    private static final String UNDELETE_NAMESPACE = """
+            to undelete a Kubernetes namespace with its objects, follow 'Undelete a namespace':
+              raftkvctl runbook show kubernetes
+              if you undo only the last change, Kubernetes deletes the namespace again""";
+
     List<String> of(ChangeBurstTracker tracker) {
         List<String> hints = new ArrayList<>();
-        tracker.bursts().forEach((burst, name) -> hints.add(hint(burst, name, tracker.hasGapSince(burst))));
+        Map<ChangeBurst, String> bursts = tracker.bursts();
+        if (bursts.keySet().stream().anyMatch(UndoHints::deletesNamespace)) {
+            hints.add(UNDELETE_NAMESPACE);
+        }
+        bursts.forEach((burst, name) -> {
+            if (burst.severalKeys() || !deletesNamespace(burst)) {
+                hints.add(hint(burst, name, tracker.hasGapSince(burst)));
+            }
+        });
         if (!commands.selection().prefixes().isEmpty() && tracker.otherDeletions() > 0) {
             hints.add("other deletions in this history: at least " + tracker.otherDeletions()
                     + "; to undo them, run kv undo with their indexes (see -o wide)");
         }
         return hints;
+    }
+
+    private static boolean deletesNamespace(ChangeBurst burst) {
+        return burst.last().isDeletion()
+                && KUBERNETES_NAMESPACE.matcher(burst.last().key()).matches();
     }
 
     private String hint(ChangeBurst burst, String name, boolean hasGap) {

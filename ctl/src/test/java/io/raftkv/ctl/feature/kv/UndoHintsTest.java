@@ -94,6 +94,24 @@ final class UndoHintsTest {
         assertThat(hints()).singleElement().asString().contains("kv undo YXBwLwAK --key-base64 ");
     }
 
+    @Test
+    void shouldReferToTheKubernetesGuideForADeletedNamespace() {
+        String key = "/registry/namespaces/shop";
+        KeySelection selection = new KeySelection(List.of(Bytes.utf8(key)), List.of());
+        change(10, "created", key);
+        change(60, "put", key);
+        assertThat(hints(selection)).singleElement().asString().contains("kv undo");
+
+        change(65, "put", key);
+        change(65, "deleted", key);
+
+        assertThat(hints(selection))
+                .singleElement()
+                .asString()
+                .contains("'Undelete a namespace'", "runbook show kubernetes")
+                .doesNotContain("kv undo");
+    }
+
     private void changes(int second, String change, String prefix, int count) {
         for (int i = 0; i < count; i++) {
             change(second, change, prefix + i);
