@@ -18,6 +18,11 @@ public final class InstalledPrograms {
         return List.of(require(KUBERNETES.resolve(name)));
     }
 
+    /** Returns the directory of etcd 3.5 and its tools. */
+    static String etcdDirectory() {
+        return require(Path.of(System.getProperty("user.home"), ".cache/raftkv/etcd"));
+    }
+
     static List<String> command(String name) {
         return List.of(require(BINARIES.resolve(name)));
     }

@@ -9,16 +9,27 @@ import java.util.List;
 record KubernetesGuide(ProgramCluster cluster, ProgramHost host) {
     static final String CLIENT = "kube-apiserver-etcd-client";
     private static final Guide PAGE = new Guide(Path.of("../runbooks/kubernetes.md"));
+    private static final Guide MIGRATION_PAGE = new Guide(Path.of("../runbooks/kubernetes-migration.md"));
 
     /** Returns a section's commands, with their prompts confirmed. */
     static String script(String heading) throws IOException {
-        return PAGE.script(heading)
-                .replaceAll("(?m)^ *raftkvctl (etcd enable|kv import|kv undo|restore run).*", "$0 --yes");
+        return confirmed(PAGE.script(heading));
+    }
+
+    /** Like {@link #script}, for the migration page. */
+    static String migrationScript(String heading) throws IOException {
+        return confirmed(MIGRATION_PAGE.script(heading));
+    }
+
+    private static String confirmed(String script) {
+        return script.replaceAll("(?m)^ *raftkvctl (etcd enable|kv import|kv undo|restore run).*", "$0 --yes");
     }
 
     /** Creates a new client CA and certificate, sets up the cluster, and returns the output. */
     String setUp() throws Exception {
-        return host.shell(script("Create a client certificate") + script("Set up"))
+        String certificates = (script("Create the client CA") + script("Issue a client certificate"))
+                .replace("/etc/kubernetes/pki", ".");
+        return host.shell(certificates + "cp etcd/ca.crt client-ca.crt\n" + script("Set up"))
                 .succeed(Duration.ofMinutes(4));
     }
 

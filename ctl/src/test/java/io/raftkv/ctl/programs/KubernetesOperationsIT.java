@@ -6,12 +6,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.Json;
 import io.raftkv.ctl.testing.Await;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
@@ -122,6 +120,10 @@ final class KubernetesOperationsIT {
             controllers.kill();
             if (compacted) {
                 guide.etcdctl("compact " + KubeInformer.version(later)).succeed();
+                assertThat(CLUSTER.attempt("kv", "history", "/registry/namespaces/shop")
+                                .err())
+                        .contains("Undelete a namespace")
+                        .doesNotContain("kv undo");
             }
 
             host.shell(KubernetesGuide.script("Undelete a namespace").replaceFirst("since=.*", "since=" + since))
@@ -158,40 +160,6 @@ final class KubernetesOperationsIT {
         assertThat(uids(restored, "shop")).isEqualTo(before);
         assertThat(KubeInformer.version(restored.call("POST", CONFIG_MAPS, KubeApiServer.configMap("lost", "2"))))
                 .isGreaterThan(KubeInformer.version(lost));
-    }
-
-    @Test
-    void shouldMigrateFromEtcd() throws Exception {
-        String url = "http://" + ProgramHost.freeAddress();
-        String peer = "http://" + ProgramHost.freeAddress();
-        RunningProgram etcd = host.start(
-                Map.of(),
-                InstalledPrograms.kubernetes("etcd"),
-                "--listen-client-urls=" + url,
-                "--advertise-client-urls=" + url,
-                "--listen-peer-urls=" + peer,
-                "--initial-advertise-peer-urls=" + peer,
-                "--initial-cluster=default=" + peer);
-        KubeApiServer server = new KubeApiServer(host, List.of("--etcd-servers=" + url));
-        RunningProgram controllers = server.startControllerManager();
-        deploy(server, "shop");
-        List<String> before = uids(server, "shop");
-        controllers.kill();
-        server.process().kill();
-        byte[] largest = new byte[(3 << 19) - 100];
-        new Random(1).nextBytes(largest);
-        Files.write(host.path("largest"), largest);
-
-        host.shell("export ETCDCTL_ENDPOINTS=" + url + "\netcdctl put /registry/largest <largest\n"
-                        + KubernetesGuide.script("Migrate from etcd"))
-                .succeed();
-
-        etcd.kill();
-        KubeApiServer migrated = new KubeApiServer(host, guide.flags());
-        restartControllerManager(migrated);
-        deploy(migrated, "after");
-        assertThat(uids(migrated, "shop")).isEqualTo(before);
-        assertThat(CLUSTER.attempt("kv", "get", "/registry/largest").outBytes()).startsWith(largest);
     }
 
     /** Deletes the previous process's leader lease, which saves waiting for its expiry. */
