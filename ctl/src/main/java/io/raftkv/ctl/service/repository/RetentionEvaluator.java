@@ -197,10 +197,27 @@ final class RetentionEvaluator {
                 }
             }
         }
-        candidates.subList(0, windowStart + 1).stream()
-                .filter(entry -> entry.mergeLevel() != null)
-                .forEach(entry -> reasons.get(entry.id()).add("in the recovery window"));
+        keepRecoveryWindow(candidates.subList(0, windowStart + 1), reasons);
         keepChainsBeforeExtraFullBackups(candidates, chains, reasons);
+    }
+
+    /**
+     * Keeps the archives of continuous backup, and each branch's last other backup. A manual backup that was taken just before
+     * a restore can have writes that continuous backup never received.
+     */
+    private static void keepRecoveryWindow(List<CatalogEntry> newestFirst, Map<String, List<String>> reasons) {
+        if (newestFirst.stream().allMatch(entry -> entry.mergeLevel() == null)) {
+            return;
+        }
+        List<CatalogEntry> lastOfBranch = new ArrayList<>();
+        for (CatalogEntry entry : newestFirst) {
+            if (entry.mergeLevel() != null) {
+                reasons.get(entry.id()).add("in the recovery window");
+            } else if (lastOfBranch.stream().noneMatch(entry::sharesLogWith)) {
+                lastOfBranch.add(entry);
+                reasons.get(entry.id()).add("in the recovery window");
+            }
+        }
     }
 
     /** Keeps the backups that would be the ancestors of a kept backup if there were no extra full backups. */

@@ -97,6 +97,25 @@ final class BranchTreeTest {
         assertThat(latest(Optional.of(live.end()))).isEqualTo(live);
     }
 
+    @Test
+    void shouldKeepTheManualBackupBeforeARestoreUntilItLeavesTheRecoveryWindow() {
+        BackupRetentionPolicy keepOneDay = new BackupRetentionPolicy(0, 0, 1, 0, 0);
+        CatalogEntry continuous = CatalogEntryFixtures.reaching(30, now).withMergeLevel(0);
+        catalog.add(continuous);
+        backUp(1, 40);
+        CatalogEntry manual = backUp(1, 50);
+        CatalogEntry restored = backUp(2, 20);
+        retire(manual, restored);
+
+        catalog.prune(keepOneDay, Optional.empty());
+        assertThat(catalog.entries()).containsExactly(continuous, manual, restored);
+
+        now = now.plus(Duration.ofDays(1));
+        CatalogEntry nextDay = backUp(2, 60);
+        catalog.prune(keepOneDay, Optional.empty());
+        assertThat(catalog.entries()).containsExactly(nextDay);
+    }
+
     private void retire(CatalogEntry branch, CatalogEntry successor) {
         catalog.update(tree -> tree.retire(
                 tree.containing(branch).get(0), tree.containing(successor).get(0)));
