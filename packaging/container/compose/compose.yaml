@@ -1,5 +1,6 @@
 # Three nodes and continuous backup on one machine; see runbooks/containers.md.
 # The cluster has neither TLS nor authentication, so its ports are published only on loopback.
+# After a change, use restart_nodes in functions.sh. "docker compose up" would restart all nodes at once.
 name: raftkv
 
 x-container: &container
@@ -15,8 +16,10 @@ x-node: &node
   restart: unless-stopped
   environment:
     RAFTKV_RAFT__ENABLED: "true"
-    RAFTKV_RAFT__INITIAL_MEMBERS: &members http://raftkv-0:8080,http://raftkv-1:8080,http://raftkv-2:8080
+    RAFTKV_RAFT__INITIAL_MEMBERS: &members ${MEMBERS:-http://raftkv-0:8080,http://raftkv-1:8080,http://raftkv-2:8080}
     RAFTKV_SERVER__NAMES: auto
+    # RAFTKV_ETCD__ADDR: ":2379"
+    # RAFTKV_LIMITS__MAX_REQUEST_SIZE: 3MiB
 
 x-client: &client
   <<: *container
@@ -25,7 +28,8 @@ x-client: &client
   environment:
     RAFTKVCTL_ENDPOINTS: *members
     RAFTKVCTL_REPO: /backup/raftkv
-  volumes: ["backup:/backup"]
+  working_dir: /var/tmp
+  volumes: ["backup:/backup", /var/tmp] # /var/tmp holds temporary copies of the data, so keep it on disk.
 
 services:
   raftkv-0:
@@ -46,6 +50,21 @@ services:
     ports: ["127.0.0.1:8082:8080"]
     volumes: ["data-2:/var/lib/raftkv"]
 
+  # set_node_count in functions.sh starts these two nodes.
+  raftkv-3:
+    <<: *node
+    profiles: [five-nodes]
+    hostname: raftkv-3
+    ports: ["127.0.0.1:8083:8080"]
+    volumes: ["data-3:/var/lib/raftkv"]
+
+  raftkv-4:
+    <<: *node
+    profiles: [five-nodes]
+    hostname: raftkv-4
+    ports: ["127.0.0.1:8084:8080"]
+    volumes: ["data-4:/var/lib/raftkv"]
+
   backup:
     <<: *client
     restart: unless-stopped
@@ -61,10 +80,12 @@ services:
     <<: *client
     profiles: [maintenance]
     command: [sleep, infinity]
-    volumes: ["backup:/backup", "data-${NODE_ORDINAL:-0}:/var/lib/raftkv"]
+    volumes: ["backup:/backup", /var/tmp, "data-${NODE_ORDINAL:-0}:/var/lib/raftkv"]
 
 volumes:
   data-0:
   data-1:
   data-2:
+  data-3:
+  data-4:
   backup:

@@ -39,11 +39,13 @@ spec:
             capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: tmp, mountPath: /tmp}
+            - {name: scratch, mountPath: /var/tmp}
             - {name: client, mountPath: /etc/raftkv/client}
             - {name: repository, mountPath: /backup}
             - {name: backup, mountPath: /etc/raftkv/backup}
       volumes:
         - {name: tmp, emptyDir: {}}
+        - {name: scratch, emptyDir: {}} # Holds temporary copies of the data, so keep it on disk.
         - {name: client, secret: {secretName: raftkv-client, defaultMode: 0440}}
         - {name: repository, persistentVolumeClaim: {claimName: raftkv-backup}}
         - {name: backup, secret: {secretName: raftkv-backup, defaultMode: 0440}}

@@ -17,6 +17,9 @@ data:
   RAFTKV_TLS__CA: /etc/raftkv/node/ca.pem
   RAFTKV_AUTH__ENABLED: "true"
   RAFTKV_JWT_SECRET_FILE: /etc/raftkv/node/jwt-secret
+  # RAFTKV_ETCD__ADDR: ":2379"
+  # RAFTKV_LIMITS__MAX_REQUEST_SIZE: 3MiB
+  # RAFTKV_ETCD__CLIENT_CA: /etc/raftkv/etcd/ca.pem
 ---
 # Gives each node a stable name. Nodes must find each other before they can become ready.
 apiVersion: v1
@@ -40,6 +43,7 @@ spec:
   selector: {app: raftkv}
   ports:
     - {name: https, port: 8080}
+    - {name: etcd, port: 2379}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -58,7 +62,8 @@ spec:
   serviceName: raftkv
   replicas: 3
   podManagementPolicy: Parallel # One node alone has no quorum, and never becomes ready.
-  minReadySeconds: 10
+  # A rolling update would restart a healthy pod while another is down. Use restart_nodes in functions.sh instead.
+  updateStrategy: {type: OnDelete, rollingUpdate: null}
   selector:
     matchLabels: {app: raftkv}
   template:
@@ -119,10 +124,12 @@ spec:
           volumeMounts:
             - {name: tmp, mountPath: /tmp}
             - {name: node, mountPath: /etc/raftkv/node}
+            - {name: etcd, mountPath: /etc/raftkv/etcd}
             - {name: data, mountPath: /var/lib/raftkv}
       volumes:
         - {name: tmp, emptyDir: {}}
         - {name: node, secret: {secretName: raftkv-node, defaultMode: 0440}}
+        - {name: etcd, configMap: {name: raftkv-etcd, optional: true}}
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -1,39 +1,118 @@
-# shellcheck shell=bash disable=SC2016,SC2034
+# shellcheck shell=bash disable=SC2016,SC2034 source-path=SCRIPTDIR
 # The commands of runbooks/containers.md for Kubernetes. Source this file, and run them from its directory.
 # They use the namespace of kubectl's current context.
+. "$(dirname "${BASH_SOURCE[0]:-$0}")/../procedures.sh"
 
 NODE_DOMAIN=.raftkv
 
 # Signs a token inside the pod, so that it works without a quorum and never leaves the cluster.
 ctl() { # ctl ARGUMENT...
-    kubectl exec deployment/raftkv-tools -- sh -ec \
+    local input=--stdin=false # kubectl would consume the input of a script or loop that calls this function.
+    if [[ " $* " == *[\ =]-\ * || ($* == 'kv put '* && ${4:--} == -*) ]]; then input=--stdin; fi
+    [[ ! -t 0 || ! -t 1 ]] || input=-it
+    kubectl exec $input deployment/raftkv-tools -- sh -ec \
         'token=$(raftkv-agent token "$0" --role admin --expires 1h); RAFTKVCTL_TOKEN=$token exec raftkvctl "$@"' \
         "${USER:-admin}" "$@"
 }
 
+in_container() { # in_container NODE|tools|backup COMMAND...
+    kubectl exec --stdin "$(_resource "$1")" -- "${@:2}"
+}
+
+logs() { # logs NODE|backup [OPTION...]
+    kubectl logs "$(_resource "$1")" "${@:2}"
+}
+
 stop_nodes() {
     kubectl scale statefulset/raftkv --replicas=0 &&
-        kubectl delete pod --selector=app=raftkv # Waits until the pods are gone.
+        kubectl delete pod --selector=app=raftkv --timeout="$(_timeout)s" # Waits until the pods are gone.
 }
 
 start_nodes() {
-    kubectl scale statefulset/raftkv --replicas=3
+    local all
+    all=$(nodes) && kubectl scale statefulset/raftkv --replicas="$(grep -c . <<<"$all")"
 }
 
 on_volume() { # on_volume NODE COMMAND...
     local image result=0
+    kubectl get "persistentvolumeclaim/data-$1" >/dev/null || return
     image=$(kubectl get statefulset/raftkv --output 'jsonpath={.spec.template.spec.containers[0].image}') || return
     # Fails if the pod exists, because an interrupted command may still be running in it.
     sed "s|data-raftkv-0|data-$1|; s|image: .*|image: $image|" maintenance.yaml | kubectl create --filename - >&2 || return
-    kubectl wait pod/raftkv-maintenance --for=condition=Ready --timeout=5m >&2 &&
+    kubectl wait pod/raftkv-maintenance --for=condition=Ready --timeout="$(_timeout)s" >&2 &&
         kubectl exec pod/raftkv-maintenance -- "${@:2}" || result=$?
     kubectl delete pod/raftkv-maintenance >&2
     return $result
 }
 
-update_image() { # update_image IMAGE
-    kubectl set image statefulset/raftkv "raftkv=$1" &&
-        kubectl rollout status statefulset/raftkv &&
-        kubectl set image deployment/raftkv-backup deployment/raftkv-tools "raftkv=$1" &&
-        kubectl rollout status deployment/raftkv-tools
+_resource() { # _resource NODE|tools|backup
+    if [[ $1 == raftkv-[0-9]* ]]; then echo "pod/$1"; else echo "deployment/raftkv-$1"; fi
+}
+
+_initial_members() {
+    kubectl get configmap/raftkv --output 'jsonpath={.data.RAFTKV_RAFT__INITIAL_MEMBERS}'
+}
+
+_running_nodes() {
+    kubectl get pod --selector=app=raftkv --output name
+}
+
+# A ready pod is evicted, so that the disruption budget also accounts for a drain or another administrator's update.
+_recreate() { # _recreate NODE ready|unready
+    local uid
+    if [[ $2 == ready ]]; then
+        uid=$(_pod_uid "$1") && _await _evict "$1" "$uid"
+    else
+        kubectl delete "pod/$1" --ignore-not-found --timeout="$(_timeout)s" >/dev/null
+    fi
+}
+
+# Succeeds once the pod with this UID is gone. Until then, requests the pod's eviction.
+_evict() { # _evict NODE UID
+    local current namespace
+    current=$(_pod_uid "$1") || return
+    [[ $current == "$2" ]] || return 0
+    namespace=$(kubectl get "pod/$1" --output 'jsonpath={.metadata.namespace}') || return
+    kubectl create --raw "/api/v1/namespaces/$namespace/pods/$1/eviction" --filename - >/dev/null <<JSON
+{"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": "$1"}, "deleteOptions": {"preconditions": {"uid": "$2"}}}
+JSON
+    return 1
+}
+
+_pod_uid() { # _pod_uid NODE
+    kubectl get "pod/$1" --ignore-not-found --output 'jsonpath={.metadata.uid}'
+}
+
+_update_client() { # _update_client tools|backup IMAGE
+    _record_image "$1.yaml" "$2" &&
+        kubectl set image "deployment/raftkv-$1" "raftkv=$2" &&
+        kubectl rollout status "deployment/raftkv-$1" --timeout="$(_timeout)s"
+}
+
+# A StatefulSet that was created from the manifest of version 1.3 would restart its pods automatically.
+_set_node_image() { # _set_node_image IMAGE
+    _record_image cluster.yaml "$1" &&
+        kubectl patch statefulset/raftkv --patch 'spec: {updateStrategy: {type: OnDelete, rollingUpdate: null}}' >/dev/null &&
+        kubectl set image statefulset/raftkv "raftkv=$1"
+}
+
+_set_node_count() { # _set_node_count COUNT
+    local members
+    members=$(seq -f 'raftkv-%g.raftkv:8080' 0 $(($1 - 1)) | paste -s -d , -)
+    _record cluster.yaml "s|INITIAL_MEMBERS: .*|INITIAL_MEMBERS: $members|; s|replicas: .*|replicas: $1|" &&
+        kubectl patch configmap/raftkv --patch "data: {RAFTKV_RAFT__INITIAL_MEMBERS: '$members'}" &&
+        start_nodes
+}
+
+_delete_volume() { # _delete_volume NODE
+    kubectl delete "persistentvolumeclaim/data-$1" "pod/$1" --ignore-not-found --timeout="$(_timeout)s"
+}
+
+# Records a change in the manifest, so that a later kubectl apply does not revert the change.
+_record() { # _record MANIFEST SED-SCRIPT
+    sed "$2" "$1" >"$1.new" && mv "$1.new" "$1"
+}
+
+_record_image() { # _record_image MANIFEST IMAGE
+    _record "$1" "/- name: raftkv$/,/image:/s|image: .*|image: $2|"
 }

@@ -17,6 +17,7 @@ spec:
     - name: raftkv
       image: raftkv:local
       args: [sleep, infinity]
+      workingDir: /var/tmp
       envFrom:
         - configMapRef: {name: raftkv-client}
       resources:
@@ -28,11 +29,13 @@ spec:
         capabilities: {drop: [ALL]}
       volumeMounts:
         - {name: tmp, mountPath: /tmp}
+        - {name: scratch, mountPath: /var/tmp}
         - {name: client, mountPath: /etc/raftkv/client}
         - {name: repository, mountPath: /backup}
         - {name: data, mountPath: /var/lib/raftkv}
   volumes:
     - {name: tmp, emptyDir: {}}
+    - {name: scratch, emptyDir: {}} # Holds temporary copies of the data, so keep it on disk.
     - {name: client, secret: {secretName: raftkv-client, defaultMode: 0440}}
     - {name: repository, persistentVolumeClaim: {claimName: raftkv-backup}}
     - {name: data, persistentVolumeClaim: {claimName: data-raftkv-0}}

@@ -8,7 +8,7 @@ data:
   RAFTKVCTL_KEY_FILE: /etc/raftkv/client/backup.key
   RAFTKVCTL_REPO: /backup/raftkv
 ---
-# Choose a storage class that does not fail together with the nodes' volumes.
+# Choose a storage class that does not fail together with the nodes' volumes. UID 10001 must be able to write to the volume.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
@@ -45,6 +45,7 @@ spec:
         - name: raftkv
           image: raftkv:local
           args: [sleep, infinity]
+          workingDir: /var/tmp
           envFrom:
             - configMapRef: {name: raftkv-client}
           env:
@@ -58,11 +59,13 @@ spec:
             capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: tmp, mountPath: /tmp}
+            - {name: scratch, mountPath: /var/tmp}
             - {name: client, mountPath: /etc/raftkv/client}
             - {name: repository, mountPath: /backup}
             - {name: node, mountPath: /etc/raftkv/node}
       volumes:
         - {name: tmp, emptyDir: {}}
+        - {name: scratch, emptyDir: {}} # Holds temporary copies of the data, so keep it on disk.
         - {name: client, secret: {secretName: raftkv-client, defaultMode: 0440}}
         - {name: repository, persistentVolumeClaim: {claimName: raftkv-backup}}
         - {name: node, secret: {secretName: raftkv-node, defaultMode: 0440}}

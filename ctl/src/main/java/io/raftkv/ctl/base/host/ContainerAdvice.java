@@ -18,7 +18,7 @@ public final class ContainerAdvice {
             "raftkvctl (access|auth) (enable|disable|rotate|offboard)",
             "raftkvctl tls (init|add|renew)",
             "raftkvctl context (sync|publish)",
-            "systemctl|journalctl|\\bssh[= ]|SSH access|--install|^--data-dir|(its|node's) host"));
+            "systemctl|journalctl|sudo install -d|\\bssh[= ]|SSH access|--install|^--data-dir|(its|node's) host"));
 
     private ContainerAdvice() {}
 

@@ -1,0 +1,111 @@
+# shellcheck shell=bash
+# The commands of runbooks/containers.md that Compose and Kubernetes share. Each functions.sh sources this file, and
+# defines the platform's operations. Names that begin with an underscore are internal.
+
+nodes() {
+    local members
+    members=$(_initial_members) && grep -o 'raftkv-[0-9]*' <<<"$members"
+}
+
+# Restarts unready nodes first, because the cluster has no failure tolerance to spare until they are back.
+restart_nodes() { # restart_nodes [NODE...]
+    local all node ready=() unready=()
+    all=$(nodes) || return
+    # shellcheck disable=SC2046
+    (($#)) || set -- $(sort -r <<<"$all")
+    for node; do
+        grep -qxF -e "$node" <<<"$all" || _fail "$node is not a node. To list the nodes, run: nodes" || return
+        if _is_ready "$node"; then ready+=("$node"); else unready+=("$node"); fi
+    done
+    for node in "${unready[@]}"; do
+        _restart "$node" unready || return
+    done
+    for node in "${ready[@]}"; do
+        ctl wait --for=caught-up --timeout "$(_timeout)s" >/dev/null ||
+            _fail "$node was not restarted, because not all members are known to be caught up." || return
+        _restart "$node" ready || return
+    done
+}
+
+# Starts with the tools container, so that an image that cannot be pulled or run never reaches a node.
+update_image() { # update_image IMAGE
+    [[ $# == 1 && $1 =~ ^[[:alnum:]][[:alnum:]._/:@-]*$ ]] || _fail "usage: update_image IMAGE" || return
+    if ! { _update_client tools "$1" && ctl --version && _set_node_image "$1" && restart_nodes && _update_client backup "$1"; }; then
+        _fail "The update is incomplete. Repeat it, or run update_image with the previous image to roll back."
+    fi
+}
+
+set_node_count() { # set_node_count 3|5
+    case ${1:-} in
+        3) _require_removed raftkv-3 raftkv-4 && _set_node_count 3 ;;
+        5) _set_node_count 5 ;;
+        *) _fail "usage: set_node_count 3|5" ;;
+    esac
+}
+
+delete_volume() { # delete_volume NODE
+    [[ $# == 1 && $1 == raftkv-[0-9] ]] || _fail "usage: delete_volume NODE" || return
+    _require_removed "$1" && _delete_volume "$1"
+}
+
+# Renames the data directory of every other node, so that those nodes start empty and join NODE.
+keep_only() { # keep_only NODE
+    local all node running
+    all=$(nodes) && running=$(_running_nodes) || return
+    grep -qxF -e "${1:-}" <<<"$all" || _fail "usage: keep_only NODE" || return
+    [[ -z $running ]] || _fail "Some nodes are running. Run stop_nodes first." || return
+    # shellcheck disable=SC2013,SC2016
+    for node in $(grep -vxF -e "$1" <<<"$all"); do
+        on_volume "$node" sh -ec 'cd /var/lib/raftkv; test ! -e data || mv data "data.backup.$(date +%s)"; sync .' || return
+    done
+}
+
+_restart() { # _restart NODE ready|unready
+    _has_quorum_without "$1" ||
+        _fail "$1 was not restarted, because too few other nodes are ready to form a quorum. Check them with: ctl status" ||
+        return
+    echo "restarting $1" >&2
+    if ! { _recreate "$@" && _await _is_ready "$1"; }; then
+        _fail "$1 has not become ready after a restart, so no other node was restarted after it. See: logs $1"
+    fi
+}
+
+_has_quorum_without() { # _has_quorum_without NODE
+    local node total=0 remaining=0
+    for node in $(nodes); do
+        total=$((total + 1))
+        if [[ $node != "$1" ]] && _is_ready "$node"; then remaining=$((remaining + 1)); fi
+    done
+    ((2 * remaining > total))
+}
+
+_is_ready() { # _is_ready NODE
+    in_container "$1" raftkv-probe ready </dev/null >/dev/null 2>&1
+}
+
+# Succeeds only if the cluster is serving without these nodes, so that it needs neither their votes nor their data.
+_require_removed() { # _require_removed NODE...
+    local members node
+    ctl wait --for=leader --timeout 10s >/dev/null && members=$(ctl status --output name) || return
+    for node; do
+        ! grep -qxF -e "$node" <<<"$members" || _fail "$node is still a member. First run: ctl remove $node" || return
+    done
+}
+
+# Prints the command's last output if it times out.
+_await() { # _await COMMAND...
+    local output deadline=$((SECONDS + $(_timeout)))
+    until output=$("$@" 2>&1); do
+        ((SECONDS < deadline)) || _fail "Timed out after $(_timeout) seconds. $output" || return
+        sleep 2
+    done
+}
+
+_timeout() {
+    echo "${NODE_TIMEOUT:-300}"
+}
+
+_fail() { # _fail MESSAGE
+    echo "$1" >&2
+    return 1
+}
