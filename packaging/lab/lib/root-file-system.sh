@@ -2,7 +2,7 @@
 
 # Install only the packages that the tests need, because the first test waits for the installation.
 PACKAGES=systemd,systemd-sysv,dbus,openssh-server,openssh-client,default-jre-headless,curl,jq,iproute2,iputils-ping,cron,\
-sudo,procps,rpm,tini${LAB_PACKAGES:+,$LAB_PACKAGES}
+sudo,procps,rpm${LAB_PACKAGES:+,$LAB_PACKAGES}
 
 root_file_system() { # root_file_system SUITE: prints its directory
     local directory=$LAB_STATE/base-$(echo "$1 $PACKAGES" | sha256sum | cut -c1-12)

@@ -90,11 +90,6 @@ public final class Lab implements AutoCloseable {
         return lab;
     }
 
-    /** Returns the cached root file system of the Debian 13 hosts, which can serve as a base image. */
-    public static String rootFileSystem() throws Exception {
-        return new Lab(SETTINGS).require("rootfs", "trixie").strip();
-    }
-
     /** Returns a package of this build, or from the directory in the property {@code raftkv.packages}. */
     public static Path built(String pattern) throws IOException {
         Path packages = PROJECT.resolve(System.getProperty("raftkv.packages", "packaging/target"));

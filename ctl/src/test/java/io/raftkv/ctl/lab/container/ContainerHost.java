@@ -11,73 +11,51 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Runs shell commands in private network, mount and PID namespaces, in a copy of one example's directory. All processes end when the host is closed or the test's JVM exits.
+ * Runs shell commands in the lab of {@code packaging/lab/containers}. All of its processes end when the host is closed
+ * or the test's JVM exits. The transcript is in {@code ctl/target/containers.log}.
  */
 final class ContainerHost implements AutoCloseable {
-    static final Path SCRIPTS = Lab.PROJECT.resolve("ctl/src/test/resources/container");
-    static final Path KUBERNETES_PROGRAMS = Path.of(System.getProperty("user.home"), ".cache/raftkv/kubernetes/bin");
     static final Duration TIMEOUT = Duration.ofMinutes(3);
 
+    private static final Duration SCRIPT_TIMEOUT = Duration.ofMinutes(6);
+    private static final Path SCRIPTS = Lab.PROJECT.resolve("packaging/lab/containers");
     private static final Pattern CODE_BLOCK = Pattern.compile("(?s)```bash\n(.*?)```");
-    private static final String INIT = """
-    ip link set lo up; mount -t tmpfs tmpfs /run; mount -t tmpfs tmpfs /dev/shm
-    cp -r "$PROJECT/packaging/container/$0" ~/example; rm -f ~/example/.env
-    echo started; cat; exit
-    """;
 
     private final Path home;
-    private final Map<String, String> environment = new HashMap<>();
-    private final Process namespaces;
+    private final Process lab;
 
-    /** Starts the namespaces. The directory {@code programs} provides {@code kubectl} or {@code docker-compose}. */
-    ContainerHost(Path home, String example, Path programs) throws IOException {
-        this.home = home;
-        environment.put("HOME", home.toString());
-        environment.put("PROJECT", Lab.PROJECT.toString());
-        environment.put(
-                "PATH",
-                String.join(
-                        ":",
-                        programs.toString(),
-                        SCRIPTS.toString(),
-                        Lab.PROJECT + "/ctl/target/dist/bin",
-                        System.getenv("PATH"),
-                        "/usr/sbin:/sbin"));
-        environment.put("CONTAINERS_CONF", home + "/containers.conf");
-        environment.put("CONTAINERS_STORAGE_CONF", home + "/storage.conf");
-        environment.put("DOCKER_HOST", "unix:///run/podman.sock");
-        environment.put("POD_STATE", home + "/pods");
-        environment.put("POD_SEED", System.getProperty("raftkv.seed", "1"));
-        namespaces = command("unshare", "--net", "--pid", "--mount-proc", "--kill-child", "bash", "-ec", INIT, example)
+    /** @param example {@code compose} or {@code kubernetes} */
+    ContainerHost(Path directory, String example) throws IOException {
+        home = directory.resolve("lab");
+        Path log = directory.resolve("up.log");
+        lab = new ProcessBuilder(SCRIPTS.resolve("up").toString(), example, home.toString())
+                .redirectError(log.toFile())
                 .start();
-        assertThat(namespaces.inputReader(StandardCharsets.UTF_8).readLine()).isEqualTo("started");
+        String state = lab.inputReader(StandardCharsets.UTF_8).readLine();
+        assertThat(state).as("%s", Files.readString(log)).isEqualTo("ready");
     }
 
-    void buildImage() throws Exception {
-        require("prepare-host " + Lab.rootFileSystem());
-    }
-
-    /** Builds {@code raftkv:next}, which has the same programs. */
-    void buildNextImage() throws Exception {
-        require(
-                "printf 'FROM raftkv:local\\nENV RELEASE=next\\n' | podman build --pull-never --format docker --tag raftkv:next -");
-    }
-
-    /** Returns the commands in a section of the runbook. */
+    /** Returns the commands in a section of the container runbook. */
     static String runbook(String heading) throws IOException {
-        String page = Files.readString(Lab.PROJECT.resolve("runbooks/containers.md"));
-        String section = page.split("\n## " + heading + "\n", 2)[1].split("\n## ", 2)[0];
-        return CODE_BLOCK
+        return commands("runbooks/containers.md", heading);
+    }
+
+    static String commands(String page, String heading) throws IOException {
+        String text = Files.readString(Lab.PROJECT.resolve(page));
+        String section = text.split("\n## " + heading + "\n", 2)[1].split("\n## ", 2)[0];
+        List<String> blocks = CODE_BLOCK
                 .matcher(section)
                 .results()
                 .map(block -> block.group(1))
-                .collect(Collectors.joining());
+                .toList();
+        assertThat(blocks).as(heading).isNotEmpty();
+        // errexit ignores a failure in the middle of an && list.
+        return blocks.stream().map(block -> block + "test $? = 0\n").collect(Collectors.joining());
     }
 
     /** Runs a script that must succeed, and returns its output. */
@@ -87,26 +65,30 @@ final class ContainerHost implements AutoCloseable {
         return ended.output().strip();
     }
 
+    /** Runs a script that must fail, and returns its output. As in an operator's shell, errexit is off. */
+    String requireFailure(int status, String script) throws Exception {
+        Lab.Ended ended = run("set +e; " + script);
+        assertThat(ended.status()).as("%s%n%s", script, ended.output()).isEqualTo(status);
+        return ended.output();
+    }
+
     void await(String script) throws InterruptedException {
-        Await.that(script, TIMEOUT.dividedBy(2), () -> run(script).status() == 0);
+        Await.that(script, TIMEOUT, () -> run(script).status() == 0);
+    }
+
+    List<String> readLines(String file) throws IOException {
+        return Files.readAllLines(home.resolve(file));
     }
 
     Lab.Ended run(String script) throws IOException, InterruptedException {
         Path output = Files.createTempFile(home, "output", null);
-        long init = namespaces.children().findFirst().orElseThrow().pid();
-        Process shell = command(
-                        "nsenter",
-                        "--target=" + init,
-                        "--net",
-                        "--pid",
-                        "--mount",
+        Process shell = new ProcessBuilder(
                         "timeout",
-                        TIMEOUT.toSeconds() + "s",
-                        "bash",
-                        "-euo",
-                        "pipefail",
-                        "-c",
-                        "cd ~/example; . ./functions.sh; " + script)
+                        SCRIPT_TIMEOUT.toSeconds() + "s",
+                        SCRIPTS.resolve("exec").toString(),
+                        home.toString(),
+                        script)
+                .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();
         shell.getOutputStream().close();
@@ -119,26 +101,13 @@ final class ContainerHost implements AutoCloseable {
         return ended;
     }
 
-    /** Inherits no variables, so that no command can use the developer's own Docker daemon or Kubernetes cluster. */
-    private ProcessBuilder command(String... arguments) {
-        ProcessBuilder builder = new ProcessBuilder(arguments).redirectErrorStream(true);
-        builder.environment().clear();
-        builder.environment().putAll(environment);
-        return builder;
-    }
-
     @Override
     public void close() throws Exception {
         try {
-            run("""
-    test -e "$CONTAINERS_CONF"
-    for name in $(podman ps --all --format '{{.Names}}'); do podman logs --names --tail 40 "$name" || true; done
-    podman rm --all --force --time 0
-    podman rmi --all --force
-    """);
+            run("for name in $(nodes) backup; do logs $name --tail 40 || true; done");
         } finally {
-            namespaces.getOutputStream().close();
-            namespaces.waitFor();
+            lab.getOutputStream().close();
+            lab.waitFor();
         }
     }
 }

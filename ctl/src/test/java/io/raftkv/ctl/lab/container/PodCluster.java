@@ -1,14 +1,17 @@
 package io.raftkv.ctl.lab.container;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.raftkv.ctl.testing.Await;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
-/** The Kubernetes example in Podman containers, with continuous backup and a client that keeps writing. */
+/** The Kubernetes example on a kubelet, with continuous backup and a client that keeps writing. */
 final class PodCluster {
     static final List<String> NODES = List.of("raftkv-0", "raftkv-1", "raftkv-2");
 
@@ -17,23 +20,52 @@ final class PodCluster {
 
     PodCluster(ContainerHost host) throws Exception {
         this.host = host;
-        host.buildImage();
         host.require(ContainerHost.runbook("Create a cluster on Kubernetes"));
         host.require("""
     ctl kv put marker present
-    TOKEN=$(ctl token create writer --role write --out -) podman run --detach --name writer --network pods \\
-        --no-healthcheck --user 0 --env TOKEN --volume ~/raftkv-secrets/ca/raftkv/ca.pem:/ca.pem:ro \\
-        --volume "$(command -v writer):/writer:ro" raftkv:local /writer
+    ctl token create writer --role write --out - >~/writer.token
+    touch ~/writes ~/pods
+    "$PROJECT/ctl/src/test/resources/container/writer" >>~/writes 2>&1 &
+    kubectl get pod --selector=app=raftkv --watch --no-headers >>~/pods 2>&1 &
     """);
     }
 
     List<String> acknowledged() throws Exception {
-        return host.require("podman logs writer").lines().toList();
+        return host.readLines("writes").stream()
+                .filter(line -> line.matches(".* 20."))
+                .map(line -> line.substring(0, line.indexOf(' ')))
+                .toList();
     }
 
     /** Returns a command that reads a public route of a node. */
     static String get(String node, String path) {
-        return "podman exec " + node + " curl --silent --insecure https://127.0.0.1:8080" + path;
+        return "in_container " + node + " curl --silent --insecure https://127.0.0.1:8080" + path;
+    }
+
+    /** Returns a value that changes whenever one of the pods is recreated. */
+    String podIds(String names) throws Exception {
+        return host.require("kubectl get pod " + names + " --output custom-columns=:metadata.uid");
+    }
+
+    /** Checks in the kubelet's reports that two of the three pods are running throughout the procedure. */
+    void assertKeepsQuorum(ThrowingCallable procedure) throws Exception {
+        assertServesAllWrites();
+        int start = host.readLines("pods").size();
+        assertThatCode(procedure).doesNotThrowAnyException();
+        assertServesAllWrites();
+
+        List<String> reports = host.readLines("pods").stream().skip(start).toList();
+        assertThat(reports).anyMatch(report -> report.contains("Terminating"));
+        Set<String> down = new HashSet<>();
+        for (String report : reports) {
+            String pod = report.substring(0, report.indexOf(' '));
+            if (report.matches(".* 1/1 +Running .*")) {
+                down.remove(pod);
+            } else if (!report.contains("Running")) {
+                down.add(pod);
+            }
+            assertThat(down).as("%s", String.join("\n", reports)).hasSizeLessThan(2);
+        }
     }
 
     /** Waits until the repository contains everything that has been acknowledged, and returns those keys. */
@@ -44,18 +76,14 @@ final class PodCluster {
         return keys;
     }
 
-    /** Kills nodes and restarts them with empty volumes. They must stay alive without serving. */
+    /** Deletes pods with their volumes. The new pods must stay alive without serving. */
     void loseVolumes(List<String> nodes) throws Exception {
-        host.require("podman rm --force --time 0 " + String.join(" ", nodes));
+        host.require(nodes.stream()
+                .map(node -> " pvc/data-" + node + " pod/" + node)
+                .collect(Collectors.joining("", "kubectl delete --now", "")));
         for (String node : nodes) {
-            host.require("rm -r $POD_STATE/volumes/data-" + node);
-        }
-        host.require("start_nodes");
-        for (String node : nodes) {
-            host.await(get(node, "/health") + " | grep 'last problem: https'");
-            host.require("kubectl probe " + node + " liveness");
-            assertThat(host.run("kubectl probe " + node + " readiness").status())
-                    .isOne();
+            host.await("in_container " + node + " raftkv-probe live | grep 'last problem: https'");
+            host.requireFailure(1, "in_container " + node + " raftkv-probe ready");
         }
     }
 
@@ -64,18 +92,21 @@ final class PodCluster {
         acknowledged().stream().filter(key -> !durable.contains(key)).forEach(allowedLosses::add);
     }
 
-    void assertServesAllWrites() throws Exception {
-        host.require("kubectl rollout status statefulset/raftkv");
+    void awaitWrites() throws Exception {
         int before = acknowledged().size();
         Await.that(
                 "the writer continues",
                 ContainerHost.TIMEOUT,
                 () -> acknowledged().size() >= before + NODES.size());
+    }
+
+    void assertServesAllWrites() throws Exception {
+        host.await("kubectl wait --for=condition=Ready pod $(nodes)");
+        awaitWrites();
+        assertThat(host.readLines("writes")).doesNotContain("EMPTY");
         List<String> expected = new ArrayList<>(acknowledged());
-        assertThat(expected).doesNotContain("EMPTY");
         expected.removeAll(allowedLosses);
-        assertThat(host.require("ctl kv list w/ --output name").lines()).containsAll(expected);
-        assertThat(host.require("podman inspect --format '{{.State.Status}}' raftkv-backup"))
-                .isEqualTo("running");
+        host.require("ctl kv list w/ --output name >~/keys");
+        assertThat(host.readLines("keys")).containsAll(expected);
     }
 }
