@@ -4,7 +4,7 @@
 
 nodes() {
     local members
-    members=$(_initial_members) && grep -o 'raftkv-[0-9]*' <<<"$members"
+    members=$(_initial_members) && grep -o 'raftkv-[0-9]*' <<<"$members" | sort -u
 }
 
 # Restarts unready nodes first, because the cluster has no failure tolerance to spare until they are back.

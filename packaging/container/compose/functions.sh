@@ -33,7 +33,7 @@ on_volume() { # on_volume NODE COMMAND...
 }
 
 _initial_members() {
-    docker compose config raftkv-0 | grep INITIAL_MEMBERS | uniq
+    docker compose config raftkv-0 | grep INITIAL_MEMBERS
 }
 
 _running_nodes() {

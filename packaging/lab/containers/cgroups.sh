@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The kubelet manages the root cgroup. It gets a cgroup namespace, whose root is a new child of the caller's cgroup.
+# The kubelet and Podman manage the root cgroup. They get a cgroup namespace, whose root is a new child of the caller's cgroup.
 
 cgroups=()
 

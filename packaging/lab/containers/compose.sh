@@ -10,6 +10,8 @@ SH
     chmod +x bin/docker
     rm -f example/compose/.env
 
+    # A bridge's MAC address can change when a container leaves. Unless it is announced, DNS fails for up to a minute.
+    echo 1 >/proc/sys/net/ipv4/conf/all/arp_notify
     configure_podman "$HOME/podman"
     printf '[engine.runtimes]\nrunc = ["%s"]\n' "$PROJECT/packaging/lab/containers/docker-defaults" >>"$CONTAINERS_CONF"
     podman load --quiet --input "$IMAGES"

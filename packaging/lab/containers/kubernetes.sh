@@ -22,7 +22,6 @@ start_kubernetes() {
 # The kubelet requires these host-wide sysctls and reads the kernel log. It gets private files instead.
 isolate_kubelet() {
     local setting file
-    mount_private_sys
     for setting in vm/overcommit_memory=1 vm/panic_on_oom=0 kernel/panic=10 kernel/panic_on_oops=1 \
         kernel/keys/root_maxkeys=1000000 kernel/keys/root_maxbytes=25000000; do
         file=$(mktemp --tmpdir=/run)

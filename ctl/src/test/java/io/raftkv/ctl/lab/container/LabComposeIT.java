@@ -44,6 +44,8 @@ final class LabComposeIT {
         assertThat(host.require("in_container backup cat /proc/1/comm")).isEqualTo("tini");
         host.await("podman healthcheck run raftkv-raftkv-0-1");
 
+        assertThat(host.require("nodes").lines()).containsExactlyElementsOf(PodCluster.NODES);
+
         procedures.drillAndUndo();
 
         host.require("docker compose stop raftkv-1");
