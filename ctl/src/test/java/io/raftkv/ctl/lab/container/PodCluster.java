@@ -72,7 +72,9 @@ final class PodCluster {
     List<String> awaitBackup() throws Exception {
         List<String> keys = acknowledged();
         String index = host.require("ctl status --output json | jq '[.. | .applied_index? | numbers] | max'");
-        host.await("ctl restore plan --data-dir /tmp/unused --to-index " + index);
+        // The first backup of an epoch may start after this index.
+        host.await("ctl restore plan --data-dir /tmp/unused --to-index " + index
+                + " >~/plan 2>&1 || grep 'nearest later point: index' ~/plan");
         return keys;
     }
 
