@@ -13,7 +13,7 @@ public final class ContainerAdvice {
     /** Remedies are matched as text, because some come from the agents. */
     private static final Pattern NEEDS_HOST = Pattern.compile(String.join(
             "|",
-            "raftkvctl (replace|recover|upgrade|kit|data|config apply|restore run|backup schedule)\\b",
+            "raftkvctl (replace|recover|upgrade|kit|data|config apply|restore run|backup schedule install)\\b",
             "raftkvctl node (start|stop|restart|logs|describe)",
             "raftkvctl (access|auth) (enable|disable|rotate|offboard)",
             "raftkvctl tls (init|add|renew)",
