@@ -18,12 +18,12 @@ restart_nodes() { # restart_nodes [NODE...]
         if _is_ready "$node"; then ready+=("$node"); else unready+=("$node"); fi
     done
     for node in "${unready[@]}"; do
-        _restart "$node" unready || return
+        _restart "$node" || return
     done
     for node in "${ready[@]}"; do
         ctl wait --for=caught-up --timeout "$(_timeout)s" >/dev/null ||
             _fail "$node was not restarted, because not all members are known to be caught up." || return
-        _restart "$node" ready || return
+        _restart "$node" || return
     done
 }
 
@@ -60,12 +60,12 @@ keep_only() { # keep_only NODE
     done
 }
 
-_restart() { # _restart NODE ready|unready
+_restart() { # _restart NODE
     _has_quorum_without "$1" ||
         _fail "$1 was not restarted, because too few other nodes are ready to form a quorum. Check them with: ctl status" ||
         return
     echo "restarting $1" >&2
-    if ! { _recreate "$@" && _await _is_ready "$1"; }; then
+    if ! { _recreate "$1" && _await _is_ready "$1"; }; then
         _fail "$1 has not become ready after a restart, so no other node was restarted after it. See: logs $1"
     fi
 }

@@ -51,6 +51,8 @@ metadata:
   name: raftkv
 spec:
   maxUnavailable: 1
+  # Otherwise, two failing pods of five could not be restarted with corrected settings.
+  unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels: {app: raftkv}
 ---

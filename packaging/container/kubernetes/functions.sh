@@ -57,14 +57,10 @@ _running_nodes() {
     kubectl get pod --selector=app=raftkv --output name
 }
 
-# A ready pod is evicted, so that the disruption budget also accounts for a drain or another administrator's update.
-_recreate() { # _recreate NODE ready|unready
+# Evicts even an unready pod, because it may become ready just as a drain or another administrator evicts the next pod.
+_recreate() { # _recreate NODE
     local uid
-    if [[ $2 == ready ]]; then
-        uid=$(_pod_uid "$1") && _await _evict "$1" "$uid"
-    else
-        kubectl delete "pod/$1" --ignore-not-found --timeout="$(_timeout)s" >/dev/null
-    fi
+    uid=$(_pod_uid "$1") && _await _evict "$1" "$uid"
 }
 
 # Succeeds once the pod with this UID is gone. Until then, requests the pod's eviction.
