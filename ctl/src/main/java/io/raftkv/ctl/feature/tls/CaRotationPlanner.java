@@ -30,16 +30,15 @@ final class CaRotationPlanner {
 
     private final Invocation invocation;
     private final CertificateAuthority authority;
-    private final List<X509Certificate> former;
+    private final List<X509Certificate> begun;
     private final boolean createsCa;
 
     /** Creates a planner. A rotation that is in progress continues with the CA that it already created. */
     CaRotationPlanner(Invocation invocation) throws IOException {
         this.invocation = invocation;
         this.authority = ContextCaLoader.load(invocation);
-        List<X509Certificate> begun = new LocalCaRotator(authority.directory()).former();
+        this.begun = new LocalCaRotator(authority.directory()).former();
         this.createsCa = begun.isEmpty();
-        this.former = createsCa ? List.of(authority.own().certificate()) : begun;
     }
 
     /**
@@ -59,8 +58,9 @@ final class CaRotationPlanner {
                 invocation::hasToken,
                 status,
                 ids);
-        boolean clientCertificates =
-                Parallel.map(rolling.ids(), id -> checkNode(status.require(id))).contains(true);
+        List<X509Certificate> former = createsCa ? ReplacedCas.of(invocation, authority, rolling.ids()) : begun;
+        boolean clientCertificates = Parallel.map(rolling.ids(), id -> checkNode(status.require(id), former))
+                .contains(true);
         boolean crossSigned = createsCa || former.stream().allMatch(authority::isCrossSignedBy);
         CaRotationStage caRotationStage = CaRotationStage.END;
         if (!clientsReady && !crossSigned) {
@@ -87,14 +87,14 @@ final class CaRotationPlanner {
      *
      * @return whether the node requests client certificates from a CA in its {@code ca.pem}
      */
-    private boolean checkNode(NodeStatus node) {
+    private boolean checkNode(NodeStatus node, List<X509Certificate> former) {
         TlsDirectory tlsDirectory =
                 new TlsDirectory(invocation.hosts(), NodeArgument.entry(invocation.context(), node.id()));
         if (tlsDirectory.nodeCertificate().isEmpty()) {
             throw tlsDirectory.missingCertificateError();
         }
         List<X509Certificate> signers = tlsDirectory.signers();
-        if (createsCa || signers.isEmpty() || !former.containsAll(signers)) {
+        if (signers.isEmpty() || !former.containsAll(signers)) {
             // Rejects a certificate that neither the old nor the new CA signed.
             tlsDirectory.certificateToReplace(authority);
         }
@@ -146,7 +146,7 @@ final class CaRotationPlanner {
     private void requireContextTrustsNewCa() throws IOException {
         Optional<Path> file = invocation.context().tls().ca();
         List<X509Certificate> trusted = file.isPresent() ? PemFiles.certificates(file.get()) : List.of();
-        if (trusted.stream().anyMatch(former::contains)
+        if (trusted.stream().anyMatch(begun::contains)
                 && !trusted.contains(authority.own().certificate())) {
             throw new CtlException(
                     ExitCode.REFUSED,
@@ -163,7 +163,7 @@ final class CaRotationPlanner {
                         CertificateChain.of(PemFiles.certificates(
                                         files.certificate().get()))
                                 .leaf(),
-                        former)) {
+                        begun)) {
             return;
         }
         Path certificateFile = files.certificate().get();

@@ -110,7 +110,8 @@ final class CaRotationSteps {
         @Override
         public void execute(ProgressListener listener) throws IOException {
             CertificateAuthority old = authority();
-            List<X509Certificate> former = List.of(old.own().certificate());
+            List<X509Certificate> former =
+                    ReplacedCas.of(invocation, old, parameters.rolling().ids());
             IssuedCertificate next =
                     CertificateAuthority.createSuccessor(parameters.rolling().cluster(), former);
             caRotation.begin(next, former, Optional.of(old.crossSign(next.certificate())));

@@ -78,13 +78,20 @@ public record CertificateAuthority(Path directory, IssuedCertificate own, List<X
 
     /** Creates the next CA, with a name that distinguishes it from the former CAs. */
     public static IssuedCertificate createSuccessor(String context, List<X509Certificate> former) {
-        int last = former.stream()
-                .map(each -> NUMBERED.matcher(CertificateNames.issuer(each)))
-                .filter(Matcher::matches)
-                .mapToInt(name -> Integer.parseInt(name.group(1)))
-                .max()
-                .orElse(1);
+        int last =
+                former.stream().mapToInt(CertificateAuthority::generation).max().orElse(1);
         return generate("CA " + (last + 1) + " of " + context);
+    }
+
+    /** Returns whether the other CA is named as a successor of this CA in the given context. */
+    public boolean precedes(X509Certificate other, String context) {
+        return generation(other) > generation(own.certificate())
+                && CertificateNames.issuer(other).endsWith(" of " + context);
+    }
+
+    private static int generation(X509Certificate authority) {
+        Matcher name = NUMBERED.matcher(CertificateNames.issuer(authority));
+        return name.matches() ? Integer.parseInt(name.group(1)) : 1;
     }
 
     private static IssuedCertificate generate(String name) {

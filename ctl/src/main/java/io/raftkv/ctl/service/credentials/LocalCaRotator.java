@@ -60,7 +60,9 @@ public record LocalCaRotator(Path directory) {
 
     /** Restores the previous CA as the signing CA. */
     public void rollBack() throws IOException {
-        for (X509Certificate previous : former()) {
+        List<X509Certificate> former = former();
+        if (!former.isEmpty()) {
+            X509Certificate previous = former.get(0); // any others were created on other machines
             List<X509Certificate> others = certificates(CertificateAuthority.CERTIFICATE);
             install(
                     new IssuedCertificate(previous, PemFiles.privateKey(retired(previous))),

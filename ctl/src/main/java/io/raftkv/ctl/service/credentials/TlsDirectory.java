@@ -114,13 +114,22 @@ public final class TlsDirectory {
                     node.id() + ": " + nodeFile().path() + " is signed by "
                             + CertificateNames.issuer(nodeCertificate.get()) + ", which is not the CA in "
                             + authority.directory(),
-                    signers().stream().anyMatch(new LocalCaRotator(authority.directory()).known()::contains)
+                    canRotateWith(authority)
                             ? "continue the CA rotation: " + CertificateAuthority.ROTATE_COMMAND
                             : "if another administrator has rotated the CA, import the new recovery kit: raftkvctl kit"
                                     + " import FILE; otherwise renew it with the CA that issued it, or switch to a new"
                                     + " CA: raftkvctl tls init --replace");
         }
         return nodeCertificate;
+    }
+
+    private boolean canRotateWith(CertificateAuthority authority) {
+        List<X509Certificate> signers = signers();
+        List<X509Certificate> known = new LocalCaRotator(authority.directory()).known();
+        boolean rotating = known.size() > 1;
+        return rotating
+                ? !signers.isEmpty() && known.containsAll(signers)
+                : signers.contains(authority.own().certificate());
     }
 
     private String damagedFileRemedy(RemoteFile file) {

@@ -10,6 +10,7 @@ import io.raftkv.ctl.base.context.ClientTlsFiles;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.KillableCtl;
+import io.raftkv.tls.CertificateNames;
 import io.raftkv.tls.PemFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -88,6 +89,34 @@ final class CertificatesIT {
         assertThat(allServe(ca, client)).as("with only the new CA").isTrue();
 
         loseTheKeyAndTakeTheChangeBack();
+    }
+
+    @Test
+    @Tag("release-ctl")
+    void shouldFinishAnotherAdministratorsRotationWithOnlyTheOldCaKey() throws Exception {
+        startWithTls();
+        Path oldCa = Files.copy(ca, home.resolve("old-ca.pem"));
+        Path oldKey = Files.copy(ca.resolveSibling("ca.key"), home.resolve("old-ca.key"));
+        changeUntilClientsHaveTheirTurn();
+        Files.move(ca.getParent(), home.resolve("first-administrator"));
+        Files.createDirectory(ca.getParent());
+        Files.copy(oldCa, ca);
+        Files.copy(oldKey, ca.resolveSibling("ca.key"));
+        assertThat(program.ctl("tls", "renew").err()).contains("try: continue the CA rotation");
+
+        CtlRun takeover = program.ctl("tls", "renew", "--new-ca", "--yes");
+        assertThat(takeover.code()).as(takeover.err()).isEqualTo(ExitCode.PARTIAL);
+        renewClient();
+        program.succeed("tls", "renew", "--new-ca", "--clients-ready", "--yes");
+
+        for (String node : urls.keySet()) {
+            assertThat(PemFiles.certificates(directory(node).resolve("tls/ca.pem")))
+                    .extracting(CertificateNames::issuer)
+                    .containsExactly("CA 3 of playground");
+        }
+        assertThat(allServe(oldCa, client))
+                .as("a client with only the first CA")
+                .isTrue();
     }
 
     private void startWithTls() throws Exception {
