@@ -196,7 +196,7 @@ public final class OperationRunner {
         return current.ended().isEmpty()
                 && !(cause instanceof RunningNodeUnreachableException)
                 && (acted || justStopped && !inUse)
-                && kind.rollsBackOnFailure(initial, failed);
+                && kind.rollsBackOnFailure(initial, failed, acted);
     }
 
     /**

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 
 /** The {@code --repo} option. Resolves a name, directory or URL to a backup repository and opens it. */
@@ -78,7 +79,23 @@ public final class RepositoryOption {
                 known.isEmpty()
                         ? "no repository was given"
                         : "there are several named repositories, and none was selected",
-                "--repo DIR or NAME, or " + VARIABLE + "; to create a repository: raftkvctl repo init DIR --name NAME");
+                known.isEmpty()
+                        ? "--repo DIR or NAME, or " + VARIABLE
+                                + "; to create a repository: raftkvctl repo init DIR --name NAME"
+                        : known.stream()
+                                .map(each -> "--repo " + each.name())
+                                .collect(Collectors.joining(" or ", "add ", ", or set " + VARIABLE)));
+    }
+
+    /** Returns this option if it selects a repository, and otherwise an option for each named repository. */
+    public List<RepositoryOption> selectedOrAll(Invocation invocation) {
+        List<NamedRepository> known = invocation.contextStore().repositories();
+        boolean selects = isGiven()
+                || known.size() == 1
+                || !invocation.environment().getOrDefault(VARIABLE, "").isBlank();
+        return selects
+                ? List.of(this)
+                : known.stream().map(RepositoryOption::of).toList();
     }
 
     public static NamedRepository named(String typed, List<NamedRepository> known) {

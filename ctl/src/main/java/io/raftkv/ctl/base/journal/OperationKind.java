@@ -71,8 +71,9 @@ public interface OperationKind extends ProcedureKind {
      * @param initial the operation's state when this process opened it; nodes started by an earlier process may have
      *     served clients since
      * @param step the 1-based step number
+     * @param acted false if only the check before the step has failed
      */
-    default boolean rollsBackOnFailure(Operation initial, int step) {
+    default boolean rollsBackOnFailure(Operation initial, int step, boolean acted) {
         return false;
     }
 

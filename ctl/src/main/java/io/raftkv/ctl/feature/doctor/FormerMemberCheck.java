@@ -41,12 +41,12 @@ final class FormerMemberCheck {
                 host.id(),
                 "was declared lost in a quorum recovery, but is running at " + entry.http() + " with its old data",
                 fenced
-                        ? "the node is fenced: it rejects client requests and does not vote"
+                        ? "the node is fenced: it rejects client requests and does not vote. It may have writes that the recovered cluster lacks"
                         : "the node is not fenced: it may serve stale data, or form a second cluster with other lost nodes",
                 fenced
                         ? "to add it back: raftkvctl replace " + host.id() + "; or, to retire it: " + stop
                         : "stop it now: " + stop + "; to add it back once it can reach the members: raftkvctl replace "
                                 + host.id(),
-                "replace");
+                "quorum-loss");
     }
 }

@@ -65,7 +65,15 @@ public final class RecoverOperation implements OperationKind {
     @Override
     public Procedure rebuild(Operation operation) throws IOException {
         RecoveryParameters parameters = operation.parameters(RecoveryParameters.class);
-        Procedure procedure = procedure(parameters, operation.id());
+        boolean pastRollback =
+                operation.steps().get(RecoverySteps.START_SURVIVOR_STEP - 1).isBegun();
+        Procedure procedure = procedure(
+                parameters,
+                operation.id(),
+                new ReturnedMemberCheck(
+                        invocation,
+                        pastRollback ? List.of() : parameters.lost(),
+                        "raftkvctl op abort " + operation.id()));
         if (operation.ended().isEmpty()) {
             new HostStateCheck(invocation, operation.id(), parameters.places()).requireRecoverable();
         }
@@ -88,11 +96,15 @@ public final class RecoverOperation implements OperationKind {
     }
 
     Procedure procedure(RecoveryParameters parameters, String id) {
+        return procedure(parameters, id, new ReturnedMemberCheck(invocation, parameters.lost(), "raftkvctl doctor"));
+    }
+
+    private Procedure procedure(RecoveryParameters parameters, String id, RestoreSteps.Precondition beforeStart) {
         NodeGroup nodes = NodeGroup.of(invocation, parameters.places());
         NodeEntry survivor =
                 NodeArgument.entry(invocation.context(), parameters.chosen().node());
         OfflineRecoveryRunner chosen = new OfflineRecoveryRunner(invocation, survivor);
-        List<Step> steps = new ArrayList<>(RecoverySteps.of(parameters, id, nodes, chosen));
+        List<Step> steps = new ArrayList<>(RecoverySteps.of(parameters, id, nodes, chosen, beforeStart));
         if (!parameters.lost().isEmpty()) {
             String stepName =
                     "take " + String.join(", ", parameters.lost()) + " out of context " + parameters.cluster();
@@ -122,8 +134,9 @@ public final class RecoverOperation implements OperationKind {
      * then.
      */
     @Override
-    public boolean rollsBackOnFailure(Operation operation, int step) {
-        return step < RecoverySteps.START_SURVIVOR_STEP
+    public boolean rollsBackOnFailure(Operation operation, int step, boolean acted) {
+        int lastStepRun = acted ? step : step - 1;
+        return lastStepRun < RecoverySteps.START_SURVIVOR_STEP
                 && !operation.steps().get(RecoverySteps.START_SURVIVOR_STEP - 1).isBegun();
     }
 

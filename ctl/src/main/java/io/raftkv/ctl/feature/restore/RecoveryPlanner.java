@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.restore;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.RejoinAdvice;
 import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.context.NodeEntry;
@@ -35,15 +34,17 @@ record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOp
      * @param previouslyRunning the nodes that were running until they were stopped to read their files
      */
     RecoveryParameters parameters(SurvivorProbeResult observed, List<String> previouslyRunning) throws IOException {
-        SurvivorSelection choice =
-                SurvivorSelection.select(observed.survivors(), use, restoreCommands(observed, Repository.LATEST));
+        SurvivorSelection choice = SurvivorSelection.select(
+                observed.survivors(), use, restoreCommands(observed, repository, Repository.LATEST));
         Survivor chosen = choice.chosen();
         List<String> remarks = new ArrayList<>(choice.remarks());
         observed.survivors().stream()
                 .map(Survivor::node)
                 .filter(node -> !node.equals(chosen.node()) && !observed.isMember(node))
                 .forEach(node -> remarks.add(node + " is not a member, and stays stopped; " + RejoinAdvice.of(node)));
-        newerBackupHint(observed, chosen).ifPresent(remarks::add);
+        for (RepositoryOption candidate : repository.selectedOrAll(invocation)) {
+            newerBackupHint(observed, chosen, candidate).ifPresent(remarks::add);
+        }
         List<RestoreDestination> places = new ArrayList<>();
         places.add(destination(chosen.node(), false, observed, previouslyRunning));
         for (String joiner : joiners(observed, chosen)) {
@@ -69,11 +70,11 @@ record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOp
 
     /** @throws CtlException if recovery is unnecessary or impossible */
     void requireQuorumLost(SurvivorProbeResult observed) {
-        observed.loss().require(restoreCommands(observed, Repository.LATEST));
+        observed.loss().require(restoreCommands(observed, repository, Repository.LATEST));
     }
 
-    private String restoreCommands(SurvivorProbeResult observed, String backup) {
-        return RestoreAdvice.of(invocation, observed.unreachable(), repository).commands(backup);
+    private String restoreCommands(SurvivorProbeResult observed, RepositoryOption source, String backup) {
+        return RestoreAdvice.of(invocation, observed.unreachable(), source).commands(backup);
     }
 
     /** Returns the cluster ID, or {@code null} if no survivor has reported it. */
@@ -119,20 +120,17 @@ record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOp
     }
 
     /** Suggests a restore instead if a backup has newer data than the selected survivor. */
-    private Optional<String> newerBackupHint(SurvivorProbeResult observed, Survivor chosen) throws IOException {
+    private Optional<String> newerBackupHint(SurvivorProbeResult observed, Survivor chosen, RepositoryOption candidate)
+            throws IOException {
         Repository opened;
         try {
-            opened = repository.open(invocation);
+            opened = candidate.open(invocation);
         } catch (CtlException | IOException e) {
             if (repository.isGiven()) {
                 throw e;
             }
-            boolean none = e instanceof CtlException known
-                    && known.exitCode() == ExitCode.USAGE
-                    && invocation.contextStore().repositories().isEmpty();
-            return none // an unavailable repository must not block the recovery
-                    ? Optional.empty()
-                    : Optional.of("UNKNOWN: whether a backup has newer data, because " + ErrorMessages.of(e));
+            // An unavailable repository must not block the recovery.
+            return Optional.of("UNKNOWN: whether a backup has newer data, because " + ErrorMessages.of(e));
         }
         List<CatalogEntry> present = opened.availableEntries();
         BackupChainResolver chains = BackupChainResolver.of(present);
@@ -151,6 +149,6 @@ record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOp
                 .map(entry -> "ALTERNATIVE: backup " + entry.id() + " has newer data: index "
                         + entry.last().index()
                         + " of term " + entry.last().term() + ", " + Instant.ofEpochMilli(entry.lastStampMillis())
-                        + ". To restore it instead: " + restoreCommands(observed, entry.id()));
+                        + ". To restore it instead: " + restoreCommands(observed, candidate, entry.id()));
     }
 }

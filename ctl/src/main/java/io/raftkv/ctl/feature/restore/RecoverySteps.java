@@ -34,9 +34,14 @@ final class RecoverySteps {
      * @param operation the operation ID
      * @param nodes the nodes, in the order of the parameters
      * @param chosen the member that the cluster is recovered from
+     * @param beforeStart the last check before the recovery becomes irreversible
      */
     static List<Step> of(
-            RecoveryParameters parameters, String operation, NodeGroup nodes, OfflineRecoveryRunner chosen) {
+            RecoveryParameters parameters,
+            String operation,
+            NodeGroup nodes,
+            OfflineRecoveryRunner chosen,
+            RestoreSteps.Precondition beforeStart) {
         ManagedNode first = nodes.bootstrapNode();
         List<String> previouslyRunning = parameters.places().stream()
                 .filter(RestoreDestination::ran)
@@ -67,7 +72,8 @@ final class RecoverySteps {
         steps.add(startStep(
                         "start " + first.id() + ": it serves alone; from here on there is no way back",
                         epoch,
-                        NewEpochStarter.BOOTSTRAP_INDEX)
+                        NewEpochStarter.BOOTSTRAP_INDEX,
+                        beforeStart)
                 .describedAs("start " + first.id() + " as a single-node cluster; this step cannot be rolled back"));
         for (int i = 1; i < places.size(); i++) {
             ManagedNode joiner = nodes.all().get(i);
@@ -77,7 +83,8 @@ final class RecoverySteps {
                             .guardedFor(epoch.purpose()),
                     "its old data is in "
                             + places.get(i).aside().map(Object::toString).orElse("no known directory")));
-            steps.add(startStep("start " + joiner.id() + ": it joins as new and receives the data", epoch, i));
+            steps.add(
+                    startStep("start " + joiner.id() + ": it joins as new and receives the data", epoch, i, () -> {}));
         }
         if (places.size() > 1) {
             steps.add(RestoreSteps.awaitVotersStep(nodes.cluster(), parameters.nodes()));
@@ -85,9 +92,9 @@ final class RecoverySteps {
         return steps;
     }
 
-    private static Step startStep(String name, NewEpochStarter epoch, int node) {
+    private static Step startStep(String name, NewEpochStarter epoch, int node, RestoreSteps.Precondition requirement) {
         return new IrreversibleStep(
-                new StartInNewEpochStep(name, epoch, node),
+                new StartInNewEpochStep(name, epoch, node, requirement),
                 epoch.nodes().all().get(node).id() + " is in the new epoch, and may hold data written since");
     }
 

@@ -295,7 +295,7 @@ public final class RestoreOperation implements OperationKind {
 
     /** Allows automatic rollback until the bootstrap node can serve, because no writes can be lost before then. */
     @Override
-    public boolean rollsBackOnFailure(Operation operation, int step) {
+    public boolean rollsBackOnFailure(Operation operation, int step, boolean acted) {
         RestoreParameters restoreParameters = operation.parameters(RestoreParameters.class);
         return restoreParameters.cluster() == null
                 || step <= restoreParameters.bootstrapStep()

@@ -13,7 +13,17 @@ import java.io.IOException;
  *
  * @param node the node's index
  */
-record StartInNewEpochStep(String name, NewEpochStarter epoch, int node) implements Step {
+record StartInNewEpochStep(String name, NewEpochStarter epoch, int node, RestoreSteps.Precondition requirement)
+        implements Step {
+    StartInNewEpochStep(String name, NewEpochStarter epoch, int node) {
+        this(name, epoch, node, () -> {});
+    }
+
+    @Override
+    public void requireReady() throws IOException {
+        requirement.check();
+    }
+
     @Override
     public String description() {
         return "start " + epoch.node(node).id()

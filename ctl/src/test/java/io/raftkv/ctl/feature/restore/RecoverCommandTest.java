@@ -148,7 +148,7 @@ final class RecoverCommandTest {
     }
 
     @Test
-    void shouldReportBackupsAsUncheckedWhenRepositoryIsAmbiguous() throws Exception {
+    void shouldCheckEveryNamedRepositoryAndReportOnlyAnUnavailableOne() throws Exception {
         survives(1, 4, 120, "");
         isGone(2);
         isGone(3);
@@ -156,7 +156,34 @@ final class RecoverCommandTest {
             run("repo", "init", home.resolve(name).toString(), "--name", name);
         }
 
+        assertThat(run("recover", "quorum", "--dry-run").out()).doesNotContain("UNKNOWN");
+        Files.move(home.resolve("second"), home.resolve("unmounted"));
         assertThat(run("recover", "quorum", "--dry-run").out()).contains("UNKNOWN: whether a backup has newer data");
+    }
+
+    @Test
+    void shouldRollBackIfALostMemberReturnsBeforeTheSurvivorStarts() throws Exception {
+        survives(1, 4, 120, "");
+        survives(2, 4, 130, "");
+        Files.writeString(
+                Files.createDirectories(data(2).resolve("raft")).resolve("identity"), "{\"identity\":{\"epoch\":1}}");
+        Files.move(home.resolve("host2"), home.resolve("off"));
+        isGone(3);
+        Files.writeString(data(1).resolve("recover"), "{}");
+        hosts.program("bin/members", AGENT);
+        hosts.program("bin/raftkv-agent", """
+                #!/bin/sh
+                case $* in *--accept-data-loss*) ;; *) exec members "$@" ;; esac
+                sed -i 's/"epoch":1/"epoch":2/' %1$s/host1/data/inspect
+                mv %1$s/off %1$s/host2
+                echo {}
+                """);
+
+        CtlRun recovery = run("recover", "quorum", "--lost=node2,node3", "--accept-data-loss=" + CLUSTER, "--yes");
+
+        assertThat(recovery.code()).as(recovery.err()).isEqualTo(ExitCode.ROLLED_BACK);
+        assertThat(recovery.err()).contains("node2 is back with its data");
+        assertThat(hosts.calls()).contains("--take-back").doesNotContain("host1 start");
     }
 
     @Test

@@ -68,23 +68,23 @@ final class RestoreOperationTest {
     @Test
     void shouldRollBackAutomaticallyOnlyBeforeWritesArePossible() throws IOException {
         Operation fresh = open.operation();
-        assertThat(kind.rollsBackOnFailure(fresh, 3)).isTrue();
-        assertThat(kind.rollsBackOnFailure(fresh, FOUNDS)).isTrue();
-        assertThat(kind.rollsBackOnFailure(fresh, FOUNDS + 1)).isFalse();
+        assertThat(kind.rollsBackOnFailure(fresh, 3, true)).isTrue();
+        assertThat(kind.rollsBackOnFailure(fresh, FOUNDS, true)).isTrue();
+        assertThat(kind.rollsBackOnFailure(fresh, FOUNDS + 1, true)).isFalse();
         assertThat(kind.rollbackLosses(fresh)).isEmpty();
         assertThat(kind.hasStoppedNodes(fresh)).isFalse();
 
         open.append(new JournalRecord.Intended(RestoreParameters.STOP_STEP, 1_600_000_000_000L));
 
         assertThat(kind.hasStoppedNodes(open.operation())).isTrue();
-        assertThat(kind.rollsBackOnFailure(open.operation(), 3)).isTrue();
+        assertThat(kind.rollsBackOnFailure(open.operation(), 3, true)).isTrue();
 
         open.append(new JournalRecord.Intended(FOUNDS - 1, 1_700_000_000_000L));
 
         // It may have booted since, and founded the cluster, before anybody went on with the operation.
         Operation killedThen = open.operation();
-        assertThat(kind.rollsBackOnFailure(killedThen, 3)).isFalse();
-        assertThat(kind.rollsBackOnFailure(killedThen, FOUNDS)).isFalse();
+        assertThat(kind.rollsBackOnFailure(killedThen, 3, true)).isFalse();
+        assertThat(kind.rollsBackOnFailure(killedThen, FOUNDS, true)).isFalse();
         assertThat(kind.rollbackLosses(killedThen))
                 .singleElement()
                 .asString()
