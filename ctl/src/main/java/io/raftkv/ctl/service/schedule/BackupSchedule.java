@@ -231,20 +231,20 @@ public record BackupSchedule(
     }
 
     /**
-     * Returns the crontab. Because cron mails any output, the commands print nothing on success and one line on
-     * failure.
+     * Returns the crontab. The commands print nothing on success and one line on failure, which goes to syslog as well as to
+     * cron, because cron discards it on a host without mail.
      */
     public String cron() {
         List<String> runs = new ArrayList<>();
         commands.forEach(command -> runs.add(forCron(command)));
-        String line = when + " " + user + " " + String.join(" >/dev/null; ", runs) + " >/dev/null";
+        String line = when + " " + user + " (" + String.join("; ", runs) + ") 2>&1 >/dev/null | $LOG";
         Check.argument(
                 line.length() <= CRON_LINE_MAX,
                 "the cron line would have %s characters, but cron allows at most %s; use shorter paths,"
                         + " or a systemd timer (without --cron)",
                 line.length(),
                 CRON_LINE_MAX);
-        return header() + "PATH=" + CRON_PATH + "\n" + line + "\n";
+        return header() + "PATH=" + CRON_PATH + "\nLOG=\"logger -s -p daemon.err -t raftkv-backup\"\n" + line + "\n";
     }
 
     /**

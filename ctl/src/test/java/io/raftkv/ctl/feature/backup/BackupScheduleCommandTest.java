@@ -138,13 +138,26 @@ final class BackupScheduleCommandTest {
 
         assertThat(names()).containsExactly("raftkv-backup-main");
         assertThat(Files.readString(units.resolve("raftkv-backup-main")))
-                .endsWith("\n5 1 * * * backup /usr/bin/raftkvctl backup create --config " + contexts
+                .endsWith("\n5 1 * * * backup (/usr/bin/raftkvctl backup create --config " + contexts
                         + " --context prod --repo " + home.resolve("repo")
-                        + " --no-overlap --quiet --no-input >/dev/null\n");
+                        + " --no-overlap --quiet --no-input) 2>&1 >/dev/null | $LOG\n");
         schedule("install", "--cron", "--keep-last", "3");
         assertThat(Files.readString(units.resolve("raftkv-backup-main")))
-                .contains(" --no-input >/dev/null; /usr/bin/raftkvctl backup prune --config " + contexts);
+                .contains(" --no-input; /usr/bin/raftkvctl backup prune --config " + contexts);
         assertThat(schedule("install", "--cron", "--at", "daily").code()).isEqualTo(ExitCode.USAGE);
+    }
+
+    @Test
+    void shouldPassOnlyErrorsOfCronJobToSyslog() throws Exception {
+        Path program =
+                Files.writeString(home.resolve("failing"), "#!/bin/sh\necho result; echo \"$2 failed\" >&2; exit 1\n");
+        assertThat(program.toFile().setExecutable(true)).isTrue();
+        schedule("install", "--cron", "--keep-last", "3", "--program", program.toString());
+        String job = Files.readString(units.resolve("raftkv-backup-main")).replace("0 4 * * * root ", "");
+
+        Process shell = new ProcessBuilder("sh", "-c", "logger() { sed 's/^/syslog: /'; }\n" + job).start();
+
+        assertThat(shell.getInputStream()).hasContent("syslog: create failed\nsyslog: prune failed\n");
     }
 
     @Test

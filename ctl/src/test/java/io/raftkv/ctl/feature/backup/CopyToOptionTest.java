@@ -105,7 +105,7 @@ final class CopyToOptionTest {
                 .asString()
                 .matches(
                         ".* backup create .*; .* backup prune .* --repo \\S+/repo .*; .* backup copy .*; .* backup prune"
-                                + " .* --repo \\S+/second .* >/dev/null");
+                                + " .* --repo \\S+/second .*");
     }
 
     @Test
@@ -205,7 +205,7 @@ final class CopyToOptionTest {
                 .findFirst()
                 .orElseThrow();
         // cron takes the time and the user away, and the backslash before a percent sign.
-        String command = line.replace("0 4 * * * root ", "").replace("\\%", "%").replace(" >/dev/null", "");
+        String command = line.replace("0 4 * * * root ", "").replace("\\%", "%").replace(" >/dev/null | $LOG", "");
         Process shell = new ProcessBuilder("sh", "-c", command).start();
         assertThat(new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
                 .contains(" --repo " + odd + " --no-overlap");
