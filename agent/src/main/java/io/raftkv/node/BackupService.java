@@ -235,7 +235,7 @@ public final class BackupService {
             throw cannotContinue(
                     parent,
                     "it ends with entry " + last.index() + ", but this node's log starts at " + wal.firstIndex()
-                            + "; wal.backup_max_size and wal.backup_max_age limit the log that is kept for backups");
+                            + "; free disk space, wal.backup_max_size and wal.backup_max_age limit the log that is kept for backups");
         }
         long term = wal.termAt(last.index());
         if (term != last.term()) {

@@ -147,6 +147,7 @@ final class BackupFollower {
             uploadsUntilPrune = 0;
             BackupChain chain = repository.start(cluster.fetcher(SourceNode.SNAPSHOT_TIMEOUT), gapCause);
             listener.stored(chain);
+            gapCause.ifPresent(listener::leftGap);
             return chain;
         }
 

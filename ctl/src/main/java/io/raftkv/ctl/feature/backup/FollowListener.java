@@ -7,6 +7,9 @@ interface FollowListener {
     /** Called before a full backup. */
     void startingChain(String reason);
 
+    /** Called after a full backup that does not continue the previous chain. */
+    void leftGap(String cause);
+
     /** Called after the chain's last archive was verified and published. */
     void stored(BackupChain chain);
 

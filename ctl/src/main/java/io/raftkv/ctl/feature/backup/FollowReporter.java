@@ -96,6 +96,11 @@ final class FollowReporter implements FollowListener {
     }
 
     @Override
+    public void leftGap(String cause) {
+        output.warn("continuous backup started a new chain, and the recovery window may have a gap: " + cause);
+    }
+
+    @Override
     public void stored(BackupChain chain) {
         recovery.archiveStored();
         CatalogEntry entry = chain.end();

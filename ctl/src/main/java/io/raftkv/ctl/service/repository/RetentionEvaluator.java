@@ -27,6 +27,9 @@ import java.util.stream.Stream;
  * Extra full backups never shorten that period, and final backups count toward no rule.
  */
 final class RetentionEvaluator {
+    /** Bounds the repository's growth while continuous backup can create nothing but full backups. */
+    private static final int FULL_BACKUPS_PER_GAP = 5;
+
     private RetentionEvaluator() {}
 
     /**
@@ -215,6 +218,21 @@ final class RetentionEvaluator {
                 reasons.get(entry.id()).add("in the recovery window");
             } else if (lastOfBranch.stream().noneMatch(entry::sharesLogWith)) {
                 lastOfBranch.add(entry);
+                reasons.get(entry.id()).add("in the recovery window");
+            }
+        }
+        keepFullBackupsInGaps(newestFirst, reasons);
+    }
+
+    /** Keeps the first full backups after a chain has broken, because no other backup may have their data. */
+    private static void keepFullBackupsInGaps(List<CatalogEntry> newestFirst, Map<String, List<String>> reasons) {
+        int remaining = 0;
+        for (int at = newestFirst.size() - 1; at >= 0; at--) {
+            CatalogEntry entry = newestFirst.get(at);
+            if (entry.mergeLevel() != null) {
+                remaining = FULL_BACKUPS_PER_GAP;
+            } else if (entry.fullReason() != null && remaining > 0) {
+                remaining--;
                 reasons.get(entry.id()).add("in the recovery window");
             }
         }

@@ -71,6 +71,7 @@ final class BackupFollowerTest {
 
     private final Queue<Runnable> jobs = new ArrayDeque<>();
     private final List<String> failures = new ArrayList<>();
+    private final List<String> gaps = new ArrayList<>();
     private Instant now = Instant.parse("2026-03-01T12:00:00Z");
     private Optional<BackupRetentionPolicy> retention = Optional.empty();
     private Optional<ExtraFullBackupPolicy> extraFullBackups = Optional.empty();
@@ -371,6 +372,27 @@ final class BackupFollowerTest {
     }
 
     @Test
+    void shouldReportAndKeepTheFirstFullBackupsWhileTheChainKeepsBreaking() throws IOException {
+        retention = Optional.of(new BackupRetentionPolicy(0, 0, 7, 0, 0));
+        restart(DirectoryStorage.of(directory));
+        writeAndStep(2);
+        List<String> created = new ArrayList<>();
+
+        for (int step = 0; step < 7; step++) {
+            cluster.write();
+            cluster.firstRetained = cluster.applied;
+            writeAndStep(1);
+            created.add(newestChain().first().id());
+        }
+
+        assertThat(gaps).hasSize(7);
+        assertThat(entries())
+                .extracting(CatalogEntry::id)
+                .containsAll(created.subList(0, 5))
+                .doesNotContain(created.get(5));
+    }
+
+    @Test
     void shouldNotPostponeAFullBackupForAMergeThatFails() throws IOException {
         writeAndStep(UNTIL_MERGE);
         cluster.refusesTemporarily = true;
@@ -555,6 +577,11 @@ final class BackupFollowerTest {
                 new FollowListener() {
                     @Override
                     public void startingChain(String reason) {}
+
+                    @Override
+                    public void leftGap(String cause) {
+                        gaps.add(cause);
+                    }
 
                     @Override
                     public void stored(BackupChain chain) {}
