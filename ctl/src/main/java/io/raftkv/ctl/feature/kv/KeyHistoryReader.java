@@ -277,7 +277,7 @@ final class KeyHistoryReader {
         if (point.path("kind").asText().equals("HistoryEnd")) {
             position = Optional.of(current);
         } else if (!point.path("complete").asBoolean() || isNewEpoch(current)) {
-            currentGap = gapBefore(current);
+            currentGap = gapBefore(current, keyHistorySegment.startTime(current.stampMillis()));
         }
     }
 
@@ -290,8 +290,7 @@ final class KeyHistoryReader {
     }
 
     /** Returns the period before this log, for which only the final state is known. */
-    private KeyHistoryGap gapBefore(KeyHistoryPosition current) {
-        Instant to = Instant.ofEpochMilli(current.stampMillis());
+    private KeyHistoryGap gapBefore(KeyHistoryPosition current, Instant to) {
         if (isNewEpoch(current)) {
             Instant epochStart = KeyHistoryPlan.epochStart(current.epoch());
             return gap(

@@ -1,6 +1,9 @@
 package io.raftkv.ctl.feature.kv;
 
+import io.raftkv.backup.TimeCoverage;
+import io.raftkv.ctl.service.repository.BackupChain;
 import io.raftkv.ctl.service.repository.CatalogEntry;
+import java.time.Instant;
 import java.util.List;
 
 /**
@@ -10,4 +13,14 @@ import java.util.List;
  * @param fromLiveWal whether the node's log follows the archives
  * @param last whether this range reaches the end of the requested period
  */
-record KeyHistorySegment(long epoch, List<CatalogEntry> archives, boolean fromLiveWal, boolean last) {}
+record KeyHistorySegment(long epoch, List<CatalogEntry> archives, boolean fromLiveWal, boolean last) {
+    /** Returns the time of the segment's first state. After a clock was ahead, only the backup's own time is meaningful. */
+    Instant startTime(long stampMillis) {
+        return Instant.ofEpochMilli(archives.stream()
+                .findFirst()
+                .map(full -> new BackupChain(List.of(full)).period())
+                .filter(TimeCoverage::hasFutureSnapshot)
+                .map(TimeCoverage::fromMillis)
+                .orElse(stampMillis));
+    }
+}

@@ -10,6 +10,7 @@ import io.raftkv.api.access.StoredToken;
 import io.raftkv.api.access.TokensResponse;
 import io.raftkv.api.history.HistoryResolution;
 import io.raftkv.api.node.StatsResponse;
+import io.raftkv.backup.TimeCoverage;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.AgentException;
 import io.raftkv.ctl.base.client.CertificateExpiry;
@@ -149,11 +150,11 @@ final class ReportCollector {
     private PartialResult<NodeHistory> histories(
             HistoryClient historyClient, List<NodeStatus> nodes, HistoryResolution historyResolution, Instant since) {
         SortedMap<String, PartialResult<NodeHistory>> results = new TreeMap<>();
-        // If a node's clock is ahead, its newest samples have future timestamps.
+        // The client corrects for a node's current clock offset. Later samples are from a clock that was ahead.
         NodeHistoryQuery query = new NodeHistoryQuery(
                 historyResolution,
                 historyResolution.startOf(since),
-                period.until().plus(Duration.ofDays(1)));
+                period.until().plus(TimeCoverage.CLOCK_TOLERANCE));
         for (NodeHistory nodeHistory : historyClient.fetch(nodes, query)) {
             results.put(
                     nodeHistory.id(),

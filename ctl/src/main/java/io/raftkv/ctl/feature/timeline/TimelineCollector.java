@@ -196,8 +196,13 @@ final class TimelineCollector {
     private void recordPermanentGaps(List<NodeData> nodeData, ClusterEventLog eventLog) {
         eventLog.describeGaps(timeRange, ZoneId.systemDefault())
                 .forEach(gap -> toleratedGaps.add(new TimelineGap("cluster", "event log", gap)));
-        List<LostHistory> lostHistories = LostHistory.of(
-                eventLog.addEventsTo(nodeData.stream().map(NodeData::hours).toList()), timeRange.since());
+        List<NodeHistory> members = nodeData.stream().map(NodeData::hours).toList();
+        eventLog.nodesWithFutureEvents(members)
+                .forEach(node -> toleratedGaps.add(new TimelineGap(
+                        node,
+                        "history",
+                        "its clock was ahead, and the events that it dated in the future are not shown")));
+        List<LostHistory> lostHistories = LostHistory.of(eventLog.addEventsTo(members), timeRange.since());
         for (LostHistory lost : lostHistories) {
             toleratedGaps.add(
                     lost.eventsKept()

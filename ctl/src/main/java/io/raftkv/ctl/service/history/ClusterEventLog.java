@@ -81,6 +81,20 @@ public record ClusterEventLog(List<EventRecord> records, List<EventLogGap> limit
 
     /** Returns the members' histories with their replicated events, followed by the histories of former members. */
     public List<NodeHistory> addEventsTo(List<NodeHistory> members) {
+        return withAllEvents(members).stream()
+                .map(NodeHistory::withoutFutureEvents)
+                .toList();
+    }
+
+    /** Returns the nodes that have events dated in the future, which {@link #addEventsTo} omits. */
+    public List<String> nodesWithFutureEvents(List<NodeHistory> members) {
+        return withAllEvents(members).stream()
+                .filter(history -> !history.equals(history.withoutFutureEvents()))
+                .map(NodeHistory::id)
+                .toList();
+    }
+
+    private List<NodeHistory> withAllEvents(List<NodeHistory> members) {
         Map<String, List<HistoryEvent>> eventsByNode = new TreeMap<>();
         for (EventRecord record : records) {
             eventOf(record)

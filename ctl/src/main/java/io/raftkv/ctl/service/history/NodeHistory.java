@@ -2,6 +2,7 @@ package io.raftkv.ctl.service.history;
 
 import io.raftkv.api.history.HistoryEvent;
 import io.raftkv.api.history.HistorySample;
+import io.raftkv.backup.TimeCoverage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -60,6 +61,15 @@ public record NodeHistory(
                 oldest,
                 clockAhead,
                 missing);
+    }
+
+    /** Returns a copy without the events that are dated in the future, which a clock that was ahead has left behind. */
+    NodeHistory withoutFutureEvents() {
+        long now = System.currentTimeMillis();
+        List<HistoryEvent> past = events.stream()
+                .filter(event -> !TimeCoverage.isAhead(localTime(event).toEpochMilli(), now))
+                .toList();
+        return new NodeHistory(id, samples, past, oldest, clockAhead, missing);
     }
 
     /** Returns the events without those of processes whose cluster ID differed from that of the latest start. */

@@ -54,6 +54,16 @@ public final class ClockFaults {
                 .or(() -> chain.period().fault());
     }
 
+    /** Returns the number of archives at the chain's start that can be restored by time. */
+    int trustedLength(BackupChain chain) {
+        int trusted = chain.archives().size();
+        while (trusted > 0
+                && in(new BackupChain(chain.archives().subList(0, trusted))).isPresent()) {
+            trusted--;
+        }
+        return trusted;
+    }
+
     /** Returns the fault that explains why none of the chains covers the time, if there is such a fault. */
     Optional<String> at(Instant time, List<BackupChain> chains) {
         Comparator<CatalogEntry> order = LOG_ORDER.thenComparing(CatalogEntry::backupId);

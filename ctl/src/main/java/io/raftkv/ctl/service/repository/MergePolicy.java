@@ -69,7 +69,10 @@ public final class MergePolicy {
      */
     private static BackupChain base(BackupChain chain, long firstIndex, int level) {
         int length = chain.archives().size();
-        while (length > 1 && isMergeable(chain.archives().get(length - 1), firstIndex, level)) {
+        int trusted = ClockFaults.of(chain.archives()).trustedLength(chain);
+        // One wrong timestamp would prevent a restore by time to any moment of the merged archive.
+        int shortest = trusted < length ? Math.max(1, trusted) : 1;
+        while (length > shortest && isMergeable(chain.archives().get(length - 1), firstIndex, level)) {
             length--;
         }
         return new BackupChain(chain.archives().subList(0, length));

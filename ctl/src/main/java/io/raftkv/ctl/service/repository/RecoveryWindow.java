@@ -82,11 +82,7 @@ public record RecoveryWindow(String clusterId, List<RecoveryRange> ranges) {
     /** Splits a chain into the part that can be restored by time and the rest. */
     private static List<RecoveryRange> rangesOf(BackupChain chain, ClockFaults faults, String gap) {
         List<CatalogEntry> archives = chain.archives();
-        int trusted = archives.size();
-        while (trusted > 0
-                && faults.in(new BackupChain(archives.subList(0, trusted))).isPresent()) {
-            trusted--;
-        }
+        int trusted = faults.trustedLength(chain);
         long epoch = chain.first().epoch();
         List<RecoveryRange> parts = new ArrayList<>();
         if (trusted > 0) {

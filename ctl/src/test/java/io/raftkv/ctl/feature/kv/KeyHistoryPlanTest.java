@@ -2,6 +2,7 @@ package io.raftkv.ctl.feature.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.backup.ArchiveTimes;
 import io.raftkv.command.LogPosition;
 import io.raftkv.ctl.service.repository.BackupCheckResult;
 import io.raftkv.ctl.service.repository.CatalogEntry;
@@ -26,6 +27,16 @@ final class KeyHistoryPlanTest {
 
     private final Map<String, CatalogEntry> entries = new TreeMap<>();
     private Optional<LiveWalRange> living = Optional.empty();
+    private ArchiveTimes times;
+
+    @Test
+    void shouldStartASegmentAtItsBackupIfAClockDatedTheSnapshotInTheFuture() {
+        times = new ArchiveTimes(null, null, 0, 100_000L, 100_000L);
+        CatalogEntry backup = entries.get(full(1, 9_000, 9_000));
+
+        assertThat(new KeyHistorySegment(1, List.of(backup), false, true).startTime(9_000_000))
+                .isEqualTo(Instant.ofEpochSecond(100));
+    }
 
     private String full(long epoch, long from, long to) {
         return add(epoch, from, to, null);
@@ -66,7 +77,7 @@ final class KeyHistoryPlanTest {
                         null,
                         null,
                         null,
-                        null,
+                        times,
                         null,
                         null));
         return id;

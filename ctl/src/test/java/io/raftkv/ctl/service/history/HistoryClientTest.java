@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -79,5 +80,19 @@ final class HistoryClientTest {
         } finally {
             server.stop(0);
         }
+    }
+
+    @Test
+    void shouldOmitAndReportEventsFromAClockThatIsNoLongerAhead() {
+        HistoryEvent event = HistoryEvent.of(Instant.now().plus(Duration.ofHours(3)), HistoryEvent.LEADER_WON);
+        List<NodeHistory> members = List.of(
+                NodeHistory.of("corrected", List.of(), List.of(event)),
+                new NodeHistory(
+                        "ahead", List.of(), List.of(event), Optional.empty(), Duration.ofHours(3), Optional.empty()));
+
+        assertThat(ClusterEventLog.EMPTY.addEventsTo(members))
+                .extracting(NodeHistory::events)
+                .containsExactly(List.of(), List.of(event));
+        assertThat(ClusterEventLog.EMPTY.nodesWithFutureEvents(members)).containsExactly("corrected");
     }
 }

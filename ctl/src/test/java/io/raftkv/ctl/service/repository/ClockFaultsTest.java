@@ -92,6 +92,21 @@ final class ClockFaultsTest {
         assertRefused(3, 7);
     }
 
+    @Test
+    void shouldNotMergeCorrectlyDatedArchivesWithLaterMisdatedOnes() {
+        full(0, 1, 1);
+        String lastCorrect = incremental(2, 2, 2);
+        for (int hour = 3; hour < 8; hour++) {
+            incremental(MONTH + hour, hour, hour);
+        }
+        BackupChain chain = new BackupChain(entries.stream()
+                .map(entry -> entry.parent() == null ? entry : entry.withMergeLevel(MergePolicy.FIRST_LEVEL))
+                .toList());
+
+        assertThat(MergePolicy.due(chain, 0, true).orElseThrow().base().end().id())
+                .isEqualTo(lastCorrect);
+    }
+
     private Optional<String> fullBackupReason(String id) {
         return new BackupChainLimit(Duration.ofDays(7))
                 .fullBackupReason(BackupChainResolver.of(entries).chain(id).orElseThrow(), time(10));
