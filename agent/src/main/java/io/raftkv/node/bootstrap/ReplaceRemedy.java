@@ -9,7 +9,7 @@ public final class ReplaceRemedy {
 
     public static String of(String nodeId) {
         return "run raftkvctl replace " + nodeId
-                + ": the node receives a fresh copy of the data, and its old data is kept (raftkvctl runbook"
+                + ": the node receives a fresh copy of the data (raftkvctl runbook"
                 + " show replace; in containers: raftkvctl runbook show containers)";
     }
 }

@@ -280,7 +280,7 @@ public final class Invocation implements Closeable {
     /** Returns the context, cluster and operation known so far, for the audit log. Sends no requests. */
     CommandAuditScope auditScope() {
         return new CommandAuditScope(
-                context == null ? null : context.name(),
+                context == null ? options.contextName().orElse(null) : context.name(),
                 client == null
                         ? null
                         : client.cluster().map(ClusterTag::toString).orElse(null),

@@ -81,8 +81,9 @@ public record RepositoryAddress(String text) {
     /** Fills in settings that this address lacks from another address of the same repository. */
     public RepositoryAddress withDefaultsFrom(RepositoryAddress defaults) {
         String own = text.contains("?") ? text.substring(text.indexOf('?') + 1) : "";
-        boolean complete =
-                directory().isPresent() || own.isEmpty() || defaults.settings().isEmpty();
+        boolean complete = directory().isPresent()
+                || own.isEmpty()
+                || settings().keySet().containsAll(defaults.settings().keySet());
         // If a setting appears twice, the last value wins.
         return complete ? this : new RepositoryAddress(defaults.text() + "&" + own);
     }

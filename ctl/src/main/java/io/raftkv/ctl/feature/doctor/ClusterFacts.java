@@ -60,7 +60,9 @@ record ClusterFacts(
     /** Returns observations that are not problems but help to explain the findings. */
     List<String> remarks() {
         List<String> remarks = new ArrayList<>();
-        work.ifPresent(lease -> remarks.add(lease.holder() + " is changing the cluster: " + lease.operation()));
+        // The lease of an interrupted operation outlives its process.
+        work.filter(lease -> operations.stream().noneMatch(KnownOperation::isInterrupted))
+                .ifPresent(lease -> remarks.add(lease.holder() + " is changing the cluster: " + lease.operation()));
         List<String> overloaded = nodes.stream()
                 .filter(node ->
                         node.host().flatMap(host -> host.overload("load")).isPresent())

@@ -84,7 +84,9 @@ public final class Diagnosis {
         }
         // The operation's own remedy covers unreachable hosts, and a faulty node may be the reason for a replacement.
         boolean covered = remedies.isUnreachableHost(finding)
-                || isAboutNonmember(finding) && finding.code().equals("NODE_DOWN")
+                || isAboutNonmember(finding)
+                        && finding.code().equals("NODE_DOWN")
+                        && !situation.status().require(finding.node()).hasRejectedProbe()
                 || operations.stream()
                         .anyMatch(operation -> operation.changesMembers()
                                 && finding.node() != null

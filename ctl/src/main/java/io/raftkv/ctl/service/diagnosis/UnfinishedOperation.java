@@ -4,6 +4,7 @@ import io.raftkv.api.HealthProblem;
 import io.raftkv.api.cluster.LeaseResponse;
 import io.raftkv.ctl.base.cluster.ClusterFinding;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.ClusterVerdict;
 import io.raftkv.ctl.base.cluster.ContextDrift;
 import io.raftkv.ctl.base.cluster.FindingSeverity;
 import io.raftkv.ctl.base.cluster.FormerMember;
@@ -47,10 +48,13 @@ public record UnfinishedOperation(
         // A host that the operation is adding enters the inventory with the operation's last steps.
         boolean needsSync = !known.local()
                 && status.drift().outdatedMembers().stream().anyMatch(id -> !changesMembers || !nodes.contains(id));
+        String caveat = status.verdict() == ClusterVerdict.UNREACHABLE && changesCluster(begun)
+                ? "; no node could confirm this, so another administrator may have finished it"
+                : "";
         ClusterFinding finding = known.isInterrupted()
                 ? warning(
                         INTERRUPTED,
-                        name + " was interrupted" + details,
+                        name + " was interrupted" + details + caveat,
                         (needsSync ? ContextDrift.remedy(status.name()) + "; then: " : "") + remedy)
                 : warning(
                         RUNNING,

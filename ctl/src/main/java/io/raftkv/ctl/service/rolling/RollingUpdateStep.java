@@ -74,6 +74,7 @@ record RollingUpdateStep(
             if (!edit.isApplied(id()) || tracker.stage() == RestartStage.BEFORE) {
                 edit.prepare(id());
                 stop(listener);
+                listener.note("its service has stopped");
                 edit.apply(id());
             }
             tracker.startAndAwaitReady(listener::note);

@@ -3,6 +3,7 @@ package io.raftkv.ctl.feature.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.sun.net.httpserver.HttpServer;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.HealthProblem;
 import io.raftkv.api.Json;
@@ -23,6 +24,9 @@ import io.raftkv.ctl.testing.FakeCluster;
 import io.raftkv.ctl.testing.FakeHosts;
 import io.raftkv.ctl.testing.NoOpStep;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -98,6 +102,30 @@ final class FirstAdviceTest {
         run("doctor --fix --yes");
         assertThat(hosts.calls()).contains("host3 start");
         assertThat(cluster.node(2).isDraining()).isTrue();
+    }
+
+    @Test
+    void shouldRepairAccessBeforeResumingAnOperationThatNoNodeConfirms() throws IOException {
+        createCluster(3);
+        interrupt("restart", "Restart prod", "node1: restart");
+        stop(1, 2, 3);
+        HttpServer proxy = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        proxy.createContext("/", exchange -> {
+            exchange.sendResponseHeaders(401, 0);
+            exchange.getResponseBody()
+                    .write("{\"error\":\"no token\",\"code\":\"UNAUTHENTICATED\"}".getBytes(StandardCharsets.UTF_8));
+            exchange.close();
+        });
+        proxy.start();
+        try {
+            succeed("context add prod --replace --node id=node2,http=http://127.0.0.1:"
+                    + proxy.getAddress().getPort());
+
+            assertThat(run("status").out())
+                    .containsSubsequence("NODE_DOWN", "another administrator may have finished it");
+        } finally {
+            proxy.stop(0);
+        }
     }
 
     @Test

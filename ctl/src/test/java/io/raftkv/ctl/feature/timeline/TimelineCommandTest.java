@@ -69,4 +69,15 @@ final class TimelineCommandTest {
                     .containsPattern(":\\d\\d( [A-Z]+)? +eva@ops1: compact, 4 times \\(repeated until ");
         }
     }
+
+    @Test
+    void shouldShowAScheduledBackupThatFailedBeforeItContactedTheCluster() throws Exception {
+        try (FakeCluster cluster = FakeCluster.of(1)) {
+            CtlRun.with(home).run("context", "add", "prod", "--endpoints", cluster.endpoints());
+            CtlRun.with(home).run("backup", "create", "--context", "prod", "--repo", "unmounted");
+
+            assertThat(CtlRun.with(home).run("timeline").out())
+                    .containsPattern("backup create .*failed with exit code 4");
+        }
+    }
 }
