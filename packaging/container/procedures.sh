@@ -30,6 +30,7 @@ restart_nodes() { # restart_nodes [NODE...]
 # Starts with the tools container, so that an image that cannot be pulled or run never reaches a node.
 update_image() { # update_image IMAGE
     [[ $# == 1 && $1 =~ ^[[:alnum:]][[:alnum:]._/:@-]*$ ]] || _fail "usage: update_image IMAGE" || return
+    nodes >/dev/null || return
     if ! { _update_client tools "$1" && ctl --version && _set_node_image "$1" && restart_nodes && _update_client backup "$1"; }; then
         _fail "The update is incomplete. Repeat it, or run update_image with the previous image to roll back."
     fi

@@ -5,7 +5,8 @@
 NODE_DOMAIN=
 
 ctl() { # ctl ARGUMENT...
-    if [[ -t 0 && -t 1 ]]; then docker compose exec tools raftkvctl "$@"; else in_container tools raftkvctl "$@"; fi
+    set -- tools env "USER=${USER:-admin}" raftkvctl "$@"
+    if [[ -t 0 && -t 1 ]]; then docker compose exec "$@"; else in_container "$@"; fi
 }
 
 in_container() { # in_container NODE|tools|backup COMMAND...

@@ -11,7 +11,7 @@ ctl() { # ctl ARGUMENT...
     if [[ " $* " == *[\ =]-\ * || ($* == 'kv put '* && ${4:--} == -*) ]]; then input=--stdin; fi
     [[ ! -t 0 || ! -t 1 ]] || input=-it
     kubectl exec $input deployment/raftkv-tools -- sh -ec \
-        'token=$(raftkv-agent token "$0" --role admin --expires 1h); RAFTKVCTL_TOKEN=$token exec raftkvctl "$@"' \
+        'token=$(raftkv-agent token "$0" --role admin --expires 1h); USER=$0 RAFTKVCTL_TOKEN=$token exec raftkvctl "$@"' \
         "${USER:-admin}" "$@"
 }
 
@@ -24,7 +24,8 @@ logs() { # logs NODE|backup [OPTION...]
 }
 
 stop_nodes() {
-    kubectl scale statefulset/raftkv --replicas=0 &&
+    nodes >/dev/null &&
+        kubectl scale statefulset/raftkv --replicas=0 &&
         kubectl delete pod --selector=app=raftkv --timeout="$(_timeout)s" # Waits until the pods are gone.
 }
 
@@ -49,8 +50,14 @@ _resource() { # _resource NODE|tools|backup
     if [[ $1 == raftkv-[0-9]* ]]; then echo "pod/$1"; else echo "deployment/raftkv-$1"; fi
 }
 
+# Fails after a manual kubectl scale, because the extra pods have joined the cluster and no procedure may skip them.
 _initial_members() {
-    kubectl get configmap/raftkv --output 'jsonpath={.data.RAFTKV_RAFT__INITIAL_MEMBERS}'
+    local members replicas
+    members=$(kubectl get configmap/raftkv --output 'jsonpath={.data.RAFTKV_RAFT__INITIAL_MEMBERS}') &&
+        replicas=$(kubectl get statefulset/raftkv --output 'jsonpath={.spec.replicas}') || return
+    ((replicas == 0)) || [[ $members == *"raftkv-$((replicas - 1))."* ]] ||
+        _fail "The StatefulSet was scaled to $replicas replicas manually. Remove the extra nodes, or run: set_node_count 5" || return
+    echo "$members"
 }
 
 _running_nodes() {
@@ -97,7 +104,7 @@ _set_node_count() { # _set_node_count COUNT
     members=$(seq -f 'raftkv-%g.raftkv:8080' 0 $(($1 - 1)) | paste -s -d , -)
     _record cluster.yaml "s|INITIAL_MEMBERS: .*|INITIAL_MEMBERS: $members|; s|replicas: .*|replicas: $1|" &&
         kubectl patch configmap/raftkv --patch "data: {RAFTKV_RAFT__INITIAL_MEMBERS: '$members'}" &&
-        start_nodes
+        kubectl scale statefulset/raftkv --replicas="$1"
 }
 
 _delete_volume() { # _delete_volume NODE

@@ -16,10 +16,14 @@ import java.util.Map;
 public record OperatorIdentity(String user, String sudoUser, String host, String from) {
     private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
 
+    /** The JVM's name for a UID that has no account, as in the container image. */
+    private static final String NO_ACCOUNT = "?";
+
     public static OperatorIdentity of(Map<String, String> environment) {
         String connection = environment.getOrDefault("SSH_CONNECTION", "");
+        String account = System.getProperty("user.name");
         return new OperatorIdentity(
-                System.getProperty("user.name"),
+                account.equals(NO_ACCOUNT) ? environment.getOrDefault("USER", account) : account,
                 environment.get("SUDO_USER"),
                 hostName(),
                 connection.isBlank() ? null : connection.split(" ")[0]);
