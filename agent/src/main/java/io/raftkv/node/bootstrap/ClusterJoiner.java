@@ -65,7 +65,7 @@ final class ClusterJoiner {
                 .onWaiting(
                         StartupWaitState.JOINING,
                         "trying to join through " + urls + "; last problem: " + lastFailure
-                                + (hasInitialMembers ? WAITING_ADVICE : ""));
+                                + (hasInitialMembers && !rejected ? WAITING_ADVICE : ""));
         rejected = false;
         for (String url : urls) {
             JoinOutcome attempt = attempt(url, request);

@@ -23,7 +23,7 @@ public final class RejoinAdvice {
     private RejoinAdvice() {}
 
     /** Returns the remedy for the node that a fenced agent's error message names, or empty for any other message. */
-    static Optional<String> in(String message) {
+    public static Optional<String> in(String message) {
         return AGENT_REMEDY.matcher(message).results().findFirst().map(match -> of(match.group(1)));
     }
 

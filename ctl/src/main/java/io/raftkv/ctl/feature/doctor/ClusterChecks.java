@@ -34,6 +34,7 @@ final class ClusterChecks {
         SettingsChecks.checkPartlySecured(facts.nodes()).ifPresent(findings::add);
         findings.addAll(HostChecks.checkClocks(facts.nodes()));
         TokenCheck.of(invocation).ifPresent(findings::add);
+        TokenCheck.checkMembersAgree(invocation, facts.nodes()).ifPresent(findings::add);
         findings.addAll(RepositoryChecks.of(invocation, facts.status()));
         if (facts.status().hasLeader()) {
             findings.addAll(ContinuousBackupCheck.of(invocation.client()));

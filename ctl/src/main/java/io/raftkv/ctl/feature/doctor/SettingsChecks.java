@@ -16,6 +16,9 @@ import java.util.stream.Collectors;
 
 /** Compares the members' active settings, and reports unsafe values. */
 final class SettingsChecks {
+    static final String ALIGN_SECRETS =
+            "complete the secret rotation if one is in progress; otherwise, restore the original secret on the nodes where it has changed, and restart those one at a time: raftkvctl runbook show secret";
+
     private static final String COMPACTION = "wal.compaction_enabled";
 
     /** Settings that are machine-specific or are reported separately. */
@@ -78,7 +81,7 @@ final class SettingsChecks {
         // Secrets differ during a rotation, and must never appear on a command line.
         if (differences.stream()
                 .anyMatch(difference -> difference.key().matches("auth\\.(jwt_secret|cluster_token)(_also)?"))) {
-            return "complete the secret rotation if one is in progress, or else rotate the secrets: raftkvctl runbook show secret";
+            return ALIGN_SECRETS;
         }
         return "raftkvctl config diff; then, for example: raftkvctl config apply"
                 + differences.stream().map(SettingsChecks::editOption).collect(Collectors.joining())

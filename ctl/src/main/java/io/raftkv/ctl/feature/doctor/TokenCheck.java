@@ -1,16 +1,21 @@
 package io.raftkv.ctl.feature.doctor;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
+import io.raftkv.ctl.base.client.AgentException;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.cli.Invocation;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 
-/** Warns before the operator's own JWT expires. */
+/** Checks that the operator's own JWT is not about to expire, and that the members agree on its validity. */
 final class TokenCheck {
     private static final Duration TOKEN_EXPIRY_WARNING = Duration.ofDays(14);
 
@@ -37,6 +42,43 @@ final class TokenCheck {
                         "scheduled jobs on this machine that use the token will fail",
                         "put a new token in the context's token file or in RAFTKVCTL_TOKEN",
                         "health"));
+    }
+
+    /** Detects differing JWT secrets, which {@link SettingsChecks} cannot compare while some members reject the token. */
+    static Optional<DoctorFinding> checkMembersAgree(Invocation invocation, List<NodeFacts> nodes) {
+        boolean usesJwt = invocation
+                .globalOptions()
+                .token(invocation.context(), invocation.environment())
+                .filter(token -> token.split("\\.", -1).length == 3)
+                .isPresent();
+        if (!usesJwt || nodes.stream().noneMatch(node -> node.config().isPresent())) {
+            return Optional.empty();
+        }
+        List<String> rejecting = nodes.stream()
+                .filter(node -> node.config().isEmpty())
+                .map(NodeFacts::status)
+                .filter(node -> node.isMember() && node.isUp() && node.http() != null && rejectsToken(invocation, node))
+                .map(NodeStatus::id)
+                .toList();
+        return rejecting.isEmpty()
+                ? Optional.empty()
+                : Optional.of(DoctorFinding.warning(
+                        "SETTINGS_DIFFER",
+                        null,
+                        "your token is rejected only by " + String.join(", ", rejecting)
+                                + ", so the nodes' JWT secrets or clocks differ",
+                        "members with different secrets reject each other's requests",
+                        SettingsChecks.ALIGN_SECRETS,
+                        "secret"));
+    }
+
+    private static boolean rejectsToken(Invocation invocation, NodeStatus node) {
+        try {
+            invocation.agentOf(node).config();
+            return false;
+        } catch (CtlException e) {
+            return e instanceof AgentException response && response.errorCode() == ErrorCode.UNAUTHENTICATED;
+        }
     }
 
     /** Returns empty for a token that needs no renewal: one without an expiry, or a short-lived token that is still valid. */

@@ -1,10 +1,12 @@
 package io.raftkv.ctl.service.diagnosis;
 
+import io.raftkv.ctl.base.client.RejoinAdvice;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ClusterVerdict;
 import io.raftkv.ctl.base.cluster.ContextDrift;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import java.util.List;
+import java.util.Optional;
 
 /** Chooses the remedy for a node that does not respond, if no check of its host has found the reason. */
 record NodeDownAdvice(Situation situation) {
@@ -16,6 +18,13 @@ record NodeDownAdvice(Situation situation) {
             return node.refusal() == null
                     ? "check that the agent is running, and check --endpoints and --context"
                     : node.refusal().remedy().orElse(null);
+        }
+        // An agent whose join request is rejected is running, so starting it cannot help.
+        Optional<String> rejoin = node.reasons().stream()
+                .flatMap(reason -> RejoinAdvice.in(reason).stream())
+                .findFirst();
+        if (rejoin.isPresent()) {
+            return rejoin.get();
         }
         if (situation.isHostUnreachable(node)) {
             return (situation.isEveryHostUnreachable()

@@ -10,9 +10,7 @@ import java.util.Optional;
 /** Adapts a check's remedy to the situation, or defers the remedy if it cannot work yet. */
 record RemedySelector(Situation situation) {
     DiagnosedFinding select(ClusterFinding finding) {
-        String remedy = finding.code().equals("NODE_DOWN") && finding.remedy() == null
-                ? new NodeDownAdvice(situation).of(situation.status().require(finding.node()))
-                : finding.remedy();
+        String remedy = remedyFor(finding);
         Optional<RemedyKind> kind = RemedyKind.of(remedy);
         return situation.operations().stream()
                 .filter(UnfinishedOperation::changesCluster)
@@ -27,6 +25,16 @@ record RemedySelector(Situation situation) {
                         FindingRole.ACTIONABLE,
                         kind.map(needed -> hostAccessPrefix(needed, finding) + remedy)
                                 .orElse(remedy)));
+    }
+
+    private String remedyFor(ClusterFinding finding) {
+        if (finding.code().equals("NODE_DOWN") && finding.remedy() == null) {
+            return new NodeDownAdvice(situation).of(situation.status().require(finding.node()));
+        }
+        if (finding.code().equals("EVEN_VOTERS") && situation.hosts().isEmpty()) {
+            return "start a new or removed node with an empty data directory (see \"Replace a volume\" in the containers runbook), and run raftkvctl join ID HOST, or raftkvctl remove ID";
+        }
+        return finding.remedy();
     }
 
     /** Returns whether the finding reports an unreachable host, which no operation can cause or repair. */

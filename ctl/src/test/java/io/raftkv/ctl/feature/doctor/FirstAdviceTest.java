@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
+import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.HealthProblem;
 import io.raftkv.api.Json;
@@ -29,6 +30,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -126,6 +128,27 @@ final class FirstAdviceTest {
         } finally {
             proxy.stop(0);
         }
+    }
+
+    @Test
+    void shouldReportMembersThatRejectAJwtThatAnotherMemberAccepts() throws IOException {
+        createCluster(3);
+        cluster.node(2)
+                .failNext(Collections.nCopies(50, ErrorCode.UNAUTHENTICATED).toArray(ErrorCode[]::new));
+        Path jwt = Files.writeString(home.resolve("jwt"), "e30.e30.c2ln");
+
+        assertThat(run("doctor --token-file " + jwt).out())
+                .contains("SETTINGS_DIFFER: your token is rejected only by node2,");
+    }
+
+    @Test
+    void shouldNotAdviseAnInstallationWithoutSsh() throws IOException {
+        createCluster(2);
+        succeed("context add pods --endpoints " + cluster.endpoints());
+
+        assertThat(run("doctor --context pods").out())
+                .contains("Replace a volume")
+                .doesNotContain("--install");
     }
 
     @Test
