@@ -26,6 +26,9 @@ final class EventDetector {
     private final Map<String, Instant> lastContact = new HashMap<>();
 
     private final Set<String> unreachable = new HashSet<>();
+    /** {@code null} before the first check. */
+    private Instant previousCheck;
+
     private boolean diskLow;
     /** {@code null} unless disk space has recovered and the recovery is not yet reported. */
     private HistoryEvent pendingDiskRecovery;
@@ -85,6 +88,11 @@ final class EventDetector {
         List<String> ids = peers.stream().map(PeerStats::id).toList();
         lastContact.keySet().retainAll(ids);
         unreachable.retainAll(ids);
+        if (previousCheck != null && hasLasted(previousCheck, now)) {
+            // This process was paused, so it could not have received the members' responses.
+            lastContact.keySet().retainAll(unreachable);
+        }
+        previousCheck = now;
         for (PeerStats peer : peers) {
             Instant known = lastContact.getOrDefault(peer.id(), now);
             // A reelected leader still has the contact time from its previous term.

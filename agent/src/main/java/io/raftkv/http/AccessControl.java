@@ -156,7 +156,7 @@ public final class AccessControl {
             return credentials.authenticate(authenticator);
         } catch (AuthException rejected) {
             failureLimiter.admit(network);
-            exchange.caller(rejected.rejectedCaller());
+            exchange.recordRejection(rejected);
             throw rejected;
         }
     }

@@ -181,6 +181,11 @@ public final class Exchange {
         caller = authenticated;
     }
 
+    /** Attributes the request to its revoked or expired credential, for the audit log. */
+    public void recordRejection(AuthException rejection) {
+        caller = rejection.rejectedCaller();
+    }
+
     /** Returns the client whose share of the node's limits this request uses. */
     public Client client() {
         return client;

@@ -516,7 +516,9 @@ public final class RunningNode implements AutoCloseable {
 
     /** Returns the description of the operation that holds the lease, as far as this node knows. */
     public Optional<String> runningOperation() {
-        return leases.activeOperation();
+        // A fenced node never receives the release of the lease.
+        return leases.activeOperation()
+                .filter(operation -> gate.fenceRejection().isEmpty());
     }
 
     public BackupPositionService backupPositions() {

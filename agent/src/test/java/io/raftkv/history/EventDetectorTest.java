@@ -65,6 +65,13 @@ final class EventDetectorTest {
     }
 
     @Test
+    void shouldNotBlameAMemberForThisNodesOwnPause() {
+        member(0, 0L);
+
+        assertThat(member(70, 70_000L)).isEmpty();
+    }
+
+    @Test
     void shouldReportMemberThatNeverRespondedToThisLeader() {
         assertThat(minute(second -> member(second, null)))
                 .containsExactly(

@@ -23,7 +23,7 @@ record EtcdClusterEndpoints(EtcdBackend backend, EtcdResponses responses) {
             throw EtcdError.AUTHENTICATION_DISABLED.exception();
         }
         Etcd.AuthenticateRequest request = GrpcFraming.decode(exchange.body(), Etcd.AuthenticateRequest.parser());
-        if (!isSecretOf(request.getName(), request.getPassword())) {
+        if (!isSecretOf(exchange, request.getName(), request.getPassword())) {
             throw EtcdError.AUTHENTICATION_FAILED.exception();
         }
         EtcdResponses.respond(
@@ -33,7 +33,7 @@ record EtcdClusterEndpoints(EtcdBackend backend, EtcdResponses responses) {
                         .setToken(request.getPassword().strip()));
     }
 
-    private boolean isSecretOf(String name, String secret) {
+    private boolean isSecretOf(Exchange exchange, String name, String secret) {
         try {
             return TokenSecretFormat.hasTokenPrefix(secret)
                     && backend.authenticator()
@@ -41,6 +41,7 @@ record EtcdClusterEndpoints(EtcdBackend backend, EtcdResponses responses) {
                             .name()
                             .equals(name);
         } catch (AuthException invalid) {
+            exchange.recordRejection(invalid);
             return false;
         }
     }

@@ -7,15 +7,19 @@ import io.raftkv.ctl.service.history.LeaderlessPeriod;
 import io.raftkv.ctl.service.history.NodeHistory;
 import io.raftkv.ctl.service.history.RecordedCorruption;
 import io.raftkv.ctl.service.history.RecordedProblem;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 
 /**
  * A node event that is relevant to a maintenance report.
@@ -38,6 +42,12 @@ record ReportEvent(Instant time, String node, ReportEventKind kind, String words
     private static final Set<String> HEALTHY_EVENTS =
             Set.of(HistoryEvent.STARTED, HistoryEvent.MEMBER_BACK, HistoryEvent.PROBLEM_ENDED);
 
+    /** A failover takes less time, even on a busy host. */
+    private static final Duration OUTAGE_MIN = Duration.ofSeconds(15);
+
+    /** The members record the same election within this time. */
+    private static final Duration RECORDING_DELAY = Duration.ofSeconds(5);
+
     /** Returns the events of all nodes and of the whole cluster, in no particular order. */
     static List<ReportEvent> of(List<NodeHistory> histories) {
         List<ReportEvent> all = new ArrayList<>();
@@ -51,12 +61,42 @@ record ReportEvent(Instant time, String node, ReportEventKind kind, String words
                 .filter(rebuild -> losses.stream().noneMatch(rebuild::ends))
                 .forEach(rebuild ->
                         all.add(new ReportEvent(rebuild.time(), rebuild.node(), kindOf(rebuild), rebuild.describe())));
+        all.addAll(outages(histories, all));
         Departure.of(histories).stream()
                 .filter(Departure::removed)
                 .flatMap(removal -> lossBefore(removal, histories).stream())
                 .distinct()
                 .forEach(all::add);
         return all;
+    }
+
+    /** Finds the long periods without a leader that an ordinary election ended, once for each such election. */
+    private static List<ReportEvent> outages(List<NodeHistory> histories, List<ReportEvent> events) {
+        NavigableSet<Instant> elections = events.stream()
+                .filter(event -> event.kind == ReportEventKind.LEADER)
+                .map(ReportEvent::time)
+                .collect(Collectors.toCollection(TreeSet::new));
+        NavigableSet<Instant> rebuilds = ClusterRebuild.of(histories).stream()
+                .map(ClusterRebuild::time)
+                .collect(Collectors.toCollection(TreeSet::new));
+        Map<Instant, ReportEvent> byElection = new TreeMap<>();
+        for (LeaderlessPeriod period : LeaderlessPeriod.of(histories)) {
+            Instant election = elections.ceiling(period.since());
+            if (election != null
+                    && period.until() != null
+                    && !period.quorumLost()
+                    && election.isAfter(period.since().plus(OUTAGE_MIN))
+                    && election.isBefore(period.until().plus(RECORDING_DELAY))
+                    && election.isAfter(period.until().minus(RECORDING_DELAY))
+                    && rebuilds.subSet(period.since(), election.plus(RECORDING_DELAY))
+                            .isEmpty()) {
+                byElection.putIfAbsent(
+                        election,
+                        new ReportEvent(
+                                period.since(), period.node(), ReportEventKind.FAULT, "the cluster had no leader"));
+            }
+        }
+        return List.copyOf(byElection.values());
     }
 
     private static ReportEventKind kindOf(ClusterRebuild rebuild) {

@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** Runs the weekly checks: latency, backups and snapshots. */
 final class WeeklyChecks extends MaintenanceChecks {
@@ -50,8 +51,20 @@ final class WeeklyChecks extends MaintenanceChecks {
             item.summary("cache hit rate "
                     + ReportValueFormat.percent(current.sum(List.of(HistoryMetric.CACHE_HITS)), gets));
         }
-        item.summary(ReportValueFormat.count(current.leaderChanges(), "leader change"));
+        item.summary(
+                ReportValueFormat.count(Math.max(current.leaderChanges(), loggedLeaderChanges()), "leader change"));
         return item.build();
+    }
+
+    /** Counts the changes in the event log, which outlives the counters of a restored or replaced node. */
+    private long loggedLeaderChanges() {
+        List<String> leaders = reportData.events(reportData.period().since()).stream()
+                .filter(event -> event.kind() == ReportEventKind.LEADER)
+                .map(ReportEvent::node)
+                .toList();
+        return IntStream.range(1, leaders.size())
+                .filter(at -> !leaders.get(at).equals(leaders.get(at - 1)))
+                .count();
     }
 
     private void time(ChecklistResultBuilder item, String operation, HistoryMetric time) {

@@ -24,6 +24,21 @@ final class RecordedIncidentsTest {
     }
 
     @Test
+    void shouldCountAnOutageThatAnElectionEndedOnceButNotAnIsolatedFollower() {
+        cluster.event("node3", ago(5), HistoryEvent.LEADER_WON);
+        cluster.event("node1", ago(4), HistoryEvent.NO_LEADER, "silent", "node2,node3,");
+        cluster.event("node1", ago(4).plusSeconds(80), HistoryEvent.LEADER_FOUND);
+        for (String node : List.of("node1", "node2")) {
+            cluster.event(node, ago(2), HistoryEvent.NO_LEADER, "silent", "node3,");
+            cluster.event(node, ago(2).plusSeconds(80), HistoryEvent.LEADER_FOUND);
+        }
+        cluster.event("node1", ago(2).plusSeconds(80), HistoryEvent.LEADER_WON);
+
+        assertThat(cluster.item(ChecklistItem.ERRORS).toString()).containsOnlyOnce("the cluster had no leader");
+        assertThat(cluster.item(ChecklistItem.SPEED).toString()).contains("1 leader change");
+    }
+
+    @Test
     void shouldNotCountAPlannedRemovalAsAFailure() {
         cluster.event("node3", ago(2), HistoryEvent.FENCED, "problem", "REMOVED");
 
