@@ -14,6 +14,7 @@ import io.raftkv.ctl.base.cluster.SharedOperations;
 import io.raftkv.ctl.base.context.NoContextSelectedException;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.journal.KnownOperation;
+import io.raftkv.ctl.base.journal.LockedOperation;
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.OperationKind;
 import io.raftkv.ctl.base.journal.OperatorIdentity;
@@ -145,6 +146,9 @@ public record OperationCatalog(Invocation invocation) {
                     || journal.begun().context().equals(invocation.context().name())) {
                 Operation merged = copy.map(journal::mergedWith).orElse(journal);
                 boolean running = stored.pid().isPresent() || shared.isClaimed(stored.id(), true);
+                if (!running && journal.ended().isEmpty() && merged.ended().isPresent()) {
+                    recordEnd(copy.orElseThrow());
+                }
                 known.put(stored.id(), new KnownOperation(merged, merged.state(running), true));
             }
         }
@@ -152,6 +156,18 @@ public record OperationCatalog(Invocation invocation) {
                 .sorted(Comparator.comparingLong(
                         each -> -each.operation().begun().atMillis()))
                 .toList();
+    }
+
+    /** Updates a journal that another administrator has finished, so that it does not appear interrupted during a later outage. */
+    private void recordEnd(Operation shared) {
+        try (LockedOperation journal =
+                OperationRunner.store(invocation.environment()).open(shared.id(), invocation.output()::verbose)) {
+            journal.catchUpWith(shared);
+        } catch (IOException | CtlException e) {
+            invocation
+                    .output()
+                    .verbose("the journal of operation " + shared.id() + " was not updated: " + e.getMessage());
+        }
     }
 
     private List<StoredOperation> journals() {

@@ -11,8 +11,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.ctl.base.cluster.ClusterOperationRecords;
+import io.raftkv.ctl.base.cluster.SharedOperations;
 import io.raftkv.ctl.base.journal.Adoption;
+import io.raftkv.ctl.base.journal.KnownOperation;
 import io.raftkv.ctl.base.journal.Operation;
+import io.raftkv.ctl.base.journal.OperationState;
 import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.journal.UndoResult;
@@ -97,6 +100,19 @@ final class OperationTakeoverTest {
         team.assertFinished(3);
 
         assertThat(actions).containsExactly("do c");
+    }
+
+    @Test
+    void shouldStillKnowTheOutcomeWhenTheRecordsAreNoLongerReadable() {
+        team.resumeAsSecond();
+
+        team.as(TwoAdministrators.FIRST, invocation -> {
+            OperationCatalog catalog = new OperationCatalog(invocation);
+            catalog.list();
+            assertThat(catalog.withJournals(SharedOperations.NONE))
+                    .extracting(KnownOperation::state)
+                    .containsExactly(OperationState.DONE);
+        });
     }
 
     @Test
