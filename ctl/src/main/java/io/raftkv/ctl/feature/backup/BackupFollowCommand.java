@@ -112,7 +112,13 @@ final class BackupFollowCommand extends CtlCommand {
                     cluster::recordError,
                     recovery);
             BackupFollower follower = new BackupFollower(cluster, followed, settings, threads, reporter);
-            FollowLoop loop = new FollowLoop(follower, settings.interval(), threads, recovery, reporter);
+            FollowLoop loop = new FollowLoop(
+                    follower,
+                    settings.interval(),
+                    threads,
+                    recovery,
+                    reporter,
+                    failure -> ScheduleCredentials.explain(invocation, failure));
             Optional<Boolean> uploaded = threads.run(loop::run);
             reportStop(invocation, location, uploaded);
             return uploaded.orElse(false) ? ExitCode.OK : ExitCode.PARTIAL;

@@ -5,6 +5,7 @@ import io.raftkv.ctl.base.output.CtlException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.function.UnaryOperator;
 
 /** Repeats the steps of continuous backup until a stop is requested, and then makes a final upload. */
 record FollowLoop(
@@ -12,7 +13,8 @@ record FollowLoop(
         Duration interval,
         FollowThreads threads,
         FollowRecovery recovery,
-        FollowReporter reporter) {
+        FollowReporter reporter,
+        UnaryOperator<CtlException> explain) {
 
     /** Long enough for an election, in case the source node or the leader has just failed. */
     private static final Duration FINAL_RETRY_PERIOD = Duration.ofSeconds(10);
@@ -33,10 +35,14 @@ record FollowLoop(
                 if (threads.isStopping()) {
                     break;
                 }
+                Exception failure = e instanceof CtlException known ? explain.apply(known) : e;
                 if (recovery.isSetupError(e)) {
+                    if (failure instanceof CtlException explained) {
+                        throw explained;
+                    }
                     throw e;
                 }
-                reporter.stepFailed(e);
+                reporter.stepFailed(failure);
                 next = Deadline.in(follower.retryDelayAfterFailure());
             }
             recovery.requireRecoverable();

@@ -111,7 +111,8 @@ final class FollowReporter implements FollowListener {
         output.info(entry.id() + "  " + kind + ", " + HumanSize.format(entry.sizeBytes()) + ", up to index "
                 + entry.last().index());
         // These entries may predate a drill, whose timestamp in the file must not go back.
-        List<CatalogEntry> entries = List.of(chain.first().withDrill(null), entry);
+        CatalogEntry full = chain.first().withDrill(null);
+        List<CatalogEntry> entries = entry.parent() == null ? List.of(full) : List.of(full, entry);
         metrics.write(
                 output,
                 directory -> metricsFile(directory)

@@ -89,6 +89,18 @@ record ScheduleCredentials(Optional<ScheduleToken> own, boolean isNew, Optional<
         }
     }
 
+    /** Replaces the remedy if the cluster has rejected a schedule's dedicated token, which a login does not renew. */
+    static CtlException explain(Invocation invocation, CtlException failure) {
+        boolean scheduled = invocation
+                .globalOptions()
+                .explicitTokenFile()
+                .filter(ScheduleToken::isTokenFile)
+                .isPresent();
+        return scheduled && isDeniedByCluster(invocation, failure)
+                ? new ScheduleAccessDeniedException(failure)
+                : failure;
+    }
+
     /** Returns whether access was denied by the cluster rather than by the repository. */
     static boolean isDeniedByCluster(Invocation invocation, CtlException failure) {
         if (failure.exitCode() != ExitCode.ACCESS_DENIED) {

@@ -100,6 +100,11 @@ record ScheduleToken(String name) {
                 .allMatch(token::equals);
     }
 
+    /** Returns whether the file is named like a schedule's token. */
+    static boolean isTokenFile(Path file) {
+        return String.valueOf(file.getFileName()).matches("backup-.+@.+-\\p{XDigit}{" + SUFFIX_CHARS + "}");
+    }
+
     Path file() {
         return DIRECTORY.resolve(name);
     }

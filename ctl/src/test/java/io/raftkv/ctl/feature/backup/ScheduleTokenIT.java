@@ -79,6 +79,7 @@ final class ScheduleTokenIT {
         CtlRun refused = program.ctl("backup", "create", "--no-overlap", given);
         assertThat(refused.code()).isEqualTo(ExitCode.ACCESS_DENIED);
         assertThat(refused.err()).contains("backup schedule install again");
+        assertThat(program.ctl("backup", "follow", given).err()).contains("backup schedule install again");
         onMachine(install());
         program.succeed("whoami", given);
 
