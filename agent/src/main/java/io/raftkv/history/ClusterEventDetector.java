@@ -2,6 +2,7 @@ package io.raftkv.history;
 
 import io.raftkv.api.history.HistoryEvent;
 import io.raftkv.node.member.PeerStats;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,6 +18,9 @@ import java.util.stream.Collectors;
  * history may be lost with the leader. Not thread-safe.
  */
 final class ClusterEventDetector {
+    /** A node without known peers is usually joining, but may have restarted from a snapshot that precedes the other members. */
+    private static final Duration STARTUP_ALLOWANCE = Duration.ofSeconds(25);
+
     private final Function<String, Optional<Instant>> removalTime;
     /** {@code null} before the first call. */
     private Instant firstPoll;
@@ -48,11 +52,13 @@ final class ClusterEventDetector {
             members = current;
             leaderlessSince = null;
             reported = false;
-        } else if (leaderlessSince == null || peers.isEmpty()) {
+        } else if (leaderlessSince == null) {
             leaderlessSince = now;
             receivedBytes.clear();
             peers.forEach(peer -> receivedBytes.put(peer.id(), peer.receivedBytes()));
-        } else if (!reported && EventDetector.hasLasted(leaderlessSince, now)) {
+        } else if (!reported
+                && EventDetector.hasLasted(
+                        peers.isEmpty() ? leaderlessSince.plus(STARTUP_ALLOWANCE) : leaderlessSince, now)) {
             events.add(HistoryEvent.of(leaderlessSince, HistoryEvent.NO_LEADER, "silent", silent(peers)));
             reported = true;
         }

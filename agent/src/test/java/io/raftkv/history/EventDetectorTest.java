@@ -65,6 +65,14 @@ final class EventDetectorTest {
     }
 
     @Test
+    void shouldRecordOnlyALongWaitForALeaderIfNoPeersAreKnown() {
+        ClusterEventDetector detector = new ClusterEventDetector(member -> Optional.empty());
+
+        assertThat(minute(second -> detector.detect(at(second), second == 20, List.of())))
+                .containsExactly(HistoryEvent.of(at(21), HistoryEvent.NO_LEADER, "silent", ""));
+    }
+
+    @Test
     void shouldNotBlameAMemberForThisNodesOwnPause() {
         member(0, 0L);
 

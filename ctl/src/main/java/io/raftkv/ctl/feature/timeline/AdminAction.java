@@ -130,6 +130,8 @@ final class AdminAction {
         } else if (command.exitCode() == ExitCode.PARTIAL.value()) {
             action.expected = name.startsWith("access ") || name.startsWith("auth ") || args.contains("--new-ca");
             action.caveat = action.expected ? "paused until clients are updated" : "partially completed (exit code 3)";
+        } else if (command.exitCode() == ExitCode.UNHEALTHY.value()) {
+            action.caveat = "found problems (exit code 10)";
         } else if (command.exitCode() != 0) {
             action.caveat = "failed with exit code " + command.exitCode();
         }

@@ -204,7 +204,7 @@ final class Outage {
                                 node,
                                 causeEntry.gist())
                         .withText(causeEntry.text());
-        if (silence == null) {
+        if (silence == null || since.equals(cause.time())) {
             entry = entry.append(cause.timeCaveat());
         }
         if (failedStart != null && !cause.is(HistoryEvent.NOT_STARTED)) {

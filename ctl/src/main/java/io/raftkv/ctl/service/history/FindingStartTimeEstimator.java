@@ -150,21 +150,25 @@ public final class FindingStartTimeEstimator {
      * recorded.
      */
     private Optional<Instant> unreachableSince(String id) {
-        List<Instant> unreachableTimes = events.stream()
-                .filter(clockAdjustedEvent ->
-                        clockAdjustedEvent.is(HistoryEvent.MEMBER_SILENT) && clockAdjustedEvent.isAbout(id))
-                .map(ClockAdjustedEvent::time)
+        List<ClockAdjustedEvent> silences = events.stream()
+                .filter(event -> event.is(HistoryEvent.MEMBER_SILENT) && event.isAbout(id))
                 .toList();
-        Predicate<Instant> reachedByNewLeader = won -> won.plus(DETECTION_TIME).isBefore(now)
-                && unreachableTimes.stream()
-                        .allMatch(time -> Duration.between(won, time).abs().compareTo(DETECTION_TIME) > 0);
+        Predicate<ClockAdjustedEvent> reachedByNewLeader =
+                won -> won.time().plus(DETECTION_TIME).isBefore(now)
+                        && silences.stream()
+                                .filter(silence -> silence.node().equals(won.node()))
+                                .allMatch(silence -> Duration.between(won.time(), silence.time())
+                                                .abs()
+                                                .compareTo(DETECTION_TIME)
+                                        > 0);
         Instant lastContact = last(clockAdjustedEvent ->
                         (clockAdjustedEvent.is(HistoryEvent.MEMBER_BACK) && clockAdjustedEvent.isAbout(id))
                                 || (clockAdjustedEvent.is(HistoryEvent.LEADER_WON)
-                                        && reachedByNewLeader.test(clockAdjustedEvent.time())))
+                                        && reachedByNewLeader.test(clockAdjustedEvent)))
                 .map(ClockAdjustedEvent::time)
                 .orElse(Instant.MIN);
-        return unreachableTimes.stream()
+        return silences.stream()
+                .map(ClockAdjustedEvent::time)
                 .filter(time -> !time.isBefore(lastContact))
                 .findFirst();
     }

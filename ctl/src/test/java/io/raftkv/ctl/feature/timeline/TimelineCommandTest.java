@@ -80,4 +80,14 @@ final class TimelineCommandTest {
                     .containsPattern("backup create .*failed with exit code 4");
         }
     }
+
+    @Test
+    void shouldNotShowARepairAsFailed() throws Exception {
+        try (FakeCluster cluster = FakeCluster.of(3)) {
+            run(cluster, "node", "drain", "node2", "--yes");
+            run(cluster, "doctor", "--fix", "--yes");
+
+            assertThat(run(cluster, "timeline").out()).contains("doctor --fix, found problems");
+        }
+    }
 }

@@ -46,6 +46,14 @@ class FindingStartTimeEstimatorTest {
     }
 
     @Test
+    void shouldEndOutageThatOnlyThePreviousLeaderReportedJustBeforeAnElection() {
+        reported("node1", event("02:59:45", MEMBER_SILENT));
+        reported("node2", event("03:00:00", LEADER_WON), event("05:00:00", MEMBER_SILENT));
+
+        assertThat(since("NODE_DOWN", "node3")).contains(at("05:00:00"));
+    }
+
+    @Test
     void shouldEndOutageWhenNewLeaderReachesMember() {
         reported("node1", event("02:14:03", MEMBER_SILENT));
         reported("node2", event("03:00:00", LEADER_WON));
