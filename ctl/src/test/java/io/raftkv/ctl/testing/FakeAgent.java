@@ -140,6 +140,14 @@ public final class FakeAgent {
         frozenMembers = new NodesResponse(List.of(), 0);
     }
 
+    /** Lists only itself, like a bootstrap node that has restarted from its first snapshot. */
+    public void restartFromFirstSnapshot() {
+        stopReplicating(HealthProblem.NO_LEADER);
+        replaying(0, 1000);
+        frozenMembers = new NodesResponse(
+                List.of(new NodeView(id, id + ":7000", "Voter", url(), null, null, null, null, null)), 1);
+    }
+
     public FakeVote vote() {
         return vote;
     }

@@ -145,6 +145,11 @@ public final class AgentClient implements Closeable {
         transport.deprioritize(endpointUrls);
     }
 
+    /** Makes this client and its copies try each endpoint only once, instead of waiting for a node to become ready. */
+    public void failFast(boolean enabled) {
+        transport.failFast(enabled);
+    }
+
     /**
      * Returns a client that sends the lease number with every change. Agents reject the change if the lease has been
      * lost.

@@ -110,7 +110,7 @@ public final class RequestSender {
                     throw lastError;
                 }
             }
-            if (!anyResponded || (lastError == leaderless && election.isExpired())) {
+            if (!anyResponded || transport.isFailingFast() || (lastError == leaderless && election.isExpired())) {
                 throw lastError;
             }
             deadline.pause(backoff);

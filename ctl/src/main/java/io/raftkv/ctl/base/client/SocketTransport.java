@@ -44,6 +44,7 @@ final class SocketTransport implements Closeable {
     private final Map<String, HostAddresses> addressesByHost = new HashMap<>();
     private long fastestResponseNanos = Long.MAX_VALUE;
     private volatile Set<String> deprioritized = Set.of();
+    private volatile boolean failingFast;
     private boolean closed;
 
     /**
@@ -381,5 +382,13 @@ final class SocketTransport implements Closeable {
                 // the connection is being discarded, so the error is irrelevant
             }
         }
+    }
+
+    void failFast(boolean enabled) {
+        failingFast = enabled;
+    }
+
+    boolean isFailingFast() {
+        return failingFast;
     }
 }

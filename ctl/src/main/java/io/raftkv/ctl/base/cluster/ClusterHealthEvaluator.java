@@ -116,7 +116,7 @@ final class ClusterHealthEvaluator {
 
     private String leaderRemedy() {
         if (status.tolerates() >= 0) {
-            return "raftkvctl wait --for=leader";
+            return "raftkvctl wait --for=leader   # enough voters are running; if this times out, check the network between them, including for packet loss";
         }
         if (status.voters() == 0) {
             return "bring back the nodes that are down; if they are permanently lost: raftkvctl recover quorum --dry-run";

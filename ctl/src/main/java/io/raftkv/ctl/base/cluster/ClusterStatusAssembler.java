@@ -56,7 +56,8 @@ final class ClusterStatusAssembler {
         List<NodeStatus> nodes =
                 probed.stream().filter(node -> !drift.explains(node)).toList();
         Optional<ClusterTag> tag = authoritativeProbe.flatMap(NodeProbeResult::tag);
-        int voters = (int) nodes.stream().filter(NodeStatus::isVoter).count();
+        List<NodeStatus> counted = leader.isEmpty() && mayOmitMembers(nodes) ? List.of() : nodes;
+        int voters = (int) counted.stream().filter(NodeStatus::isVoter).count();
         ClusterStatus undiagnosed = new ClusterStatus(
                 context.name(),
                 tag.map(ClusterTag::clusterId).orElse(null),
@@ -65,11 +66,19 @@ final class ClusterStatusAssembler {
                 leader,
                 leaderStats.map(stats -> stats.raft().term()).orElse(null),
                 voters,
-                faultTolerance(new Quorum(voters), leader, nodes),
+                faultTolerance(new Quorum(voters), leader, counted),
                 nodes,
                 List.of(),
                 drift);
         return ClusterHealthEvaluator.of(undiagnosed, authoritativeProbe.isPresent());
+    }
+
+    /** Returns whether a node that is down may be a voter, because the member list comes from a restarted node's old snapshot. */
+    private boolean mayOmitMembers(List<NodeStatus> nodes) {
+        return authoritativeProbe
+                        .filter(probe -> !knowsMembership(probe) && !isFenced(probe))
+                        .isPresent()
+                && nodes.stream().anyMatch(node -> !node.isMember() && !node.isUp());
     }
 
     private ContextDrift drift(NodeProbeResult source, List<NodeStatus> nodes, AgentClient client) {

@@ -1,6 +1,7 @@
 package io.raftkv.ctl.feature.doctor;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.output.Cell;
 import io.raftkv.ctl.base.output.CommandReport;
@@ -98,20 +99,30 @@ public final class DoctorCommand extends CtlCommand {
         List<DoctorFinding> findings;
         DoctorDiagnosis diagnosis;
         List<String> remarks;
-        try (ProgressBar progress =
-                invocation.output().waiting("examining " + invocation.context().name())) {
+        try (ProgressBar progress = invocation
+                        .output()
+                        .waiting("examining " + invocation.context().name());
+                InterimFindings ignored = new InterimFindings(invocation)) {
             progress.tick();
+            Deadline slow = Deadline.in(InterimFindings.DELAY);
             facts = collectFacts(invocation);
             findings = findings(invocation, facts);
-            if (findings.stream().anyMatch(finding -> TRANSIENT_CODES.contains(finding.code()))) {
+            boolean urgent = slow.isExpired() && !facts.status().hasLeader();
+            if (!urgent && findings.stream().anyMatch(finding -> TRANSIENT_CODES.contains(finding.code()))) {
                 facts = collectFacts(invocation);
                 findings = findings(invocation, facts);
             }
-            HistoryCheckResult history =
-                    HistoryChecks.of(facts, NodeHistories.of(invocation, facts), findings, ZoneId.systemDefault());
             List<String> skipped = new ArrayList<>();
-            findings = new ArrayList<>(
-                    ClientUsageCheck.extend(invocation, facts, history.findings(), showKeys, skipped::add));
+            remarks = new ArrayList<>(facts.remarks());
+            if (urgent) {
+                skipped.add("the node history and the clients' usage were not checked, because responses are slow");
+            } else {
+                HistoryCheckResult history =
+                        HistoryChecks.of(facts, NodeHistories.of(invocation, facts), findings, ZoneId.systemDefault());
+                remarks.addAll(history.remarks());
+                findings = new ArrayList<>(
+                        ClientUsageCheck.extend(invocation, facts, history.findings(), showKeys, skipped::add));
+            }
             if (node == null && facts.status().hasLeader()) {
 
                 findings.addAll(FormerMemberCheck.of(invocation, facts.status()));
@@ -123,8 +134,6 @@ public final class DoctorCommand extends CtlCommand {
             facts = facts.withSilences(skipped);
             diagnosis = DoctorDiagnosis.of(invocation, facts, findings);
             findings = diagnosis.findings();
-            remarks = Stream.concat(facts.remarks().stream(), history.remarks().stream())
-                    .toList();
         }
         invocation.print(report(
                 invocation.context(),

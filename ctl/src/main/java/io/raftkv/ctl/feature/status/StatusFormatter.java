@@ -94,6 +94,9 @@ final class StatusFormatter {
         if (status.tolerates() < 0) {
             return "needs " + -status.tolerates() + " more for quorum";
         }
+        if (!status.hasLeader()) {
+            return "awaiting an election";
+        }
         return "tolerates " + status.tolerates() + (status.tolerates() == 1 ? " failure" : " failures");
     }
 

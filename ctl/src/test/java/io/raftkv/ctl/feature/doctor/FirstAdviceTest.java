@@ -152,6 +152,36 @@ final class FirstAdviceTest {
     }
 
     @Test
+    void shouldRegainQuorumFirstAndRetryNoCheckIfTheOnlyRunningNodeHasAnOutdatedMemberList() throws IOException {
+        createCluster(3);
+        cluster.leader("");
+        cluster.node(1).restartFromFirstSnapshot();
+        guard(2);
+        stop(3);
+        assertThat(run("status").out()).contains("voters unknown");
+        cluster.node(1).failNext(Collections.nCopies(500, ErrorCode.NOT_READY).toArray(ErrorCode[]::new));
+
+        assertThat(remedies("doctor"))
+                .noneMatch(remedy -> remedy.contains("replace"))
+                .first()
+                .asString()
+                .endsWith("node start node3");
+        assertThat(cluster.node(1).requests())
+                .filteredOn(request -> request.endsWith("/admin/config"))
+                .hasSizeBetween(1, 2);
+    }
+
+    @Test
+    void shouldClaimNoFaultToleranceWithoutALeader() throws IOException {
+        createCluster(3);
+        cluster.leader("");
+
+        assertThat(run("status").out())
+                .contains("awaiting an election", "packet loss")
+                .doesNotContain("tolerates");
+    }
+
+    @Test
     void shouldWaitForRunningOperation() throws IOException {
         createCluster(4);
         cluster.lease().heldBy("bob", "restart");
